@@ -53,10 +53,10 @@ public final class UnitPlan {
 
   /** How many replicas with a description there are more after the unit than before. */
   public long chunksAdded() {
-    long after =
-        outcomes.values().stream()
-            .filter(each -> each != null && each.description() != null)
-            .count();
+    long after = 0;
+    for (StoredReplica each : outcomes.values()) {
+      after += each != null && each.description() != null ? 1 : 0;
+    }
     return after - describedBefore.size();
   }
 

@@ -8,6 +8,8 @@ import java.util.List;
 public final class WriteUnit {
   private final List<Change> changes = new ArrayList<>();
   private long payloadBytes;
+  private boolean needsSpace;
+  private boolean raisesFloor;
 
   /** Adds one change. */
   public WriteUnit add(Change change) {
@@ -15,6 +17,11 @@ public final class WriteUnit {
     if (change instanceof Change.Append append) {
       payloadBytes += append.batch().payload().length();
     }
+    needsSpace |=
+        change instanceof Change.Append
+            || change instanceof Change.Create
+            || change instanceof Change.BeginCopy;
+    raisesFloor |= change instanceof Change.RaiseFloor;
     return this;
   }
 
@@ -31,12 +38,12 @@ public final class WriteUnit {
    * always have room.
    */
   public boolean needsSpace() {
-    return changes.stream()
-        .anyMatch(
-            each ->
-                each instanceof Change.Append
-                    || each instanceof Change.Create
-                    || each instanceof Change.BeginCopy);
+    return needsSpace;
+  }
+
+  /** Whether it concerns chunks that none of its changes names. */
+  public boolean raisesFloor() {
+    return raisesFloor;
   }
 
   /** File bytes in it; records and keys come on top. */

@@ -23,6 +23,9 @@ import java.util.List;
 public final class SmallDisk implements AutoCloseable {
   private static final int MIB = 1 << 20;
 
+  /** Of what fills it; the rest is only allocated, which is quicker. */
+  private static final long WRITTEN_BYTES_MAX = 16 * MIB;
+
   private final Path path;
   private final long bytes;
 
@@ -68,6 +71,11 @@ public final class SmallDisk implements AutoCloseable {
 
   /** Not a byte is left. */
   public void fill() throws IOException {
+    long most = Files.getFileStore(path).getUsableSpace() - WRITTEN_BYTES_MAX;
+    if (most > 0) {
+      long size = most + (Files.exists(other()) ? Files.size(other()) : 0);
+      assertEquals(0, run("fallocate", "-l", String.valueOf(size), other().toString()));
+    }
     try (FileChannel channel =
         FileChannel.open(other(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       // What the file system sets aside for writes under way is there again after each round.

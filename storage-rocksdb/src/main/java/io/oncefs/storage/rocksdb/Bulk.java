@@ -5,73 +5,110 @@ import io.oncefs.chunk.store.UnitPlan;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.common.ChunkId;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Which payload of a unit goes around the journal: that of chunks to which the unit appends much.
- * It is written once, to the chunk's file ({@link BulkFiles}), instead of to the journal and again
- * to a table.
+ * It is written once, to the chunk's file ({@link BulkFiles}). A file has the order of its chunk,
+ * so what is still {@link KeptPayload kept} of earlier, small units goes along.
  */
 final class Bulk {
   /** Of one chunk in one unit. Below, the journal is faster: a file that grows costs more syncs. */
   static final long BYTES_MIN = 256 << 10;
 
-  private final Map<ChunkId, List<Change.Append>> appends = new TreeMap<>();
-  private final IdentityHashMap<Change.Append, Extent> extents = new IdentityHashMap<>();
+  /**
+   * Kept payload that one unit takes along, of all its chunks. More would hold up its votes: a
+   * chunk goes on in the journal then, until the {@link Gatherer} has been there.
+   */
+  static final long ALONG_BYTES_MAX = 4 << 20;
+
+  private final Map<ChunkId, List<Part>> parts = new TreeMap<>();
+  private final Map<ChunkId, List<Part>> along = new TreeMap<>();
 
   private Bulk() {}
 
   /** Chooses for a unit that may be committed. */
-  static Bulk of(WriteUnit unit, UnitPlan plan) {
+  static Bulk of(WriteUnit unit, UnitPlan plan, KeptPayload kept) {
     Bulk bulk = new Bulk();
     if (unit.payloadBytes() >= BYTES_MIN) {
+      unit.changes().forEach(bulk::add);
+      bulk.parts.values().removeIf(each -> bytesOf(each) < BYTES_MIN);
       for (Change each : unit.changes()) {
-        if (each instanceof Change.Append append) {
-          bulk.appends.computeIfAbsent(append.chunk(), chunk -> new ArrayList<>()).add(append);
+        if (plan.erasesAny() && plan.erases(each)) {
+          bulk.parts.remove(Change.chunkOf(each));
         }
       }
-      bulk.appends.values().removeIf(each -> payloadBytes(each) < BYTES_MIN);
-      unit.changes().stream()
-          .filter(plan::erases)
-          .forEach(each -> bulk.appends.remove(Change.chunkOf(each)));
+      bulk.boundWhatGoesAlong(kept);
     }
     return bulk;
   }
 
-  private static long payloadBytes(List<Change.Append> appends) {
-    return appends.stream().mapToLong(each -> each.batch().payload().length()).sum();
+  private void add(Change change) {
+    if (change instanceof Change.Append append && append.batch().payload().length() > 0) {
+      parts
+          .computeIfAbsent(append.chunk(), chunk -> new ArrayList<>())
+          .add(new Part(append.before().length(), append.batch().payload()));
+    }
+  }
+
+  private void boundWhatGoesAlong(KeptPayload kept) {
+    long room = ALONG_BYTES_MAX;
+    for (ChunkId each : List.copyOf(chunks())) {
+      KeptChunk there = kept.of(each);
+      long bytes = there == null ? 0 : there.unspilledBytes();
+      if (bytes > room) {
+        parts.remove(each);
+      } else {
+        room -= bytes;
+      }
+    }
   }
 
   /** Whether all of the unit goes through the journal. */
   boolean isEmpty() {
-    return appends.isEmpty();
+    return parts.isEmpty();
   }
 
-  /** Whether the payload of this append, which is one of the unit's, is in the files. */
-  boolean holds(Change.Append append) {
-    return appends.containsKey(append.chunk());
+  /** Those whose payload goes to their files, ascending. */
+  Set<ChunkId> chunks() {
+    return parts.keySet();
   }
 
-  /** The payload of this append, which is not empty, will lie there. */
-  void place(Change.Append append, Extent extent) {
-    extents.put(append, extent);
+  /** Of one of {@link #chunks}, in order of offset. */
+  List<Part> partsOf(ChunkId chunk) {
+    return Objects.requireNonNull(parts.get(chunk));
   }
 
-  /** Where the payload of this append lies; null if it has none, or not in a file. */
-  @Nullable Extent extentOf(Change.Append append) {
-    return extents.get(append);
+  /** Adds what comes before the unit in one of its {@link #chunks}. */
+  void takeAlong(ChunkId chunk, List<Part> earlier) {
+    if (!earlier.isEmpty()) {
+      partsOf(chunk).addAll(0, earlier);
+      along.put(chunk, earlier);
+    }
   }
 
-  /** By ascending chunk, each in order of offset. */
-  Iterable<List<Change.Append>> chunks() {
-    return appends.values();
+  /** What was {@link #takeAlong taken along}: of each chunk parts that follow each other. */
+  Map<ChunkId, List<Part>> along() {
+    return along;
   }
 
   long payloadBytes() {
-    return appends.values().stream().mapToLong(Bulk::payloadBytes).sum();
+    long bytes = 0;
+    for (List<Part> each : parts.values()) {
+      bytes += bytesOf(each);
+    }
+    return bytes;
+  }
+
+  private static long bytesOf(List<Part> parts) {
+    long bytes = 0;
+    for (Part each : parts) {
+      bytes += each.payload().length();
+    }
+    return bytes;
   }
 }

@@ -1,8 +1,6 @@
 package io.oncefs.storage.rocksdb;
 
-import io.oncefs.chunk.store.Change;
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.Slice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -93,23 +91,8 @@ final class BulkFiles implements AutoCloseable {
     return bytes.get();
   }
 
-  /** Says where the payload will lie; nothing is written yet. */
-  void place(Bulk bulk, Scratch scratch) throws IOException {
-    for (List<Change.Append> chunk : bulk.chunks()) {
-      long position = end(chunk.get(0).chunk());
-      for (Change.Append each : chunk) {
-        Slice payload = each.batch().payload();
-        if (payload.length() > 0) {
-          long offset = each.before().length();
-          bulk.place(each, Extent.of(each.chunk(), offset, payload, position, scratch));
-          position += payload.length();
-        }
-      }
-    }
-  }
-
-  /** Where the next unit begins. */
-  private long end(ChunkId chunk) throws IOException {
+  /** Where the next unit begins in the chunk's file. */
+  long end(ChunkId chunk) throws IOException {
     Path file = path(chunk);
     return Files.exists(file) ? wholeBlocks(Files.size(file)) : 0;
   }
@@ -118,14 +101,13 @@ final class BulkFiles implements AutoCloseable {
     return (count + DirectFile.BLOCK_BYTES - 1) / DirectFile.BLOCK_BYTES * DirectFile.BLOCK_BYTES;
   }
 
-  /** Writes what was placed, durably. */
+  /** Writes the parts of each chunk back to back from its file's {@link #end} on, durably. */
   void write(Bulk bulk, Scratch scratch) throws IOException {
     try (BulkWrites writes = begin()) {
-      for (List<Change.Append> chunk : bulk.chunks()) {
+      for (ChunkId chunk : bulk.chunks()) {
         List<ByteBuffer> payloads =
-            chunk.stream().map(each -> each.batch().payload().buffer()).toList();
-        Path path = path(chunk.get(0).chunk());
-        bytes.addAndGet(writes.append(path, payloads, scratch.staging()));
+            bulk.partsOf(chunk).stream().map(each -> each.payload().buffer()).toList();
+        bytes.addAndGet(writes.append(path(chunk), payloads, scratch.staging()));
       }
       writes.sync();
     }

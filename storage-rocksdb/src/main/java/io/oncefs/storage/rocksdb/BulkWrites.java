@@ -50,10 +50,7 @@ final class BulkWrites implements AutoCloseable {
         }
       }
     }
-    while (out.position() % DirectFile.BLOCK_BYTES != 0) {
-      out.put((byte) 0);
-    }
-    at += writeAll(file, out.flip(), at);
+    at += writeAll(file, DirectFile.padded(out).flip(), at);
     return at - begin;
   }
 

@@ -11,7 +11,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The one way anything gets into a database that is open: into the journal, durably, then into
+ * The one way anything new gets into a database that is open: into the journal, durably, then into
  * RocksDB, whose own log is off. From time to time it has somebody see to what only the journal
  * has, RocksDB write its tables, and lets go of the journal they make superfluous.
  *
@@ -92,13 +92,13 @@ final class Commits implements AutoCloseable {
   }
 
   /** Makes a batch durable and visible. */
-  synchronized void commit(WriteBatch batch) throws StoreFailed, RocksDBException, IOException {
-    commit(batch, Slice.of(batch.data()), () -> {});
+  synchronized void commit(RowBatch batch) throws StoreFailed, RocksDBException, IOException {
+    commit(batch, batch.bytes(), () -> {});
   }
 
   /** Keeps what is in the journal and not in the batch, or adds it to the batch. */
   interface Rest {
-    void keep() throws RocksDBException;
+    void keep();
   }
 
   /**
@@ -108,7 +108,7 @@ final class Commits implements AutoCloseable {
    * @param rest has that kept, before anything else is committed
    * @throws StoreFailed because of an earlier failure; nothing was written
    */
-  synchronized void commit(WriteBatch batch, Slice logged, Rest rest)
+  synchronized void commit(RowBatch batch, Slice logged, Rest rest)
       throws StoreFailed, RocksDBException, IOException {
     if (failure != null) {
       throw new StoreFailed("a write failed earlier; only a restart shows what is there", failure);
@@ -120,17 +120,12 @@ final class Commits implements AutoCloseable {
         noteEnd();
       }
       rest.keep();
-      database.rocks().write(unlogged, batch);
+      database.write(batch);
       tendTables();
     } catch (RocksDBException | IOException failed) {
       failure = failed;
       throw failed;
     }
-  }
-
-  /** Gives RocksDB rows that are durable already, in the journal. */
-  void writeRows(WriteBatch rows) throws RocksDBException {
-    database.rocks().write(unlogged, rows);
   }
 
   /** Something that batches rest on could not be written. */
@@ -170,7 +165,7 @@ final class Commits implements AutoCloseable {
     awaitingTables = false;
     try (FlushOptions options =
         new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-      database.rocks().flush(options, database.families());
+      database.writeTables(options);
     }
     flushingBelow = below;
   }
@@ -188,6 +183,11 @@ final class Commits implements AutoCloseable {
   /** Segments of the journal that hold what is in no table yet; at once, whatever is written. */
   int journalSegments() {
     return journal.liveSegments();
+  }
+
+  /** What the journal takes before it goes on in another file, which may have to be made. */
+  long journalRoomBytes() {
+    return journal.roomBytes();
   }
 
   /** What the journal takes of the disk, whether it is in use or not. */

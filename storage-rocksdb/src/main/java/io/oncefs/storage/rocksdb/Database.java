@@ -2,17 +2,20 @@ package io.oncefs.storage.rocksdb;
 
 import io.oncefs.common.LogHeaders;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -31,6 +34,9 @@ final class Database implements AutoCloseable {
   private final Deque<AbstractNativeReference> owned = new ArrayDeque<>();
   private final RocksDB rocks;
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
+  private final Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
+  private final Map<Family, Integer> ids = new EnumMap<>(Family.class);
+  private final LateRows late;
   private final Statistics statistics;
   private final ReadOptions reads;
   private final ReadOptions scans;
@@ -53,13 +59,10 @@ final class Database implements AutoCloseable {
       reads = own(new ReadOptions().setVerifyChecksums(true));
       scans = own(new ReadOptions().setVerifyChecksums(true).setFillCache(false));
       synced = own(new WriteOptions().setSync(true));
-      List<ColumnFamilyDescriptor> wanted =
-          List.of(
-              family("default", tuning.meta(cache)),
-              family("replicas", tuning.replicas(cache)),
-              family("batches", tuning.batches(cache)),
-              family("bytes", tuning.pieces(cache)),
-              family("bulk", tuning.bulk(cache)));
+      List<ColumnFamilyDescriptor> wanted = new ArrayList<>();
+      for (Family each : Family.values()) {
+        wanted.add(new ColumnFamilyDescriptor(each.storedName(), own(tuning.of(each, cache))));
+      }
       if (!create) {
         check(directory);
       }
@@ -71,16 +74,20 @@ final class Database implements AutoCloseable {
                   wanted,
                   families));
       families.forEach(this::own);
+      Iterator<ColumnFamilyHandle> inOrder = families.iterator();
+      for (Family each : Family.values()) {
+        ColumnFamilyHandle handle = inOrder.next();
+        handles.put(each, handle);
+        ids.put(each, handle.getID());
+      }
+      late =
+          new LateRows(rocks, own(new WriteOptions().setDisableWAL(true)), () -> new RowBatch(ids));
       opened = true;
     } finally {
       if (!opened) {
         close();
       }
     }
-  }
-
-  private ColumnFamilyDescriptor family(String name, ColumnFamilyOptions options) {
-    return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), own(options));
   }
 
   private <T extends AbstractNativeReference> T own(T handle) {
@@ -97,24 +104,58 @@ final class Database implements AutoCloseable {
     return rocks;
   }
 
+  /** An empty batch for {@link #write}. */
+  RowBatch newBatch() {
+    return new RowBatch(ids);
+  }
+
+  /** Makes changes that the journal has; whoever asks for a family from now on finds them. */
+  void write(RowBatch rows) throws RocksDBException {
+    late.write(rows);
+  }
+
+  /** Has RocksDB put all that was written into tables. */
+  void writeTables(FlushOptions options) throws RocksDBException {
+    late.catchUp();
+    rocks.flush(options, families);
+  }
+
+  private ColumnFamilyHandle handle(Family family) {
+    return Objects.requireNonNull(handles.get(family));
+  }
+
   ColumnFamilyHandle meta() {
-    return families.get(0);
+    return handle(Family.META);
   }
 
   ColumnFamilyHandle replicas() {
-    return families.get(1);
+    return handle(Family.REPLICAS);
   }
 
-  ColumnFamilyHandle batches() {
-    return families.get(2);
+  /**
+   * To be asked for anew for each read: rows of it may be {@link LateRows late} until then. So it
+   * waits as a commit does, while RocksDB is behind with its tables.
+   *
+   * @throws RocksDBException that says nothing of damage: whatever RocksDB has, these are whole
+   */
+  ColumnFamilyHandle batches() throws RocksDBException {
+    try {
+      late.catchUp();
+    } catch (RocksDBException stopped) {
+      DamageNote.leave(store(), stopped);
+      RocksDBException behind = new RocksDBException("no rows are taken: " + stopped.getMessage());
+      behind.initCause(stopped);
+      throw behind;
+    }
+    return handle(Family.BATCHES);
   }
 
   ColumnFamilyHandle pieces() {
-    return families.get(3);
+    return handle(Family.PIECES);
   }
 
   ColumnFamilyHandle bulk() {
-    return families.get(4);
+    return handle(Family.BULK);
   }
 
   List<ColumnFamilyHandle> families() {

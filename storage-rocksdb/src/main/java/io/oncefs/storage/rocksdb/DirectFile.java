@@ -21,7 +21,14 @@ final class DirectFile {
 
   private static final int HUGE_PAGE_BYTES = 2 << 20;
 
+  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
+
   private DirectFile() {}
+
+  /** Fills the buffer with zeros up to a whole block. */
+  static ByteBuffer padded(ByteBuffer staging) {
+    return staging.put(ZEROS, 0, Math.floorMod(-staging.position(), BLOCK_BYTES));
+  }
 
   /**
    * A buffer to write from. The disk is told of every page it covers, so it is one huge page where

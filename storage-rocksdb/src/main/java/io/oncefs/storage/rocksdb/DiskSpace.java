@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDBException;
 
@@ -24,6 +25,12 @@ final class DiskSpace {
   /** Of the reserve, so much is kept as a file at most. */
   private static final long BALLAST_BYTES_MAX = 128 << 20;
 
+  /** With so much free, a few small units are written before the disk is asked again. */
+  private static final long PLENTY_BYTES = 1 << 30;
+
+  static final int UNASKED_UNITS_MAX = 32;
+  private static final long UNASKED_UNIT_BYTES_MAX = 64 << 10;
+
   private final Database database;
   private final Commits commits;
   private final BulkFiles files;
@@ -34,6 +41,7 @@ final class DiskSpace {
   private final long unflushedBytesMax;
   private final AtomicLong countedBytes = new AtomicLong();
   private final AtomicLong sinceCountBytes = new AtomicLong(RECOUNT_BYTES);
+  private final AtomicInteger unaskedUnitsLeft = new AtomicInteger();
   private volatile boolean compacting;
 
   /** For the store in this directory. */
@@ -58,10 +66,22 @@ final class DiskSpace {
   /** Claims room for a unit: for what goes into the journal, and for what goes into files. */
   void claim(long loggedBytes, long bulkBytes) throws StoreFull, StoreFailed {
     long needed = 2 * loggedBytes + bulkBytes;
-    if (needed > Math.min(usable() - unflushedBytesMax, capacityFree())) {
+    boolean fits =
+        (bulkBytes == 0 && letsPassUnasked(loggedBytes)) || needed <= askDisk() - unflushedBytesMax;
+    if (!fits || needed > capacityFree()) {
       claimExactly(needed);
     }
     sinceCountBytes.addAndGet(loggedBytes + bulkBytes);
+  }
+
+  /**
+   * To ask the disk is a system call for each append. Should others have filled it since, such a
+   * unit is like one that came just before they did: it overwrites blocks that are there.
+   */
+  private boolean letsPassUnasked(long loggedBytes) {
+    return loggedBytes <= UNASKED_UNIT_BYTES_MAX
+        && commits.journalRoomBytes() >= 4 * UNASKED_UNIT_BYTES_MAX
+        && unaskedUnitsLeft.getAndDecrement() > 0;
   }
 
   /**
@@ -149,12 +169,15 @@ final class DiskSpace {
   }
 
   private long diskFree() throws StoreFailed {
-    return usable() - unflushed();
+    return askDisk() - unflushed();
   }
 
-  private long usable() throws StoreFailed {
+  /** What appends may take of it; with plenty, the next few need not ask. */
+  private long askDisk() throws StoreFailed {
     try {
-      return disk.getUsableSpace() + ballast.bytes() - settings.reserveBytes();
+      long usable = disk.getUsableSpace() + ballast.bytes() - settings.reserveBytes();
+      unaskedUnitsLeft.set(usable - unflushedBytesMax >= PLENTY_BYTES ? UNASKED_UNITS_MAX : 0);
+      return usable;
     } catch (IOException unreadable) {
       throw new StoreFailed("the free space of the disk cannot be read", unreadable);
     }

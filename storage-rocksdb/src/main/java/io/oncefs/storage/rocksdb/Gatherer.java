@@ -14,7 +14,6 @@ import io.oncefs.storage.rocksdb.KeptChunk.Run;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -24,7 +23,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * ({@link BulkFiles}), and what is little to rows. All of it in rows would be merged again and
  * again, each time with all that open chunks have.
  *
- * <p>Only what is committed is gathered, and so never cut. What comes before a large unit becomes
- * rows: a run follows the last extent.
+ * <p>Only what is committed is gathered, and so never cut. What comes before a large unit goes to
+ * the file with that unit: a run follows the last extent.
  */
 final class Gatherer {
   private static final Logger LOG = LoggerFactory.getLogger(Gatherer.class);
@@ -95,20 +93,19 @@ final class Gatherer {
     return turns.readLock();
   }
 
-  /**
-   * What is kept of chunks that a unit writes to files of becomes rows before: what lies in a file
-   * has the order that it has in the chunk.
-   */
-  void before(Bulk bulk) throws RocksDBException {
-    for (List<Change.Append> each : bulk.chunks()) {
-      ChunkId chunk = each.get(0).chunk();
-      makeRows(chunk, Long.MAX_VALUE);
-      kept.release(chunk);
+  /** Has a unit take along what is kept of the chunks whose files it writes to. */
+  void sendAlong(Bulk bulk) {
+    for (ChunkId each : bulk.chunks()) {
+      KeptChunk there = kept.of(each);
+      if (there != null) {
+        bulk.takeAlong(each, there.unspilled(committedBytes(each)));
+      }
     }
   }
 
-  /** The unit is durable. */
-  void committed(WriteUnit unit) {
+  /** The unit is durable, and readers find what it took along. */
+  void committed(WriteUnit unit, Bulk bulk) {
+    bulk.chunks().forEach(kept::drop);
     for (Change each : unit.changes()) {
       if (each instanceof Change.Seal seal) {
         KeptChunk there = kept.of(seal.chunk());
@@ -181,8 +178,8 @@ final class Gatherer {
     Map<ChunkId, Run> runs = new LinkedHashMap<>();
     Scratch scratch = scratches.take();
     turns.writeLock().lock();
-    try (BulkWrites writes = files.begin();
-        WriteBatch batch = new WriteBatch()) {
+    try (BulkWrites writes = files.begin()) {
+      RowBatch batch = database.newBatch();
       while (!due.isEmpty() && runs.size() < CHUNKS_TOGETHER_MAX) {
         ChunkId chunk = due.remove();
         KeptChunk there = kept.of(chunk);
@@ -242,14 +239,13 @@ final class Gatherer {
     try {
       boolean more = there != null;
       while (there != null && more) {
-        try (WriteBatch rows = new WriteBatch()) {
-          Pieces.Sink sink = (place, piece) -> rows.put(database.pieces(), place, piece);
-          long done = there.spill(to, scratch, sink);
-          more = rows.count() > 0;
-          if (more) {
-            commits.writeRows(rows);
-            there.spilled(done);
-          }
+        RowBatch rows = database.newBatch();
+        long done =
+            there.spill(to, row -> rows.putPayload(chunk, row.offset(), row.payload(), scratch));
+        more = rows.count() > 0;
+        if (more) {
+          database.write(rows);
+          there.spilled(done);
         }
       }
     } finally {
@@ -257,14 +253,17 @@ final class Gatherer {
     }
   }
 
-  /** 0 if that cannot be read: its payload becomes rows. */
+  /** What no seal will cut; 0 if that cannot be read. */
   private long committedBytes(ChunkId chunk) {
     try {
       StoredReplica replica = states.replica(chunk);
+      if (replica != null && replica.phase() == StoredReplica.Phase.COPYING) {
+        return replica.prepared().length();
+      }
       Position committed = replica == null ? null : states.positionAt(chunk, replica.committed());
       return committed == null ? 0 : committed.length();
     } catch (ReadFailed | StoreDamaged unreadable) {
-      LOG.warn("small payload of {} is left where it is", chunk, unreadable);
+      LOG.warn("how much of {} is committed cannot be read", chunk, unreadable);
       return 0;
     }
   }
@@ -281,13 +280,13 @@ final class Gatherer {
   }
 
   /** An extent takes the place of the rows, once the batch is committed. */
-  private void move(ChunkId chunk, Run run, BulkWrites writes, WriteBatch batch, Scratch scratch)
-      throws RocksDBException, IOException {
+  private void move(ChunkId chunk, Run run, BulkWrites writes, RowBatch batch, Scratch scratch)
+      throws IOException {
     Extent extent = files.append(writes, chunk, run, scratch);
     byte[] place = Keys.place(chunk, run.offset());
-    batch.put(database.bulk(), place, extent.row(place));
+    batch.put(Family.BULK, place, extent.row(place));
     byte[] first = Keys.place(chunk, run.rowsFrom());
-    batch.deleteRange(database.pieces(), first, Keys.place(chunk, run.rowsTo()));
+    batch.deleteRange(Family.PIECES, first, Keys.place(chunk, run.rowsTo()));
   }
 
   /** To be said before the gate is shut, which waits for what is under way. */

@@ -42,6 +42,7 @@ final class Journal implements AutoCloseable {
   private final ByteBuffer staging = DirectFile.newStaging();
   private final AtomicLong bytes = new AtomicLong();
   private volatile int liveCount;
+  private volatile long roomBytes;
   private long names;
   private long lastNumber;
   private long nextSequence;
@@ -81,6 +82,12 @@ final class Journal implements AutoCloseable {
     }
     live.getLast().append(nextSequence, content, staging);
     nextSequence++;
+    roomBytes = live.getLast().roomBytes();
+  }
+
+  /** What was left of its segment behind the last batch; for any thread. */
+  long roomBytes() {
+    return roomBytes;
   }
 
   /** The number of the segment that is written to. */

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
-import org.rocksdb.RocksDBException;
 
 /**
  * Payload of one chunk in {@link KeptPayload}: bytes that follow each other. It also knows where
@@ -175,17 +175,46 @@ final class KeptChunk {
    * @return the byte before which RocksDB will have all, to be told to {@link #spilled} when it
    *     does
    */
-  synchronized long spill(long to, Scratch scratch, Pieces.Sink sink) throws RocksDBException {
+  synchronized long spill(long to, Consumer<Part> sink) {
     long done = spilledTo;
     long limit = Math.min(Math.min(to, end), spilledTo + SPILL_BYTES_MAX);
     for (int i = done < limit ? rowOf(done) : rowCount; i < rowCount && done < limit; i++) {
       long from = Math.max(rows[i], offset);
-      done = i + 1 < rowCount ? rows[i + 1] : end;
-      byte[] bytes = new byte[(int) (done - from)];
-      copy(from, bytes, 0, bytes.length);
-      Pieces.put(sink, chunk, from, Slice.of(bytes), scratch);
+      done = endOfRow(i);
+      sink.accept(new Part(from, copyOf(from, done)));
     }
     return done;
+  }
+
+  /** How many of its bytes RocksDB does not have. */
+  synchronized long unspilledBytes() {
+    return end - spilledTo;
+  }
+
+  /**
+   * A copy of what RocksDB does not have: what is committed in one part, the rest in the rows it
+   * came in, because a seal may cut between any of them.
+   *
+   * @param committed bytes of the chunk
+   */
+  synchronized List<Part> unspilled(long committed) {
+    List<Part> parts = new ArrayList<>();
+    for (long from = spilledTo; from < end; ) {
+      long to = from < committed ? Math.min(committed, end) : endOfRow(rowOf(from));
+      parts.add(new Part(from, copyOf(from, to)));
+      from = to;
+    }
+    return parts;
+  }
+
+  private long endOfRow(int row) {
+    return row + 1 < rowCount ? rows[row + 1] : end;
+  }
+
+  private Slice copyOf(long from, long to) {
+    byte[] bytes = new byte[(int) (to - from)];
+    copy(from, bytes, 0, bytes.length);
+    return Slice.of(bytes);
   }
 
   /** RocksDB has all before this byte. */

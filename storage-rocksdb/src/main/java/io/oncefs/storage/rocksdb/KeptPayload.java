@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The payload of small units: durable in the {@link Journal}, here for readers, and not in RocksDB.
  * Before that part of the journal is overwritten the {@link Gatherer} moves it to the chunks'
- * files, or to rows.
+ * files, or to rows, unless a large unit has taken it along ({@link Bulk}).
  *
  * <p>Payload that there is no memory for goes into rows at once, and so does what follows it, until
  * nothing of the chunk is kept any more. For any thread; of one chunk, one adds at a time.
@@ -56,7 +56,7 @@ final class KeptPayload {
     chunks.computeIfPresent(chunk, (id, there) -> there.release() ? null : there);
   }
 
-  /** Forgets a chunk that is not there any more. */
+  /** Forgets a chunk that is not there any more, or whose file and rows have all of it. */
   void drop(ChunkId chunk) {
     KeptChunk gone = chunks.remove(chunk);
     if (gone != null) {

@@ -163,7 +163,7 @@ final class OpenedDatabase implements AutoCloseable {
                   database.rocks().write(unlogged, batch);
                 }
               },
-              () -> database.rocks().flush(flush, database.families()),
+              () -> database.writeTables(flush),
               scarce);
     }
     return Journal.after(

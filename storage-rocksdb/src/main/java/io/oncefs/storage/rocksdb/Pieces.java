@@ -1,10 +1,8 @@
 package io.oncefs.storage.rocksdb;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.Slice;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
-import org.rocksdb.RocksDBException;
 
 /**
  * Payload as it is stored: cut into pieces, so that a small read of a large record need not fetch
@@ -24,21 +22,6 @@ final class Pieces {
   static final int STORED_BYTES_MAX = BYTES_MAX + CRC_BYTES;
 
   private Pieces() {}
-
-  /** Gives a batch's payload, which begins at this offset of the chunk, to {@code to}. */
-  static void put(Sink to, ChunkId chunk, long offset, Slice payload, Scratch scratch)
-      throws RocksDBException {
-    for (int done = 0; done < payload.length(); done += BYTES_MAX) {
-      int count = Math.min(BYTES_MAX, payload.length() - done);
-      int crc =
-          crc(chunk, offset + done, payload.array(), payload.arrayOffset() + done, count, scratch);
-      ByteBuffer key = scratch.key;
-      ByteBuffer value = scratch.value.clear();
-      value.put(payload.array(), payload.arrayOffset() + done, count);
-      value.putInt(crc).flip();
-      to.put(key, value);
-    }
-  }
 
   /** Of a piece that begins at this offset of the chunk. Leaves its key in the scratch. */
   static int crc(ChunkId chunk, long offset, byte[] bytes, int at, int count, Scratch scratch) {
@@ -63,7 +46,6 @@ final class Pieces {
     key.putLong(chunk.value()).putInt(Math.toIntExact(offset)).flip();
     scratch.crc.reset();
     scratch.crc.update(key);
-    key.rewind();
   }
 
   /** Whether the {@code stored} bytes from {@code at} on are an intact piece of this key. */
@@ -76,10 +58,5 @@ final class Pieces {
     crc.update(key, 0, key.length);
     crc.update(bytes, at, stored - CRC_BYTES);
     return ByteBuffer.wrap(bytes).getInt(end) == (int) crc.getValue();
-  }
-
-  /** Where pieces go; takes direct buffers. */
-  interface Sink {
-    void put(ByteBuffer key, ByteBuffer value) throws RocksDBException;
   }
 }

@@ -15,7 +15,6 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,7 +123,7 @@ final class Reclaimer implements AutoCloseable {
 
   private void writeTables() throws RocksDBException {
     try (FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
-      database.rocks().flush(flush, database.families());
+      database.writeTables(flush);
     }
   }
 
@@ -169,10 +168,11 @@ final class Reclaimer implements AutoCloseable {
 
   private void end(List<ChunkId> marked) throws StoreFailed, RocksDBException, IOException {
     noCommits.lock();
-    try (WriteBatch batch = new WriteBatch()) {
+    try {
+      RowBatch batch = database.newBatch();
       for (ChunkId each : marked) {
         if (!changedMeanwhile.contains(each)) {
-          batch.delete(database.meta(), Keys.erased(each.value()));
+          batch.delete(Family.META, Keys.erased(each.value()));
         }
       }
       commits.commit(batch);

@@ -31,7 +31,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /** The open store: checks, bounds and order around the database. */
 final class RocksChunkStore implements ChunkStore {
@@ -99,8 +98,7 @@ final class RocksChunkStore implements ChunkStore {
 
   @Override
   public void commit(WriteUnit unit) throws StoreFull, StoreFailed {
-    boolean raisesFloor = unit.changes().stream().anyMatch(Change.RaiseFloor.class::isInstance);
-    Lock turn = raisesFloor ? commitLock.writeLock() : commitLock.readLock();
+    Lock turn = unit.raisesFloor() ? commitLock.writeLock() : commitLock.readLock();
     opened.commits().awaitTables();
     gate.enter();
     turn.lock();
@@ -124,7 +122,7 @@ final class RocksChunkStore implements ChunkStore {
   }
 
   private void write(WriteUnit unit, UnitPlan plan) throws StoreFull, StoreFailed {
-    Bulk bulk = Bulk.of(unit, plan);
+    Bulk bulk = Bulk.of(unit, plan, kept);
     if (bulk.isEmpty() && !plan.erasesAny()) {
       write(unit, plan, bulk);
       return;
@@ -140,25 +138,28 @@ final class RocksChunkStore implements ChunkStore {
 
   private void write(WriteUnit unit, UnitPlan plan, Bulk bulk) throws StoreFull, StoreFailed {
     Scratch scratch = scratches.take();
-    try (WriteBatch batch = new WriteBatch()) {
-      files.place(bulk, scratch);
+    try {
+      // Room for what goes along was claimed when it came.
+      long bulkBytes = bulk.payloadBytes();
+      gatherer.sendAlong(bulk);
+      RowBatch batch = database.newBatch();
       UnitEncoder encoder = new UnitEncoder(database, batch, bulk, scratch);
       encoder.encode(unit, plan);
+      encoder.place(files);
       if (batch.count() == 0) {
         return;
       }
       long bytes = encoder.bytes();
       if (unit.needsSpace()) {
-        space.claim(bytes, bulk.payloadBytes());
+        space.claim(bytes, bulkBytes);
       } else {
         space.ensureReserved();
       }
-      gatherer.before(bulk);
       files.write(bulk, scratch);
       opened.commits().commit(batch, encoder.logged(), () -> encoder.keep(kept));
       cutFiles(unit, plan);
-      gatherer.committed(unit);
-      statistics.committed(bytes + bulk.payloadBytes());
+      gatherer.committed(unit, bulk);
+      statistics.committed(bytes + bulkBytes);
     } catch (StoreFull | StoreFailed nothingWritten) {
       throw nothingWritten;
     } catch (RocksDBException | IOException failed) {

@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Buffers one thread works in while it encodes a unit or reads bytes. */
 final class Scratch {
-  /** Direct, because RocksDB takes no other buffers. */
-  final ByteBuffer key = ByteBuffer.allocateDirect(Keys.PLACE_BYTES);
+  final ByteBuffer key = ByteBuffer.allocate(Keys.PLACE_BYTES);
 
+  /** Direct: files are read into it. */
   final ByteBuffer value = ByteBuffer.allocateDirect(Pieces.STORED_BYTES_MAX);
+
   final byte[] piece = new byte[Pieces.STORED_BYTES_MAX];
   final byte[] place = new byte[Keys.PLACE_BYTES];
   final CRC32C crc = new CRC32C();

@@ -183,7 +183,11 @@ final class Segment implements AutoCloseable {
   }
 
   boolean hasRoomFor(int content) {
-    return end + recordBytes(content) <= size;
+    return recordBytes(content) <= roomBytes();
+  }
+
+  long roomBytes() {
+    return size - end;
   }
 
   /**
@@ -211,10 +215,7 @@ final class Segment implements AutoCloseable {
         out.clear();
       }
     }
-    while (out.position() % BLOCK_BYTES != 0) {
-      out.put((byte) 0);
-    }
-    writeAll(records, out.flip(), at);
+    writeAll(records, DirectFile.padded(out).flip(), at);
     if (direct == null) {
       file.force(false);
     }

@@ -92,11 +92,21 @@ record Tuning(long memoryBytes) {
         .setStatsPersistPeriodSec(0);
   }
 
-  ColumnFamilyOptions meta(Cache cache) {
+  ColumnFamilyOptions of(Family family, Cache cache) {
+    return switch (family) {
+      case META -> meta(cache);
+      case REPLICAS -> replicas(cache);
+      case BATCHES -> batches(cache);
+      case PIECES -> pieces(cache);
+      case BULK -> bulk(cache);
+    };
+  }
+
+  private ColumnFamilyOptions meta(Cache cache) {
     return family(cache, 256 << 10);
   }
 
-  ColumnFamilyOptions replicas(Cache cache) {
+  private ColumnFamilyOptions replicas(Cache cache) {
     return family(cache, Math.min(8 * MIB, memoryBytes / 64));
   }
 
@@ -104,14 +114,14 @@ record Tuning(long memoryBytes) {
    * Open chunks grow at their ends, so every merge writes again what all of them have: there are
    * few merges, and reads of these rows, which are rare, look into more tables.
    */
-  ColumnFamilyOptions batches(Cache cache) {
+  private ColumnFamilyOptions batches(Cache cache) {
     return family(cache, Math.min(32 * MIB, memoryBytes / 16))
         .setLevel0FileNumCompactionTrigger(12)
         .setLevel0SlowdownWritesTrigger(40)
         .setLevel0StopWritesTrigger(60);
   }
 
-  ColumnFamilyOptions pieces(Cache cache) {
+  private ColumnFamilyOptions pieces(Cache cache) {
     return family(cache, Math.min(32 * MIB, memoryBytes / 16))
         .setEnableBlobFiles(true)
         .setMinBlobSize(BLOB_BYTES_MIN)
@@ -123,7 +133,7 @@ record Tuning(long memoryBytes) {
   }
 
   /** Rows that say where payload lies: a few hundred bytes for each mebibyte. */
-  ColumnFamilyOptions bulk(Cache cache) {
+  private ColumnFamilyOptions bulk(Cache cache) {
     return family(cache, Math.min(4 * MIB, memoryBytes / 64));
   }
 

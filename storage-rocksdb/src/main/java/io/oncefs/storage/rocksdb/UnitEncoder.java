@@ -9,14 +9,13 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FirstBatch;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
  * Turns a unit into one batch of RocksDB, and into what the journal has of it: that, and payload
@@ -26,20 +25,20 @@ final class UnitEncoder {
   private static final byte[] NOTHING = {};
 
   private final Database database;
-  private final WriteBatch batch;
+  private final RowBatch batch;
   private final Scratch scratch;
   private final Bulk bulk;
   private final List<Change.Append> small = new ArrayList<>();
   private final Set<@Nullable ChunkId> erased = new HashSet<>();
 
-  UnitEncoder(Database database, WriteBatch batch, Bulk bulk, Scratch scratch) {
+  UnitEncoder(Database database, RowBatch batch, Bulk bulk, Scratch scratch) {
     this.database = database;
     this.batch = batch;
     this.bulk = bulk;
     this.scratch = scratch;
   }
 
-  void encode(WriteUnit unit, UnitPlan plan) throws RocksDBException {
+  void encode(WriteUnit unit, UnitPlan plan) {
     if (plan.erasesAny()) {
       unit.changes().stream().filter(plan::erases).map(Change::chunkOf).forEach(erased::add);
     }
@@ -51,7 +50,7 @@ final class UnitEncoder {
     }
   }
 
-  private void encode(Change change, UnitPlan plan) throws RocksDBException {
+  private void encode(Change change, UnitPlan plan) {
     if (change instanceof Change.Append append) {
       append(append);
     } else if (change instanceof Change.Create create) {
@@ -62,97 +61,119 @@ final class UnitEncoder {
       erase(seal.chunk(), seal.at());
     } else if (change instanceof Change.Drop drop && plan.erases(drop)) {
       erase(drop.chunk(), Position.ZERO);
-      batch.delete(database.replicas(), Keys.description(drop.chunk()));
+      batch.delete(Family.REPLICAS, Keys.description(drop.chunk()));
     } else if (change instanceof Change.RaiseFloor) {
-      batch.put(database.meta(), Keys.FLOOR, MetaRows.number(Keys.FLOOR, plan.floor()));
+      batch.put(Family.META, Keys.FLOOR, MetaRows.number(Keys.FLOOR, plan.floor()));
     }
   }
 
-  private void create(FirstBatch first, Position after, StateRow life) throws RocksDBException {
+  private void create(FirstBatch first, Position after, StateRow life) {
     ChunkId chunk = first.chunk().chunk();
     byte[] key = Keys.description(chunk);
-    batch.put(database.replicas(), key, DescriptionRow.row(key, first.chunk()));
+    batch.put(Family.REPLICAS, key, DescriptionRow.row(key, first.chunk()));
     byte[] state = Keys.state(chunk);
-    batch.put(database.replicas(), state, life.row(state));
+    batch.put(Family.REPLICAS, state, life.row(state));
     if (life.phase() == Phase.COPYING) {
-      batch.delete(database.meta(), Keys.withoutDescription(chunk.value()));
+      batch.delete(Family.META, Keys.withoutDescription(chunk.value()));
     }
     byte[] table = Keys.place(chunk, 0);
-    batch.put(database.batches(), table, new WriterTableRow(first.writers(), after).row(table));
+    batch.put(Family.BATCHES, table, new WriterTableRow(first.writers(), after).row(table));
   }
 
-  private void append(Change.Append change) throws RocksDBException {
+  private void append(Change.Append change) {
     byte[] key = Keys.place(change.chunk(), change.before().lsn());
     BatchRow row =
         new BatchRow(change.before(), change.after(), change.committed(), change.batch().records());
-    batch.put(database.batches(), key, row.row(key));
-    if (bulk.holds(change)) {
-      Extent extent = bulk.extentOf(change);
-      if (extent != null) {
-        byte[] place = Keys.place(change.chunk(), change.before().length());
-        batch.put(database.bulk(), place, extent.row(place));
-      }
-    } else if (erased.contains(change.chunk())) {
+    batch.put(Family.BATCHES, key, row.row(key));
+    if (bulk.chunks().contains(change.chunk())) {
+      return;
+    }
+    if (erased.contains(change.chunk())) {
       // In order, between what erases and what does not.
-      rows(change);
+      putPayload(batch, change);
     } else {
       small.add(change);
     }
   }
 
-  private void rows(Change.Append change) throws RocksDBException {
-    Pieces.put(
-        (place, piece) -> batch.put(database.pieces(), place, piece),
-        change.chunk(),
-        change.before().length(),
-        change.batch().payload(),
-        scratch);
+  /** Adds the rows that say where in their files the parts of the bulk will lie. */
+  void place(BulkFiles files) throws IOException {
+    for (ChunkId chunk : bulk.chunks()) {
+      long position = files.end(chunk);
+      for (Part each : bulk.partsOf(chunk)) {
+        Extent extent = Extent.of(chunk, each.offset(), each.payload(), position, scratch);
+        byte[] place = Keys.place(chunk, each.offset());
+        batch.put(Family.BULK, place, extent.row(place));
+        position = extent.end();
+      }
+    }
+  }
+
+  private void putPayload(RowBatch to, Change.Append change) {
+    to.putPayload(change.chunk(), change.before().length(), change.batch().payload(), scratch);
   }
 
   /** Of the whole unit, but for what lies in files. */
   long bytes() {
-    return batch.getDataSize()
-        + small.stream().mapToLong(each -> each.batch().payload().length()).sum();
+    long bytes = batch.size();
+    for (Change.Append each : small) {
+      bytes += each.batch().payload().length();
+    }
+    return bytes;
   }
 
-  /** What the journal gets: small payload, too. */
-  Slice logged() throws RocksDBException {
-    List<Slice> payloads = small.stream().map(each -> each.batch().payload()).toList();
-    LoggedBatch logged = new LoggedBatch(batch.data(), database.pieces().getID(), payloads);
+  /**
+   * What the journal gets, and a start gives to RocksDB: small payload, too. So a start makes rows
+   * of what this unit takes along, which a running RocksDB never has; here they are deleted again.
+   */
+  Slice logged() {
+    long room = batch.size();
     for (Change.Append each : small) {
-      logged.add(each.chunk(), each.before().length(), each.batch().payload(), scratch);
+      room += RowBatch.bytesFor(each.batch().payload());
+    }
+    RowBatch logged = database.newBatch();
+    logged.makeRoom(room);
+    for (Map.Entry<ChunkId, List<Part>> each : bulk.along().entrySet()) {
+      List<Part> parts = each.getValue();
+      byte[] from = Keys.place(each.getKey(), parts.get(0).offset());
+      logged.deleteRange(
+          Family.PIECES, from, Keys.place(each.getKey(), parts.get(parts.size() - 1).end()));
+    }
+    logged.addAll(batch);
+    for (Change.Append each : small) {
+      putPayload(logged, each);
     }
     return logged.bytes();
   }
 
   /** Has small payload kept, or makes it part of the batch. */
-  void keep(KeptPayload kept) throws RocksDBException {
+  void keep(KeptPayload kept) {
     for (Change.Append each : small) {
       if (!kept.add(each.chunk(), each.before().length(), each.batch().payload())) {
-        rows(each);
+        putPayload(batch, each);
       }
     }
   }
 
   /** All batches at or above the position go. */
-  private void erase(ChunkId chunk, Position at) throws RocksDBException {
+  private void erase(ChunkId chunk, Position at) {
     byte[] end = Keys.end(chunk);
-    batch.deleteRange(database.batches(), Keys.place(chunk, at.lsn()), end);
-    batch.deleteRange(database.pieces(), Keys.place(chunk, at.length()), end);
-    batch.deleteRange(database.bulk(), Keys.place(chunk, at.length()), end);
-    batch.put(database.meta(), Keys.erased(chunk.value()), NOTHING);
+    batch.deleteRange(Family.BATCHES, Keys.place(chunk, at.lsn()), end);
+    batch.deleteRange(Family.PIECES, Keys.place(chunk, at.length()), end);
+    batch.deleteRange(Family.BULK, Keys.place(chunk, at.length()), end);
+    batch.put(Family.META, Keys.erased(chunk.value()), NOTHING);
   }
 
-  private void settle(ChunkId chunk, @Nullable StoredReplica outcome) throws RocksDBException {
+  private void settle(ChunkId chunk, @Nullable StoredReplica outcome) {
     if (outcome == null) {
-      batch.delete(database.replicas(), Keys.description(chunk));
-      batch.delete(database.replicas(), Keys.state(chunk));
-      batch.delete(database.meta(), Keys.withoutDescription(chunk.value()));
+      batch.delete(Family.REPLICAS, Keys.description(chunk));
+      batch.delete(Family.REPLICAS, Keys.state(chunk));
+      batch.delete(Family.META, Keys.withoutDescription(chunk.value()));
     } else if (!outcome.phase().grows()) {
       byte[] key = Keys.state(chunk);
-      batch.put(database.replicas(), key, StateRow.of(outcome).row(key));
+      batch.put(Family.REPLICAS, key, StateRow.of(outcome).row(key));
       if (outcome.description() == null) {
-        batch.put(database.meta(), Keys.withoutDescription(chunk.value()), NOTHING);
+        batch.put(Family.META, Keys.withoutDescription(chunk.value()), NOTHING);
       }
     }
   }

@@ -1,15 +1,23 @@
 package io.oncefs.storage.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
+import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreSettings;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksIterator;
 
 /** Units that go around the journal. */
 class BulkTest {
@@ -59,6 +67,117 @@ class BulkTest {
   }
 
   @Test
+  void smallUnitsBeforeALargeOneGoToTheFileWithIt() throws Exception {
+    ChunkScript script = new ChunkScript(1);
+    rig.commit(script.create());
+    for (int i = 0; i < 3; i++) {
+      rig.commit(script.append(5));
+      rig.commit(script.append(70_000));
+      rig.commit(script.append(MIB - 70_005));
+    }
+
+    assertEquals(3 * MIB, rig.bulkBytes());
+    rig.assertReadsAnywhere(script);
+    rig.crash();
+    rig.assertReadsAnywhere(script);
+  }
+
+  @Test
+  void whatWentAlongUncommittedCanStillBeCut() throws Exception {
+    ChunkScript script = new ChunkScript(1);
+    rig.commit(script.create());
+    rig.commit(uncommitted(script.append(8_192)), uncommitted(script.append(50_000)));
+    rig.commit(uncommitted(script.append(MIB)));
+
+    rig.commit(script.sealAt(2));
+
+    assertEquals(8_192, rig.bulkBytes());
+    assertEquals(0, rig.store().read(script.chunk(), 8_192, 9_000, MIB).length());
+    rig.assertReadsAnywhere(script);
+    rig.crash();
+    rig.assertReadsAnywhere(script);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5})
+  void behindWhatIsCommittedASealAfterACrashMayCutAnywhere(int lsn) throws Exception {
+    ChunkScript script = new ChunkScript(1);
+    rig.commit(script.create());
+    for (int bytes : new int[] {100, 20_000, 30_000, 7, MIB}) {
+      Change.Append next = script.append(bytes);
+      rig.commit(committedUpTo(Math.min(3, next.before().lsn()), next));
+    }
+    rig.crash();
+
+    rig.commit(script.sealAt(lsn));
+
+    assertEquals(BulkFiles.wholeBlocks(script.position().length()), rig.bulkBytes());
+    rig.assertReadsAnywhere(script);
+  }
+
+  @Test
+  void aStartLeavesNoRowsOfWhatWentAlong() throws Exception {
+    ChunkScript script = new ChunkScript(1);
+    rig.commit(script.create(), script.append(70_000));
+    rig.commit(script.append(MIB));
+    rig.crash();
+    rig.close();
+
+    try (OpenedDatabase opened = OpenedDatabase.open(rig.directory(), StoreRig.SETTINGS);
+        RocksIterator rows = opened.database().rocks().newIterator(opened.database().pieces())) {
+      rows.seekToFirst();
+      assertFalse(rows.isValid());
+    }
+  }
+
+  /** Memory for payload ran out in between: those rows are all there is of their bytes. */
+  @Test
+  void rowsBetweenWhatWentAlongAndTheLargeUnitOutlastAStart() throws Exception {
+    ChunkScript script = new ChunkScript(1);
+    rig.commit(script.create(), script.append(70_000));
+    List<Change> crowd = new ArrayList<>();
+    for (int chunk = 2; chunk < 300; chunk++) {
+      ChunkScript other = new ChunkScript(chunk);
+      crowd.addAll(List.of(other.create(), other.append(1)));
+    }
+    rig.commit(crowd.toArray(Change[]::new));
+    rig.commit(script.append(50_000));
+
+    rig.commit(script.append(MIB));
+
+    assertEquals(BulkFiles.wholeBlocks(70_000 + MIB), rig.bulkBytes());
+    rig.assertReadsAnywhere(script);
+    rig.crash();
+    rig.assertReadsAnywhere(script);
+  }
+
+  private static Change committedUpTo(long lsn, Change.Append append) {
+    return new Change.Append(append.chunk(), append.before(), append.batch(), append.after(), lsn);
+  }
+
+  private static Change uncommitted(Change.Append append) {
+    return committedUpTo(1, append);
+  }
+
+  @Test
+  void aLargeUnitThatWouldTakeTooMuchAlongStaysInTheJournal() throws Exception {
+    rig.close();
+    rig = new StoreToCrash(temporary.resolve("roomy"), new StoreSettings(256 * MIB, 4 * MIB, 0));
+    ChunkScript script = new ChunkScript(1);
+    rig.commit(script.create());
+    while (script.position().length() <= Bulk.ALONG_BYTES_MAX) {
+      rig.commit(script.append(200_000));
+    }
+
+    rig.commit(script.append(MIB));
+
+    assertEquals(0, rig.bulkBytes());
+    rig.assertReadsAnywhere(script);
+    rig.crash();
+    rig.assertReadsAnywhere(script);
+  }
+
+  @Test
   void aCutWithinAChunksFile() throws Exception {
     ChunkScript script = new ChunkScript(1);
     rig.commit(script.create(), script.append(MIB), script.append(MIB), script.append(MIB));
@@ -78,7 +197,7 @@ class BulkTest {
     rig.commit(script.create(), script.append(2 * MIB));
     rig.commit(script.append(9));
     rig.commit(script.append(3 * MIB));
-    assertEquals(5 * MIB, rig.bulkBytes());
+    assertEquals(BulkFiles.wholeBlocks(5 * MIB + 9), rig.bulkBytes());
     rig.crash(image -> JournalImage.of(image).dropLast());
     assertEquals(2 * MIB, rig.bulkBytes(), "what no unit refers to is given back");
     ChunkScript known = new ChunkScript(1);

@@ -1,6 +1,7 @@
 package io.oncefs.storage.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /** What a failure of the disk leaves behind. */
 class CommitsTest {
@@ -81,6 +82,29 @@ class CommitsTest {
     }
   }
 
+  @Test
+  void whenAReaderHasMetAStoppedRocksDbTheNextCommitFails() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
+      Path store = disk.path().resolve("store");
+      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
+      try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS);
+          FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
+        opened.commits().beforeTables(() -> {});
+        for (int i = 0; i < 16; i++) {
+          logMore(opened, i);
+        }
+        disk.fill();
+        assertThrows(RocksDBException.class, () -> opened.database().writeTables(awaited));
+        put(opened, 98, 10);
+
+        RocksDBException unread = assertThrows(RocksDBException.class, opened.database()::batches);
+
+        assertFalse(Unreadable.isDamage(unread));
+        assertThrows(RocksDBException.class, () -> put(opened, 99, 10));
+      }
+    }
+  }
+
   /** Who watches the server asks when the disk hangs, too. */
   @Test
   void statisticsDoNotWaitForAWrite() throws Exception {
@@ -90,7 +114,7 @@ class CommitsTest {
       CompletableFuture<Void> begun = new CompletableFuture<>();
       CompletableFuture<Void> answered = new CompletableFuture<>();
       CompletableFuture<Void> writing =
-          CompletableFuture.runAsync(() -> commitSlowly(opened.commits(), begun, answered));
+          CompletableFuture.runAsync(() -> commitSlowly(opened, begun, answered));
       begun.join();
       try {
         assertTimeoutPreemptively(
@@ -104,15 +128,17 @@ class CommitsTest {
   }
 
   private static void commitSlowly(
-      Commits commits, CompletableFuture<Void> begun, CompletableFuture<Void> end) {
-    try (WriteBatch batch = new WriteBatch()) {
-      commits.commit(
-          batch,
-          Slice.of(new byte[1]),
-          () -> {
-            begun.complete(null);
-            end.join();
-          });
+      OpenedDatabase opened, CompletableFuture<Void> begun, CompletableFuture<Void> end) {
+    try {
+      opened
+          .commits()
+          .commit(
+              opened.database().newBatch(),
+              Slice.of(new byte[1]),
+              () -> {
+                begun.complete(null);
+                end.join();
+              });
     } catch (RocksDBException | IOException failed) {
       throw new AssertionError(failed);
     }
@@ -120,12 +146,11 @@ class CommitsTest {
 
   /** A batch that takes more of the journal than of tables, as small ones do. */
   private static void logMore(OpenedDatabase opened, int number) throws Exception {
-    try (WriteBatch batch = new WriteBatch()) {
-      // Less than RocksDB writes to tables on its own, and more than its old log gives free.
-      batch.put(opened.database().batches(), key(number), new byte[55_000]);
-      batch.put(opened.database().pieces(), key(number), new byte[55_000]);
-      opened.commits().commit(batch, Slice.of(new byte[BATCH_BYTES]), () -> {});
-    }
+    RowBatch batch = opened.database().newBatch();
+    // Less than RocksDB writes to tables on its own, and more than its old log gives free.
+    batch.put(Family.BATCHES, key(number), new byte[55_000]);
+    batch.put(Family.PIECES, key(number), new byte[55_000]);
+    opened.commits().commit(batch, Slice.of(new byte[BATCH_BYTES]), () -> {});
   }
 
   private static byte[] key(int number) {
@@ -134,9 +159,13 @@ class CommitsTest {
 
   private static void put(OpenedDatabase opened, int number)
       throws StoreFailed, RocksDBException, IOException {
-    try (WriteBatch batch = new WriteBatch()) {
-      batch.put(opened.database().batches(), key(number), new byte[BATCH_BYTES]);
-      opened.commits().commit(batch);
-    }
+    put(opened, number, BATCH_BYTES);
+  }
+
+  private static void put(OpenedDatabase opened, int number, int bytes)
+      throws StoreFailed, RocksDBException, IOException {
+    RowBatch batch = opened.database().newBatch();
+    batch.put(Family.BATCHES, key(number), new byte[bytes]);
+    opened.commits().commit(batch);
   }
 }

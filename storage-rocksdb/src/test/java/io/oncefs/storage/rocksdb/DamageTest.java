@@ -91,6 +91,9 @@ class DamageTest {
 
   @Test
   void aFlippedBitInATableOrBlobFileNeverShows() throws Exception {
+    // A start makes rows and blobs of the small payload that is in the journal only.
+    running.close();
+    running = provider.open(directory(), StoreRig.SETTINGS);
     flush();
     flipBits(".sst", 30);
     flipBits(".blob", 20);

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.WriteBatch;
 
 /** Another program fills the disk to the last byte, on a small disk of its own. */
 class FullDiskTest {
@@ -73,6 +72,33 @@ class FullDiskTest {
     }
     try (ChunkStore store = provider.open(directory, SETTINGS)) {
       assertEquals(length, ChunkScript.readAll(store, script.chunk(), length).length);
+    }
+  }
+
+  /** While it had plenty, it was not asked for each of them. */
+  @Test
+  void smallAppendsAreSoonRefusedWhenALargeDiskIsFullAtOnce() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(temporary, 1_500)) {
+      RocksStoreProvider provider = new RocksStoreProvider();
+      Path directory = disk.path().resolve("store");
+      provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+      ChunkScript script = new ChunkScript(1);
+      try (ChunkStore store = provider.open(directory, SETTINGS)) {
+        growBallast(store, directory);
+        store.commit(StoreRig.unit(script.create()));
+        disk.fill();
+        store.commit(StoreRig.unit(script.append(1_000)));
+
+        assertThrows(
+            StoreFull.class,
+            () -> {
+              for (int i = 0; i < DiskSpace.UNASKED_UNITS_MAX; i++) {
+                store.commit(StoreRig.unit(script.append(1_000)));
+              }
+            });
+        long length = store.replica(script.chunk()).prepared().length();
+        assertEquals(length, ChunkScript.readAll(store, script.chunk(), length).length);
+      }
     }
   }
 
@@ -201,12 +227,11 @@ class FullDiskTest {
       Commits commits = opened.commits();
       commits.beforeTables(() -> {});
       while (commits.journalSegments() <= 4) {
-        try (WriteBatch batch = new WriteBatch()) {
-          for (int i = 0; i < 100; i++, rows++) {
-            batch.put(opened.database().pieces(), key(rows), row(rows));
-          }
-          commits.commit(batch);
+        RowBatch batch = opened.database().newBatch();
+        for (int i = 0; i < 100; i++, rows++) {
+          batch.put(Family.PIECES, key(rows), row(rows));
         }
+        commits.commit(batch);
       }
     }
     return rows;

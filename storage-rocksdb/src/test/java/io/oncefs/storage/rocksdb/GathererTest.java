@@ -204,7 +204,7 @@ class GathererTest {
       append(3_000);
       int which = random.nextInt(CHUNKS);
       if (random.nextInt(100) == 0) {
-        // Goes to the file at once, and what was kept before it to rows.
+        // Goes to the file at once, with what was kept before it.
         rig.commit(scripts.get(which).append((int) Bulk.BYTES_MIN));
       }
       synchronized (seen) {

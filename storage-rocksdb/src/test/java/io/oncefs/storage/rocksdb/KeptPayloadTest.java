@@ -11,23 +11,20 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.storage.rocksdb.KeptChunk.Run;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.rocksdb.RocksDBException;
 
 /** What is kept is read as it came, until files or rows have it, and none of it is missed there. */
 class KeptPayloadTest {
   private static final ChunkId CHUNK = new ChunkId(7);
   private static final int BLOCK = BlockPool.BLOCK_BYTES;
 
-  private final Scratch scratch = new Scratch();
-
   /** A chunk as the kept payload, its file and its rows have it. */
-  private final class Chunk {
+  private static final class Chunk {
+    final Scratch scratch = new Scratch();
     private final KeptPayload kept = new KeptPayload(64 * BLOCK);
     private final Random random;
     private final ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -73,20 +70,18 @@ class KeptPayloadTest {
       there.moved(run);
     }
 
-    void spill() throws RocksDBException {
+    void spill() {
       KeptChunk there = kept.of(CHUNK);
       if (there != null) {
-        long done = there.spill(Long.MAX_VALUE, scratch, this::addRow);
+        long done = there.spill(Long.MAX_VALUE, this::addRow);
         there.spilled(done);
         kept.release(CHUNK);
         assertEquals(done == there.end(), kept.of(CHUNK) == null);
       }
     }
 
-    private void addRow(ByteBuffer place, ByteBuffer piece) {
-      byte[] bytes = new byte[piece.remaining() - Pieces.CRC_BYTES];
-      piece.duplicate().get(bytes);
-      rows.put((long) place.getInt(Long.BYTES), bytes);
+    private void addRow(Part row) {
+      rows.put(row.offset(), row.payload().toBytes());
     }
 
     /** Every byte from one on, looked for as readers do. */
@@ -156,10 +151,7 @@ class KeptPayloadTest {
     assertEquals(1, there.fullBefore(Long.MAX_VALUE));
     assertFalse(kept.add(CHUNK, 20_000, Slice.of(new byte[1_000])));
     long[] spilled = {0};
-    there.spill(
-        Long.MAX_VALUE,
-        scratch,
-        (place, piece) -> spilled[0] += piece.remaining() - Pieces.CRC_BYTES);
+    there.spill(Long.MAX_VALUE, row -> spilled[0] += row.payload().length());
     assertEquals(20_000, spilled[0]);
     kept.release(CHUNK);
     assertNotNull(kept.of(CHUNK), "rows do not have it yet");

@@ -125,8 +125,9 @@ class LenderTest {
     readOnce(0);
     assertNull(lend(0, 70_000, 70_000));
     commit(script.append(MIB));
+    commit(script.append(50_000));
     readOnce(70_000);
-    assertNull(lend(9, 70_000 + MIB, MIB));
+    assertNull(lend(70_000 + MIB, 120_000 + MIB, MIB));
     assertNull(lend(70_000, 70_000, MIB));
     try (FileRun run = lend(70_000, 70_000 + MIB, MIB)) {
       assertLends(70_000, MIB, run);

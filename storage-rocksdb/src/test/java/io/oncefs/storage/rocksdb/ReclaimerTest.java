@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.WriteBatch;
 
 class ReclaimerTest {
   private static final StoreSettings SETTINGS = new StoreSettings(0, 0, 0);
@@ -44,10 +43,9 @@ class ReclaimerTest {
   }
 
   private static void mark(OpenedDatabase opened, ChunkId chunk) throws Exception {
-    try (WriteBatch batch = new WriteBatch()) {
-      batch.put(opened.database().meta(), Keys.erased(chunk.value()), new byte[0]);
-      opened.commits().commit(batch);
-    }
+    RowBatch batch = opened.database().newBatch();
+    batch.put(Family.META, Keys.erased(chunk.value()), new byte[0]);
+    opened.commits().commit(batch);
   }
 
   private static boolean isMarked(OpenedDatabase opened, ChunkId chunk) throws Exception {

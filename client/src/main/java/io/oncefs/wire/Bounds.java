@@ -1,6 +1,8 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.Limits;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 
@@ -49,7 +51,11 @@ final class Bounds {
   static <M, V> List<V> list(
       int minimum, int maximum, String what, List<M> elements, Function<M, V> conversion) {
     within(minimum, maximum, "number of " + what, elements.size());
-    return elements.stream().map(conversion).toList();
+    List<V> converted = new ArrayList<>(elements.size());
+    for (M each : elements) {
+      converted.add(conversion.apply(each));
+    }
+    return Collections.unmodifiableList(converted);
   }
 
   static String text(int bytesMax, String what, String text) {

@@ -122,11 +122,10 @@ final class Prepares {
     int payloadMax = Math.max(Limits.BATCH_BYTES_MAX, Limits.RECORD_BYTES_MAX);
     Bounds.within(0, payloadMax, "bytes of batch.payload", batch.getPayload().size());
     Slice payload = Bytes.read(batch.getPayload());
-    long claimed =
-        records.stream()
-            .filter(record -> record.kind() == RecordKind.APPEND)
-            .mapToLong(IdempotencyRecord::length)
-            .sum();
+    long claimed = 0;
+    for (IdempotencyRecord each : records) {
+      claimed += each.kind() == RecordKind.APPEND ? each.length() : 0;
+    }
     Bounds.within(payload.length(), payload.length(), "sum of the records' lengths", claimed);
     return new Batch(records, payload);
   }

@@ -131,6 +131,7 @@ final class Endpoint {
           .disableServiceConfigLookUp()
           .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
           .withOption(ChannelOption.TCP_NODELAY, true)
+          .withOption(ChannelOption.ALLOCATOR, Buffers.POOL)
           .flowControlWindow(FLOW_WINDOW_BYTES)
           .maxInboundMessageSize(answerBytesMax)
           .maxInboundMetadataSize(METADATA_BYTES_MAX)

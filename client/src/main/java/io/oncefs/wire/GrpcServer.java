@@ -129,6 +129,8 @@ public final class GrpcServer implements AutoCloseable {
         .directExecutor()
         .withOption(ChannelOption.SO_REUSEADDR, true)
         .withChildOption(ChannelOption.TCP_NODELAY, true)
+        .withChildOption(ChannelOption.ALLOCATOR, Buffers.POOL)
+        .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, Buffers.forRequests())
         // None: a small message could become a huge one.
         .decompressorRegistry(DecompressorRegistry.emptyInstance())
         .addStreamTracerFactory(Arrivals.FACTORY)

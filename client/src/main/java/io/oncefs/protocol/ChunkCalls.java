@@ -21,4 +21,14 @@ public interface ChunkCalls {
   default void afterReading(Runnable task) {
     task.run();
   }
+
+  /**
+   * Has a thread that sends run the task soon, never within this method: calls that it makes wake
+   * no other one, if their connections are that thread's. The task must not wait for anything.
+   *
+   * @return false if there is no such thread; the task will not run then
+   */
+  default boolean runOnSender(Runnable task) {
+    return false;
+  }
 }

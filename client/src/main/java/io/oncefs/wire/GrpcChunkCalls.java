@@ -92,6 +92,11 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
     network.afterReading(task);
   }
 
+  @Override
+  public boolean runOnSender(Runnable task) {
+    return network.run(task);
+  }
+
   /** Breaks every connection at once: unanswered calls fail, and later ones find nothing. */
   @Override
   public void close() {

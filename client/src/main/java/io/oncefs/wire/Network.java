@@ -19,16 +19,19 @@ import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.DaemonPool;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all connections of a process share: two threads that move bytes and run handlers and
+ * What all connections of a process share: one or two threads that move bytes and run handlers and
  * listeners, one loop that watches deadlines and tells of failures, and a few threads that look up
  * names. Open one per process and close it last, after every server and client that uses it.
  */
 public final class Network implements AutoCloseable {
-  private static final int THREADS = 2;
+  /** With two processors a second one seldom runs beside the first, and has to be woken, too. */
+  private static final int THREADS = Runtime.getRuntime().availableProcessors() <= 2 ? 1 : 2;
+
   private static final int LOOKUP_THREADS_MAX = 4;
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
@@ -93,6 +96,16 @@ public final class Network implements AutoCloseable {
       task.run();
     } else {
       current.execute(() -> Outcomes.tell(host.faults(), task));
+    }
+  }
+
+  /** Soon, on one of its threads; false if they have ended. */
+  boolean run(Runnable task) {
+    try {
+      thread().execute(() -> Outcomes.tell(host.faults(), task));
+      return true;
+    } catch (RejectedExecutionException closed) {
+      return false;
     }
   }
 

@@ -141,6 +141,16 @@ class ChunkTransportTest {
   }
 
   @Test
+  void aTaskForTheSenderRunsOnANetworkThread() throws Exception {
+    CompletableFuture<String> ranOn = new CompletableFuture<>();
+
+    assertTrue(
+        loopback.chunkCalls.runOnSender(() -> ranOn.complete(Thread.currentThread().getName())));
+
+    assertTrue(await(ranOn).startsWith("oncefs-net-"), ranOn::toString);
+  }
+
+  @Test
   void callsOfOneLaneKeepTheirOrder() throws Exception {
     Queue<Long> heard = new ConcurrentLinkedQueue<>();
     int port =

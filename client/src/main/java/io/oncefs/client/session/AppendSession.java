@@ -68,7 +68,7 @@ public final class AppendSession {
     this.repeats = new Repeats(context, search, writer, recorded);
     this.resolving = new Resolving(context, tails, search, session, writer, this::step);
     this.flushes = new FlushWaits(context.loop());
-    this.asked = new AskedAppends(() -> context.loop().execute(this::takeAsked));
+    this.asked = new AskedAppends(this::wake);
     this.lastRecorded = session.lastRecorded();
   }
 
@@ -204,6 +204,13 @@ public final class AppendSession {
       context.loop().hereOrThere(task);
     } else {
       context.loop().execute(task);
+    }
+  }
+
+  /** Likewise one append alone is made up by the thread that sends it. */
+  private void wake() {
+    if (!alone || !context.chunkCalls().runOnSender(() -> hear(this::takeAsked))) {
+      context.loop().execute(this::takeAsked);
     }
   }
 

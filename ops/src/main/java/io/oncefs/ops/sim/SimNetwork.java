@@ -11,6 +11,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.ChunkRequest.OpenWriter;
 import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -103,24 +104,45 @@ final class SimNetwork {
 
   /** What a process uses to reach chunkservers. */
   ChunkCalls chunkCalls(SimProcess from) {
-    return (to, request, timeoutNanos, listener) -> {
-      ConnectionKey key =
-          new ConnectionKey(from.address(), to.address(), to.store(), request.lane());
-      SimConnection<ChunkRequest, ChunkReply> connection = chunkConnections.get(key);
-      if (connection == null || connection.isBroken()) {
-        connection =
-            new SimConnection<>(
-                this,
-                from,
-                to.address(),
-                (target, asked, answer) -> deliver(from, target, to.store(), asked, answer));
-        chunkConnections.put(key, connection);
+    return new ChunkCalls() {
+      @Override
+      public void call(
+          Destination to,
+          ChunkRequest request,
+          long timeoutNanos,
+          CallListener<ChunkReply> listener) {
+        send(from, to, request, timeoutNanos, listener);
       }
-      connection.send(
-          request,
-          timeoutNanos,
-          request instanceof Fence ? watched(request.chunk(), to.store(), listener) : listener);
+
+      @Override
+      public boolean runOnSender(Runnable task) {
+        from.inbox().execute(task);
+        return true;
+      }
     };
+  }
+
+  private void send(
+      SimProcess from,
+      Destination to,
+      ChunkRequest request,
+      long timeoutNanos,
+      CallListener<ChunkReply> listener) {
+    ConnectionKey key = new ConnectionKey(from.address(), to.address(), to.store(), request.lane());
+    SimConnection<ChunkRequest, ChunkReply> connection = chunkConnections.get(key);
+    if (connection == null || connection.isBroken()) {
+      connection =
+          new SimConnection<>(
+              this,
+              from,
+              to.address(),
+              (target, asked, answer) -> deliver(from, target, to.store(), asked, answer));
+      chunkConnections.put(key, connection);
+    }
+    connection.send(
+        request,
+        timeoutNanos,
+        request instanceof Fence ? watched(request.chunk(), to.store(), listener) : listener);
   }
 
   /** What a process uses to reach masters: each call stands alone. */

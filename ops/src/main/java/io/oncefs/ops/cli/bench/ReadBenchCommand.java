@@ -74,7 +74,7 @@ final class ReadBenchCommand implements Callable<Integer> {
     Within.check("--mib", mebibytes, 1, MEBIBYTES_MAX);
     Within.check("--threads", threads, 1, THREADS_MAX);
     Within.check("--random", sizes, 1, 1 << 20);
-    try (Target.Ready ready = target.openAsItIs()) {
+    try (Target.Ready ready = there == null ? target.open() : target.openAsItIs()) {
       if (there != null) {
         warmUp(ready, there);
         read(ready, there);

@@ -47,7 +47,7 @@ final class Target {
         "Seconds of work before anything is measured, so that the compilers settle: 64 outstanding",
         "appends of 1 KiB, as the peers' harness does it; for meta as long of creating as of"
             + " asking,",
-        "for read half of it from front to back and half anywhere.",
+        "for read as long again of reading, half from front to back and half anywhere.",
         "Default ${DEFAULT-VALUE}."
       })
   private int warmup;

@@ -1,0 +1,76 @@
+package io.oncefs.ops.cli.bench;
+
+import io.oncefs.ops.bench.Figures;
+import io.oncefs.ops.bench.Machine;
+import io.oncefs.ops.bench.Processes;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code bench machine}. */
+@Command(
+    name = "machine",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Measures what disk and loopback allow without OnceFS.",
+      "In each round three threads take the same bytes from a socket, sync them, and answer."
+    })
+final class MachineBenchCommand implements Callable<Integer> {
+  @Mixin private Report report = new Report();
+  @Mixin private Times times = new Times();
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      required = true,
+      description = "On the disk to be measured; takes up to 3 GiB and leaves nothing.")
+  private Path directory = Path.of("");
+
+  @Override
+  public Integer call() throws Exception {
+    times.check();
+    if (!Files.isDirectory(directory)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--dir " + directory + " is no directory; make it with mkdir");
+    }
+    Processes processes = new Processes(new RealHost(new HaltOnFault()).clock());
+    for (Machine.Round each : Machine.ROUNDS) {
+      report.say("measuring " + each.key());
+      report.add(measure(each, processes));
+    }
+    report.print();
+    return 0;
+  }
+
+  private Figures measure(Machine.Round round, Processes processes)
+      throws CommandFailure, InterruptedException {
+    try {
+      return Machine.run(directory, round, times.schedule(), processes);
+    } catch (IOException failed) {
+      Throwable[] replicas = failed.getSuppressed();
+      String why =
+          replicas.length == 0
+              ? failed.getMessage()
+              : Arrays.stream(replicas)
+                  .map(Throwable::getMessage)
+                  .distinct()
+                  .collect(Collectors.joining("; "));
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          directory
+              + " cannot be measured: "
+              + why
+              + ". Give a --dir that takes direct writes and has 3 GiB free");
+    }
+  }
+}

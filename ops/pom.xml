@@ -125,6 +125,8 @@
         <configuration>
           <excludes combine.children="append">
             <exclude>io/oncefs/ops/http/AdminServer*</exclude>
+            <!-- The JDK has no other way to ask for direct writes. -->
+            <exclude>io/oncefs/ops/bench/BareReplica*</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -126,7 +126,7 @@
           <excludes combine.children="append">
             <exclude>io/oncefs/ops/http/AdminServer*</exclude>
             <!-- The JDK has no other way to ask for direct writes. -->
-            <exclude>io/oncefs/ops/bench/BareReplica*</exclude>
+            <exclude>io/oncefs/ops/bench/BareReplica.class</exclude>
           </excludes>
         </configuration>
       </plugin>

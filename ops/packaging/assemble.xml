@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Completes target/dist, the directory that bin/oncefs runs from and that can be copied to other hosts as it is:
-    lib/     the jars, oncefs-ops.jar naming all others in its Class-Path
+    lib/     the jars, oncefs-ops.jar naming all others in its Class-Path, and what the compilers are told
     bin/     the launcher and the scripts
     native/  the native libraries of this platform, so that no process unpacks any at start
     built    when
@@ -52,6 +52,7 @@
   <target name="assemble" depends="natives, whole-jar">
     <delete file="${dist}/lib/oncefs-ops.jar"/>
     <copy file="${project.build.directory}/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
+    <copy file="${basedir}/packaging/compiler-commands" todir="${dist}/lib"/>
     <copy todir="${dist}/bin">
       <fileset dir="${basedir}/bin"/>
     </copy>

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -32,23 +33,22 @@ final class LocalClient {
   private final RaftPeerId self;
   private final RaftGroupId group;
   private final RaftServer server;
+
+  /** The server would hand each to a thread of its own, and wait for that to call the division. */
+  private final RaftClientAsynchronousProtocol requests;
+
   private final long timeoutMs;
   private final Executor calls;
   private final Map<Long, CompletableFuture<RaftClientReply>> open = new ConcurrentHashMap<>();
   private final AtomicLong callNumbers = new AtomicLong();
   private final AtomicLong callIds = new AtomicLong();
 
-  LocalClient(
-      ClientId ourselves,
-      RaftPeerId self,
-      RaftGroupId group,
-      RaftServer server,
-      long timeoutMs,
-      Executor calls) {
+  LocalClient(ClientId ourselves, RaftServer.Division division, long timeoutMs, Executor calls) {
     this.ourselves = ourselves;
-    this.self = self;
-    this.group = group;
-    this.server = server;
+    this.self = division.getId();
+    this.group = division.getMemberId().getGroupId();
+    this.server = division.getRaftServer();
+    this.requests = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
     this.timeoutMs = timeoutMs;
     this.calls = calls;
   }
@@ -80,7 +80,7 @@ final class LocalClient {
             .setType(type)
             .setMessage(message)
             .build();
-    return call(() -> server.submitClientRequestAsync(request));
+    return call(() -> requests.submitClientRequestAsync(request));
   }
 
   /** With no target, whoever wins the next election. */

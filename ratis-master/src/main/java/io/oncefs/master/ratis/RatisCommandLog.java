@@ -122,8 +122,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     this.contact = new MajorityContact(division, config.timing().electionMax());
     ClientId ourselves = ClientId.valueOf(uuid(host.entropy().nextId()));
     this.client =
-        new LocalClient(
-            ourselves, self, group, server, config.timing().request().toMillis(), loops.calls());
+        new LocalClient(ourselves, division, config.timing().request().toMillis(), loops.calls());
     this.entries =
         new EntrySender(
             config.self().id(),

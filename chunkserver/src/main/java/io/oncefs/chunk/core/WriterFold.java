@@ -7,6 +7,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.protocol.WriterTable;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,23 +89,23 @@ public final class WriterFold {
       return false;
     }
     results -= before == null ? 0 : before.results().size();
+    if (record.kind() == RecordKind.EVICT_WRITER) {
+      idBytes -= entries.remove(record.writer()) == null ? 0 : record.writer().bytes();
+      return true;
+    }
+    WriterEntry entry = before == null ? newEntry(record.writer()) : before;
     switch (record.kind()) {
-      case APPEND, REFUSED -> entry(record).appended(chunk, lsn, record);
+      case APPEND, REFUSED -> entry.appended(chunk, lsn, record);
       case OPEN_WRITER -> {
-        entry(record).opened(lsn, record.epoch(), record.nonce());
+        entry.opened(lsn, record.epoch(), record.nonce());
         lastEpoch = record.epoch();
       }
-      case CLOSE_WRITER -> entry(record).closed(lsn);
-      case EVICT_WRITER -> {
-        idBytes -= entries.remove(record.writer()) == null ? 0 : record.writer().bytes();
-      }
-      case EXPIRE_WRITER -> entry(record).expired(lsn);
+      case CLOSE_WRITER -> entry.closed(lsn);
+      case EXPIRE_WRITER -> entry.expired(lsn);
+      case EVICT_WRITER -> {}
     }
-    WriterEntry changed = entries.get(record.writer());
-    if (changed != null) {
-      changed.touched(nowNanos);
-      results += changed.results().size();
-    }
+    entry.touched(nowNanos);
+    results += entry.results().size();
     if (results > resultsMax) {
       results = ResultShares.cut(entries.values(), resultsMax - resultsMax / 8);
     }
@@ -124,19 +126,14 @@ public final class WriterFold {
     };
   }
 
-  /** Folds a batch's records in, in order, without a clock. */
-  public boolean foldAll(ChunkId chunk, long lsn, List<IdempotencyRecord> records) {
-    return foldAll(chunk, lsn, records, 0);
-  }
-
   /**
-   * Folds in, in order, what some other server has had stored.
+   * Folds in, in order and without a clock, what some other server has had stored.
    *
    * @return false if that cannot have been a correct primary: the table means nothing then
    */
-  public boolean foldAll(ChunkId chunk, long lsn, List<IdempotencyRecord> records, long nowNanos) {
+  public boolean foldAll(ChunkId chunk, long lsn, List<IdempotencyRecord> records) {
     for (IdempotencyRecord each : records) {
-      if (!tryFold(chunk, lsn, each, nowNanos)) {
+      if (!tryFold(chunk, lsn, each, 0)) {
         return false;
       }
     }
@@ -150,8 +147,22 @@ public final class WriterFold {
 
   /** The table as it is now; costs as much as it has rows. */
   public WriterTable table(long nowNanos) {
+    return table(each -> each.row(nowNanos));
+  }
+
+  /**
+   * The table of a replica, which folds without a clock. Writers of whom the chunk holds something
+   * count as heard of just now.
+   *
+   * @param heldNanos for how long the chunk has been here: so much older are all others
+   */
+  public WriterTable tableHeldFor(long heldNanos) {
+    return table(each -> each.row(each.lastLsn() == 0 ? heldNanos : 0));
+  }
+
+  private WriterTable table(Function<WriterEntry, WriterRow> row) {
     List<WriterRow> rows = new ArrayList<>(entries.size());
-    entries.values().forEach(each -> rows.add(each.row(nowNanos)));
+    entries.values().forEach(each -> rows.add(row.apply(each)));
     rows.sort(Comparator.comparing(WriterRow::writer));
     return new WriterTable(lastEpoch, rows);
   }
@@ -196,6 +207,16 @@ public final class WriterFold {
     return entries.size() * ENTRY_MEMORY_BYTES + results * RESULT_MEMORY_BYTES + idBytes;
   }
 
+  /** The same for a fold of this table, without making one. */
+  static long memoryBytes(WriterTable table) {
+    long bytes = 0;
+    for (WriterRow each : table.rows()) {
+      bytes +=
+          ENTRY_MEMORY_BYTES + each.results().size() * RESULT_MEMORY_BYTES + each.writer().bytes();
+    }
+    return bytes;
+  }
+
   @Nullable WriterEntry find(WriterId writer) {
     return entries.get(writer);
   }
@@ -211,13 +232,10 @@ public final class WriterFold {
     return lastEpoch;
   }
 
-  private WriterEntry entry(IdempotencyRecord record) {
-    WriterEntry entry = entries.get(record.writer());
-    if (entry == null) {
-      entry = new WriterEntry(record.writer(), new WriterEpoch(0));
-      entries.put(record.writer(), entry);
-      idBytes += record.writer().bytes();
-    }
+  private WriterEntry newEntry(WriterId writer) {
+    WriterEntry entry = new WriterEntry(writer, new WriterEpoch(0));
+    entries.put(writer, entry);
+    idBytes += writer.bytes();
     return entry;
   }
 }

@@ -5,10 +5,12 @@ import static io.oncefs.common.Checks.invariant;
 import io.oncefs.chunk.core.Awaited;
 import io.oncefs.chunk.core.ChunkTimer;
 import io.oncefs.chunk.core.Effect;
+import io.oncefs.chunk.core.RunningFolds;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.WriterTable;
 import io.oncefs.runtime.EventLoop;
 
 /** Does what a core wants done outside its shard; what comes of it is another event. */
@@ -16,12 +18,14 @@ final class EffectRunner {
   private final EventLoop loop;
   private final Inbox inbox;
   private final Readers readers;
+  private final RunningFolds folds;
   private final Outside outside;
 
-  EffectRunner(EventLoop loop, Inbox inbox, Readers readers, Outside outside) {
+  EffectRunner(EventLoop loop, Inbox inbox, Readers readers, RunningFolds folds, Outside outside) {
     this.loop = loop;
     this.inbox = inbox;
     this.readers = readers;
+    this.folds = folds;
     this.outside = outside;
   }
 
@@ -45,7 +49,7 @@ final class EffectRunner {
                       (core, now, effects) -> core.onMaster(ask.question(), reply, now, effects),
                       null)));
     } else if (effect instanceof Effect.GiveWriters give) {
-      readers.writers(give.chunk(), give.sealedAt(), give.heldNanos(), give.to());
+      giveWriters(give);
     } else if (effect instanceof Effect.OpenHere open) {
       outside.openHere(open.description());
     } else if (effect instanceof Effect.PrepareHere prepare) {
@@ -54,6 +58,15 @@ final class EffectRunner {
       outside.abandonHere(abandon.chunk());
     } else {
       invariant(false, "%s is for the shard itself", effect);
+    }
+  }
+
+  private void giveWriters(Effect.GiveWriters give) {
+    WriterTable table = folds.tableAt(give.chunk(), give.sealedAt(), give.heldNanos());
+    if (table == null) {
+      readers.writers(give.chunk(), give.sealedAt(), give.heldNanos(), give.to());
+    } else {
+      give.to().accept(new ChunkReply.Writers(table));
     }
   }
 

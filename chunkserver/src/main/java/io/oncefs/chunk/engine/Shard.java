@@ -3,6 +3,7 @@ package io.oncefs.chunk.engine;
 import io.oncefs.chunk.core.Effect;
 import io.oncefs.chunk.core.Effects;
 import io.oncefs.chunk.core.ReplicaView;
+import io.oncefs.chunk.core.RunningFolds;
 import io.oncefs.chunk.core.Standing;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
@@ -42,6 +43,9 @@ public final class Shard implements Committer.Outcome {
   /** A request of more is one of many appends at once, whose batches should grow. */
   private static final long ALONE_BYTES_MAX = 32 << 10;
 
+  /** The running folds of all shards take an eighth as much as the primaries' tables may. */
+  private static final int FOLDS_SHARE = 8;
+
   private static final long NOT_STORING = Long.MIN_VALUE;
 
   private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
@@ -54,6 +58,7 @@ public final class Shard implements Committer.Outcome {
   private final Views views;
   private final EngineMeter meter;
   private final Inbox inbox;
+  private final RunningFolds folds;
   private final EffectRunner runner;
 
   private final Cells cells;
@@ -93,7 +98,9 @@ public final class Shard implements Committer.Outcome {
             meter,
             () -> loop.execute(() -> drain(false)),
             () -> outside.afterReading(this::attend));
-    this.runner = new EffectRunner(loop, inbox, readers, outside);
+    this.folds =
+        new RunningFolds(standing.tables().limits().bytesMax() / FOLDS_SHARE / settings.shards());
+    this.runner = new EffectRunner(loop, inbox, readers, folds, outside);
   }
 
   /** A request for a chunk of this shard; from any thread. */
@@ -270,6 +277,7 @@ public final class Shard implements Committer.Outcome {
     if (!done.unit().isEmpty()) {
       meter.unitDurable(done.unit().changes().size(), done.unit().payloadBytes(), now - since);
     }
+    done.unit().changes().forEach(folds::stored);
     for (Cell each : done.cells()) {
       each.core().persisted();
       if (each.isTouched()) {

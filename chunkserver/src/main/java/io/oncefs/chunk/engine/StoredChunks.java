@@ -93,8 +93,7 @@ public final class StoredChunks {
    * below the position folded in. Null if the chunk has no batch 0, or is dropped meanwhile; or if
    * its records contradict each other, as only a broken primary has them stored.
    *
-   * @param heldNanos for how long the chunk has been here: so much older are those of whom it holds
-   *     nothing. When the others were last heard of nobody knows any more: just now
+   * @param heldNanos see {@link WriterFold#tableHeldFor}
    */
   public static @Nullable WriterTable writersAsOf(
       ChunkStore store, ChunkId chunk, Position at, long heldNanos)
@@ -111,7 +110,7 @@ public final class StoredChunks {
           1,
           at.lsn(),
           (before, records) -> {
-            if (!fold.foldAll(chunk, before.lsn(), records, heldNanos)) {
+            if (!fold.foldAll(chunk, before.lsn(), records)) {
               LOG.error(
                   "{} has records at {} that contradict those before: its primary was broken",
                   chunk,
@@ -122,6 +121,6 @@ public final class StoredChunks {
             return true;
           });
     }
-    return folded[0] == at.lsn() ? fold.table(heldNanos) : null;
+    return folded[0] == at.lsn() ? fold.tableHeldFor(heldNanos) : null;
   }
 }

@@ -116,8 +116,9 @@ class ShardTest {
   private @Nullable List<Runnable> reading;
 
   private final MemoryDisk medium = new MemoryDisk(new ClusterId(new Id128(1, 1)), HERE);
-  private final ChunkStore store = Trouble.in(medium.open(), this::failIfUnreadable);
+  private final ChunkStore store = Trouble.in(medium.open(), this::onCall);
   private boolean unreadable;
+  private int recordScans;
   private final List<Sent> sent = new ArrayList<>();
 
   private record Sent(ChunkRequest request, CallListener<ChunkReply> listener) {}
@@ -126,7 +127,8 @@ class ShardTest {
   private final Views views = new Views();
   private final Shard shard = shard();
 
-  private void failIfUnreadable(String call, Object about) throws StoreDamaged {
+  private void onCall(String call, Object about) throws StoreDamaged {
+    recordScans += call.equals("records") ? 1 : 0;
     if (unreadable && call.equals("replica")) {
       throw new StoreDamaged((ChunkId) about, 0, "its state cannot be read", null);
     }
@@ -189,6 +191,20 @@ class ShardTest {
     assertEquals(List.of(), second);
     disk.runAll();
     assertInstanceOf(ChunkReply.Vote.class, second.get(0));
+  }
+
+  @Test
+  void theWriterTableIsHandedOverWithoutReadingTheRecordsAgain() {
+    ask(prepare(Position.ZERO, FIRST, 0));
+    Position afterOne = batch(1).after(AFTER_FIRST);
+    ask(prepare(AFTER_FIRST, batch(1), 0));
+    ask(prepare(afterOne, batch(2), 0));
+    runAll();
+    List<ChunkReply> told = ask(new ChunkRequest.FetchWriters(FIRST.chunk().chunk(), afterOne));
+    runAll();
+    WriterTable table = assertInstanceOf(ChunkReply.Writers.class, told.get(0)).table();
+    assertEquals(1, table.rows().get(0).lastSequence());
+    assertEquals(0, recordScans);
   }
 
   @Test

@@ -121,6 +121,11 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /** Ends the chunkserver that was started last, at once and for good. */
+  public void killLastChunkserver() {
+    chunkservers.remove(chunkservers.size() - 1).kill();
+  }
+
   /** Waits until every server that was not killed is ready. */
   public void awaitReady() throws InterruptedException, TookTooLong {
     List<NodeView> all = new ArrayList<>(chunkservers);
@@ -166,7 +171,7 @@ public final class LocalCluster implements AutoCloseable {
     return quorum.masters();
   }
 
-  /** Every server, masters first, also those that were killed. */
+  /** Every server, masters first, also masters that were killed. */
   public List<Endpoint> endpoints() {
     List<Endpoint> all = new ArrayList<>();
     for (String each : quorum.masters()) {

@@ -107,6 +107,12 @@ public final class RunningChunkserver implements NodeView, AutoCloseable {
     return configuration;
   }
 
+  /** Ends it at once: no goodbye to the masters, no answer any more. */
+  void kill() {
+    server.kill();
+    http.close();
+  }
+
   @Override
   public void close() {
     http.close();

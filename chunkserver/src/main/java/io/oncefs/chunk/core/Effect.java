@@ -48,7 +48,8 @@ public sealed interface Effect {
   record AskMaster(Question question, MasterRequest request) implements Effect {}
 
   /**
-   * Folds the writer table of a sealed chunk, off this core's thread, and answers with it.
+   * Answers with the writer table of a sealed chunk: from {@link RunningFolds}, or folded from the
+   * store off this core's thread.
    *
    * @param heldNanos for how long, at least, nothing has been recorded of those of whom nothing is
    *     in the chunk

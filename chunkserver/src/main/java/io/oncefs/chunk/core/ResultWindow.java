@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class ResultWindow {
   private static final int FIRST_CAPACITY = 4;
 
+  /** Memory is counted by results: the room that a burst has left must not stay. */
+  private static final int SLOTS_PER_RESULT_MAX = 4;
+
   private @Nullable RecordedResult[] ring = new @Nullable RecordedResult[FIRST_CAPACITY];
   private int head;
   private int size;
@@ -32,6 +35,9 @@ final class ResultWindow {
     while (size > 0 && at(0).sequence() <= sequence) {
       removeOldest();
     }
+    if (ring.length > SLOTS_PER_RESULT_MAX * Math.max(FIRST_CAPACITY, size)) {
+      fit();
+    }
   }
 
   /** Forgets the oldest until this many are left; gives the room back. */
@@ -40,8 +46,17 @@ final class ResultWindow {
       while (size > count) {
         removeOldest();
       }
-      resize(Math.max(FIRST_CAPACITY, Integer.highestOneBit(Math.max(1, count * 2 - 1))));
+      fit();
     }
+  }
+
+  private void fit() {
+    resize(Math.max(FIRST_CAPACITY, Integer.highestOneBit(Math.max(1, size * 2 - 1))));
+  }
+
+  /** How many results there is room for. */
+  int capacity() {
+    return ring.length;
   }
 
   int size() {

@@ -24,6 +24,7 @@ public final class RunningFolds {
   /** Of memory, about, beside the table and the records that wait. */
   private static final long CHUNK_BYTES = 400;
 
+  private static final long BATCH_BYTES = 200;
   private static final long RECORD_BYTES = 100;
 
   private final long bytesMax;
@@ -34,21 +35,29 @@ public final class RunningFolds {
   private long bytes;
 
   /**
-   * @param bytesMax of memory for all; a table of more than half of it is not kept
+   * @param bytesMax of memory for all; a chunk that takes more than half of it is not kept
    */
   public RunningFolds(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 
   /** A batch without its payload. */
-  private record Unfolded(long lsn, List<IdempotencyRecord> records, Position after) {}
+  private record Unfolded(long lsn, List<IdempotencyRecord> records, Position after) {
+    long memoryBytes() {
+      long bytes = BATCH_BYTES;
+      for (IdempotencyRecord each : records) {
+        bytes += RECORD_BYTES + each.writer().bytes();
+      }
+      return bytes;
+    }
+  }
 
   /** One chunk. What may still be cut off is not folded in: that cannot be undone. */
   private static final class Running {
     final WriterFold fold;
     final Queue<Unfolded> uncommitted = new ArrayDeque<>(2);
     Position folded;
-    long uncommittedRecords;
+    long uncommittedBytes;
 
     Running(Change.Create create) {
       this.fold = WriterFold.of(create.first().writers());
@@ -56,16 +65,17 @@ public final class RunningFolds {
     }
 
     void add(Change.Append append) {
-      List<IdempotencyRecord> records = append.batch().records();
-      uncommitted.add(new Unfolded(append.before().lsn(), records, append.after()));
-      uncommittedRecords += records.size();
+      Unfolded batch =
+          new Unfolded(append.before().lsn(), append.batch().records(), append.after());
+      uncommitted.add(batch);
+      uncommittedBytes += batch.memoryBytes();
     }
 
     /** False if the records contradict each other. */
     boolean foldBelow(ChunkId chunk, long lsn) {
       while (!uncommitted.isEmpty() && folded.lsn() < lsn) {
         Unfolded batch = uncommitted.remove();
-        uncommittedRecords -= batch.records().size();
+        uncommittedBytes -= batch.memoryBytes();
         folded = batch.after();
         if (!fold.foldAll(chunk, batch.lsn(), batch.records())) {
           return false;
@@ -75,7 +85,7 @@ public final class RunningFolds {
     }
 
     long memoryBytes() {
-      return CHUNK_BYTES + fold.memoryBytes() + uncommittedRecords * RECORD_BYTES;
+      return CHUNK_BYTES + fold.memoryBytes() + uncommittedBytes;
     }
   }
 
@@ -118,8 +128,8 @@ public final class RunningFolds {
     return bytes;
   }
 
-  private boolean fits(long tableBytes) {
-    return tableBytes <= bytesMax / 2;
+  private boolean fits(long chunkBytes) {
+    return chunkBytes <= bytesMax / 2;
   }
 
   private @Nullable Running take(ChunkId chunk) {
@@ -129,7 +139,7 @@ public final class RunningFolds {
   }
 
   private void keepFolded(ChunkId chunk, Running running, long committed) {
-    if (running.foldBelow(chunk, committed) && fits(running.fold.memoryBytes())) {
+    if (running.foldBelow(chunk, committed) && fits(running.memoryBytes())) {
       keep(chunk, running);
     }
   }

@@ -167,6 +167,17 @@ class RunningFoldsTest {
   }
 
   @Test
+  void aChunkWhosePrimaryCommitsNothingPushesOutNoOther() throws StoreException {
+    Written small = new Written(WriterTable.EMPTY);
+    Written endless = new Written(WriterTable.EMPTY);
+    for (int i = 0; i < 200; i++) {
+      endless.append(Integer.MAX_VALUE, next(1));
+    }
+    assertNull(endless.sealAt(endless.end()));
+    assertNotNull(small.sealAt(small.end()));
+  }
+
+  @Test
   void nothingIsLeftOfADroppedChunk() throws StoreException {
     Written written = new Written(WriterTable.EMPTY);
     written.append(0, next(1));

@@ -155,6 +155,18 @@ class WriterFoldTest {
   }
 
   @Test
+  void theRoomOfABurstIsGivenBackWithItsResults() {
+    for (int sequence = 1; sequence <= 1_000; sequence++) {
+      fold(append(RANDOM, 0, sequence, 0));
+    }
+    fold(append(RANDOM, 0, 1_001, 998));
+    assertEquals(4, Objects.requireNonNull(fold.find(RANDOM)).results().capacity());
+    assertEquals(
+        List.of(999L, 1_000L, 1_001L),
+        row(RANDOM).results().stream().map(RecordedResult::sequence).toList());
+  }
+
+  @Test
   void agesGoOnFromTableToTableAndARecordEndsThem() {
     WriterId other = WriterId.random(new Id128(1, 2));
     fold.fold(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);

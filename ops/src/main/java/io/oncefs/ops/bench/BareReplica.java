@@ -136,7 +136,7 @@ final class BareReplica implements Closeable {
     }
     Exception failed = failure;
     if (failed != null) {
-      throw new IOException(failed.toString(), failed);
+      throw new IOException("a replica's file fails: " + failed.getMessage(), failed);
     }
   }
 }

@@ -10,9 +10,7 @@ import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,13 +56,8 @@ final class MachineBenchCommand implements Callable<Integer> {
       return Machine.run(directory, round, times.schedule(), processes);
     } catch (IOException failed) {
       Throwable[] replicas = failed.getSuppressed();
-      String why =
-          replicas.length == 0
-              ? failed.getMessage()
-              : Arrays.stream(replicas)
-                  .map(Throwable::getMessage)
-                  .distinct()
-                  .collect(Collectors.joining("; "));
+      // They share the directory: what one has failed with, all have.
+      String why = (replicas.length == 0 ? failed : replicas[0]).getMessage();
       throw new CommandFailure(
           ExitCode.FAILED,
           directory

@@ -35,7 +35,15 @@ class FullDiskTest {
   /** So many that the journal goes on in other files and tables have to be written. */
   private static final int FENCES = 3_000;
 
+  private static final RocksStoreProvider PROVIDER = new RocksStoreProvider();
+
   @TempDir Path temporary;
+
+  private static Path formatted(SmallDisk disk) throws Exception {
+    Path directory = disk.path().resolve("store");
+    PROVIDER.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    return directory;
+  }
 
   @Test
   void fencesAreStoredReadsGoOnAndAppendsResume() throws Exception {
@@ -45,12 +53,10 @@ class FullDiskTest {
   }
 
   private static void fencesAreStored(SmallDisk disk) throws Exception {
-    RocksStoreProvider provider = new RocksStoreProvider();
-    Path directory = disk.path().resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    Path directory = formatted(disk);
     ChunkScript script = new ChunkScript(1);
     long length;
-    try (ChunkStore store = provider.open(directory, SETTINGS)) {
+    try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       growBallast(store, directory);
       store.commit(StoreRig.unit(script.create(), script.append(MIB)));
       length = store.replica(script.chunk()).prepared().length();
@@ -70,7 +76,7 @@ class FullDiskTest {
       store.commit(StoreRig.unit(other.create(), other.append(MIB)));
       assertEquals(MIB, ChunkScript.readAll(store, other.chunk(), MIB).length);
     }
-    try (ChunkStore store = provider.open(directory, SETTINGS)) {
+    try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       assertEquals(length, ChunkScript.readAll(store, script.chunk(), length).length);
     }
   }
@@ -79,11 +85,9 @@ class FullDiskTest {
   @Test
   void smallAppendsAreSoonRefusedWhenALargeDiskIsFullAtOnce() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 1_500)) {
-      RocksStoreProvider provider = new RocksStoreProvider();
-      Path directory = disk.path().resolve("store");
-      provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+      Path directory = formatted(disk);
       ChunkScript script = new ChunkScript(1);
-      try (ChunkStore store = provider.open(directory, SETTINGS)) {
+      try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
         growBallast(store, directory);
         store.commit(StoreRig.unit(script.create()));
         disk.fill();
@@ -122,10 +126,8 @@ class FullDiskTest {
   }
 
   private static void spaceIsReclaimed(SmallDisk disk) throws Exception {
-    RocksStoreProvider provider = new RocksStoreProvider();
-    Path directory = disk.path().resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
-    try (ChunkStore store = provider.open(directory, new StoreSettings(16 * MIB, 8 * MIB, 0))) {
+    Path directory = formatted(disk);
+    try (ChunkStore store = PROVIDER.open(directory, new StoreSettings(16 * MIB, 8 * MIB, 0))) {
       ChunkScript kept = new ChunkScript(1);
       for (int i = 1; i <= 300; i++) {
         smallRows(store, 2L * i);
@@ -173,11 +175,9 @@ class FullDiskTest {
   }
 
   private static void startsOnAFullDisk(SmallDisk disk) throws Exception {
-    RocksStoreProvider provider = new RocksStoreProvider();
-    Path directory = disk.path().resolve("store");
-    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    Path directory = formatted(disk);
     ChunkScript script = new ChunkScript(1);
-    try (ChunkStore store = provider.open(directory, SETTINGS)) {
+    try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       growBallast(store, directory);
       store.commit(StoreRig.unit(script.create(), script.append(100_000)));
       disk.fill();
@@ -192,7 +192,7 @@ class FullDiskTest {
       store.commit(StoreRig.unit(new Change.Fence(new ChunkId(4), 0)));
     }
     disk.fill();
-    try (ChunkStore store = provider.open(directory, SETTINGS)) {
+    try (ChunkStore store = PROVIDER.open(directory, SETTINGS)) {
       script.assertHeldBy(store);
       store.commit(StoreRig.unit(script.fence()));
       script.assertHeldBy(store);
@@ -203,8 +203,7 @@ class FullDiskTest {
   @Test
   void aStartNeedsRoomForOneSegmentOfTheJournal() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 320)) {
-      Path directory = disk.path().resolve("store");
-      new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+      Path directory = formatted(disk);
       int rows = fillJournal(directory);
       Files.write(directory.resolve(Ballast.FILE), new byte[20 * MIB]);
       disk.fill();
@@ -266,12 +265,10 @@ class FullDiskTest {
   @Test
   void aStartThatHasNoRoomWritesNothingAndSaysHowMuchItNeeds() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(temporary, 320)) {
-      RocksStoreProvider provider = new RocksStoreProvider();
       StoreSettings settings = new StoreSettings(64 * MIB, 0, 0);
-      Path directory = disk.path().resolve("store");
-      provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+      Path directory = formatted(disk);
       ChunkScript script = new ChunkScript(1);
-      try (ChunkStore store = provider.open(directory, settings)) {
+      try (ChunkStore store = PROVIDER.open(directory, settings)) {
         store.commit(StoreRig.unit(script.create()));
         for (int i = 0; i < 700; i++) {
           store.commit(StoreRig.unit(script.append(10_000)));
@@ -280,11 +277,11 @@ class FullDiskTest {
       disk.fillBut(6 * MIB);
       Map<Path, Long> before = DirectoryImage.sizes(directory);
       StoreUnusable refused =
-          assertThrows(StoreUnusable.class, () -> provider.open(directory, settings).close());
+          assertThrows(StoreUnusable.class, () -> PROVIDER.open(directory, settings).close());
       assertTrue(refused.getMessage().contains("to start takes 7"), refused.getMessage());
       assertEquals(before, DirectoryImage.sizes(directory));
       disk.free();
-      try (ChunkStore store = provider.open(directory, settings)) {
+      try (ChunkStore store = PROVIDER.open(directory, settings)) {
         script.assertHeldBy(store);
       }
     }

@@ -71,6 +71,8 @@
 
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
+    <!-- Most tests are over before the optimizing compiler would pay; so is Maven itself (.mvn/jvm.config). -->
+    <test.vm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.vm>
   </properties>
 
   <dependencyManagement>
@@ -335,7 +337,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-Xmx${test.heap} -Dfile.encoding=UTF-8 -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
+            <argLine>-Xmx${test.heap} ${test.vm} -Dfile.encoding=UTF-8 -Djava.io.tmpdir=${project.build.directory} -Doncefs.test.process=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The cluster that whoever runs the tests works with is none of their business. -->
             <excludedEnvironmentVariables>

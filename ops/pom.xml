@@ -16,6 +16,8 @@
 
   <properties>
     <test.heap>2g</test.heap>
+    <!-- The simulator runs long enough for all compilers. -->
+    <test.vm>-XX:+UseParallelGC -XX:CompileCommandFile=packaging/compiler-commands</test.vm>
   </properties>
 
   <dependencies>

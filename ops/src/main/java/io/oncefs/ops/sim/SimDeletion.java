@@ -25,6 +25,9 @@ final class SimDeletion {
   private static final int FILLER_MAX = 9_000;
   private static final long SPAN_NANOS = 1_500_000_000L;
 
+  private static final int DEAF_EVERY = 8;
+  private static final long DEAF_NANOS = 500_000_000L;
+
   /** Until then what is still on its way may come in. */
   private static final long LATE_NANOS = 3_000_000_000L;
 
@@ -57,12 +60,21 @@ final class SimDeletion {
     // Sometimes it is back before the appender has heard that it was gone.
     boolean soon = random.nextInt(4) == 0;
     return pause(random.nextLong(SPAN_NANOS))
+        .thenCompose(on -> random.nextInt(DEAF_EVERY) == 0 ? loseAnswers() : pause(0))
         .thenCompose(on -> delete())
         .thenCompose(gone -> soon ? takeBack() : all.thenCompose(told -> takeBack()))
         .thenCompose(back -> all)
         .thenCompose(told -> pause(LATE_NANOS))
         .thenCompose(on -> SimReader.read(client, target.file()))
         .thenAccept(content -> run.guarded(() -> compare(content)));
+  }
+
+  /** So that appends are in the file of which the client has not heard when it is deleted. */
+  private CompletableFuture<Void> loseAnswers() {
+    for (SimServer each : run.cluster().servers) {
+      run.cluster().network.lose(each.address, client.address, DEAF_NANOS);
+    }
+    return pause(DEAF_NANOS / 2);
   }
 
   /** Goes on only if the client's process is the same then. */

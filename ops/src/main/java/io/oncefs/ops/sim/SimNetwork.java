@@ -94,6 +94,17 @@ final class SimNetwork {
     cuts.add(new Cut(from, to));
   }
 
+  /** Holds up what one address says to another for so long, then breaks the connections of that. */
+  void lose(String from, String to, long nanos) {
+    cut(from, to);
+    scheduler.after(
+        nanos,
+        () -> {
+          breakConnections(to);
+          cuts.remove(new Cut(from, to));
+        });
+  }
+
   void heal() {
     cuts.clear();
   }

@@ -44,6 +44,13 @@
   <build>
     <plugins>
       <plugin>
+        <!-- Stores wait for the disk half of the time: two processes share the tests. -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>

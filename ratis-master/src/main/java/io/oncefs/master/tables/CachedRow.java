@@ -24,6 +24,11 @@ final class CachedRow {
     return bytes == null ? ABSENT : new CachedRow(bytes);
   }
 
+  /** Null if there is no row; not to be changed. */
+  byte @Nullable [] bytes() {
+    return bytes;
+  }
+
   /** A row is read by one codec only, and what that makes never changes. */
   @SuppressWarnings("unchecked")
   <V> @Nullable V value(Codec<V> codec) {

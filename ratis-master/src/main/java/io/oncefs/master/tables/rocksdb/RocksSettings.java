@@ -17,6 +17,9 @@ final class RocksSettings implements AutoCloseable {
   private static final int BACKGROUND_JOBS_MAX = 2;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
+  /** Of a write buffer, for its filter: some ten bits for each row. */
+  private static final double BUFFER_FILTER_SHARE = 0.02;
+
   /** Few threads read at a time; what is larger than a shard is never kept. */
   private static final int CACHE_SHARD_BITS = 2;
 
@@ -42,9 +45,13 @@ final class RocksSettings implements AutoCloseable {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
+                .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFilterPolicy(filter))
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setWriteBufferSize(memory.writeBufferBytes())
+        // Each change looks for rows that are not there: its request, a new name.
+        .setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE)
+        .setMemtableWholeKeyFiltering(true)
         .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
         .setMaxTotalWalSize(WAL_BUFFERS * memory.writeBufferBytes())
         .setMaxOpenFiles(OPEN_FILES_MAX)

@@ -151,9 +151,17 @@ public sealed interface MasterReply {
    *
    * @param room whether its disk has room enough to lead
    * @param term the node has not voted in a later one when it answers; -1 if it does not say
+   * @param orphanedAt the last index of its log while it finds the leader of that term gone; else
+   *     -1
    */
   record Identity(
-      ClusterId cluster, String nodeId, boolean leader, boolean room, String version, long term)
+      ClusterId cluster,
+      String nodeId,
+      boolean leader,
+      boolean room,
+      String version,
+      long term,
+      long orphanedAt)
       implements MasterReply {}
 
   /**

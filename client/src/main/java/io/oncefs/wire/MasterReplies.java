@@ -241,6 +241,9 @@ final class MasterReplies {
     if (identity.term() >= 0) {
       message.setTerm(identity.term());
     }
+    if (identity.orphanedAt() >= 0) {
+      message.setOrphanedAt(identity.orphanedAt());
+    }
     return message.build();
   }
 
@@ -252,7 +255,10 @@ final class MasterReplies {
         identity.getLeader(),
         identity.getHasRoom(),
         Bounds.text(Limits.NAME_BYTES_MAX, "version", identity.getVersion()),
-        identity.hasTerm() ? Bounds.notNegative("identity.term", identity.getTerm()) : -1);
+        identity.hasTerm() ? Bounds.notNegative("identity.term", identity.getTerm()) : -1,
+        identity.hasOrphanedAt()
+            ? Bounds.notNegative("identity.orphaned_at", identity.getOrphanedAt())
+            : -1);
   }
 
   private static NotLeaderReply write(NotLeader notLeader) {

@@ -2,16 +2,18 @@ package io.oncefs.master;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.log.TermCalls;
+import io.oncefs.master.log.PeerCalls;
+import io.oncefs.master.log.Standing;
+import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.time.Duration;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 
-/** Asks the other masters who they are, as any client may, for the sake of the term they are in. */
-final class AskedMasters implements TermCalls {
+/** Asks the other masters who they are, as any client may, for the sake of how they stand. */
+final class AskedMasters implements PeerCalls {
   private final ClusterId cluster;
   private final MasterCalls calls;
   private final long timeoutNanos;
@@ -26,7 +28,8 @@ final class AskedMasters implements TermCalls {
   }
 
   @Override
-  public void ask(NodeId node, String logAddress, LongConsumer term, Runnable noAnswer) {
+  public void ask(
+      NodeId node, String logAddress, Consumer<Standing> answer, Consumer<Silence> silence) {
     calls.call(
         MasterConfig.masterOfLog(logAddress),
         new MasterRequest.Identify(),
@@ -38,11 +41,13 @@ final class AskedMasters implements TermCalls {
                   && identity.term() >= 0
                   && identity.cluster().equals(cluster)
                   && identity.nodeId().equals(node.value())) {
-                term.accept(identity.term());
+                answer.accept(new Standing(identity.term(), identity.orphanedAt()));
               } else {
-                noAnswer.run();
+                silence.accept(Silence.NO_ANSWER);
               }
             },
-            (failure, detail) -> noAnswer.run()));
+            (failure, detail) ->
+                silence.accept(
+                    failure == CallFailure.UNREACHABLE ? Silence.GONE : Silence.NO_ANSWER)));
   }
 }

@@ -8,6 +8,7 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
+import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
@@ -237,8 +238,8 @@ final class SimCommandLog implements CommandLog {
   }
 
   @Override
-  public long term() {
-    return raft.term();
+  public Standing standing() {
+    return Standing.in(raft.term());
   }
 
   @Override

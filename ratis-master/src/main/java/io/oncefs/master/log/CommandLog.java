@@ -29,11 +29,8 @@ public interface CommandLog extends AutoCloseable {
   /** What this node knows right now; never waits for another node. */
   LogStatus status();
 
-  /**
-   * A term in which this node is, or was just before it heard of a later one: up to the moment of
-   * the answer it has voted in no later one. At once, on any thread.
-   */
-  long term();
+  /** What to tell another node that asks; at once, on any thread. */
+  Standing standing();
 
   /** Whether this node leads and has applied everything earlier leaders logged. */
   boolean isReadyLeader();

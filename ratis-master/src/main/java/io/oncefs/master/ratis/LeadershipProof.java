@@ -1,7 +1,7 @@
 package io.oncefs.master.ratis;
 
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.log.TermCalls;
+import io.oncefs.master.log.PeerCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class LeadershipProof {
 
   private static final long ASK_AGAIN_NANOS = 20_000_000L;
 
-  private final TermCalls calls;
+  private final PeerCalls calls;
   private final Clock clock;
   private final EventLoop loop;
   private final long deadlineAfterNanos;
@@ -102,7 +102,7 @@ final class LeadershipProof {
    * @param loop where a voter that did not answer is asked again, and failures are told
    * @param deadline how long a majority may take
    */
-  LeadershipProof(TermCalls calls, Clock clock, EventLoop loop, Duration deadline) {
+  LeadershipProof(PeerCalls calls, Clock clock, EventLoop loop, Duration deadline) {
     this.calls = calls;
     this.clock = clock;
     this.loop = loop;
@@ -151,8 +151,8 @@ final class LeadershipProof {
       calls.ask(
           new NodeId(voter.getId().toString()),
           voter.getAddress(),
-          term -> heard(proof, voter, term),
-          () -> noHelp(proof, voter));
+          standing -> heard(proof, voter, standing.term()),
+          silence -> noHelp(proof, voter));
     } catch (RuntimeException unasked) {
       LOG.warn("{} cannot be asked for its term", voter, unasked);
       noHelp(proof, voter);

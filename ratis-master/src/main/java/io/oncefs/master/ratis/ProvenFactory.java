@@ -3,6 +3,7 @@ package io.oncefs.master.ratis;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
@@ -12,6 +13,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 
 /**
  * Ratis' gRPC transport with {@link ProvenReads} put in: followers get no read index without them.
@@ -43,8 +46,21 @@ final class ProvenFactory extends GrpcFactory {
     this.snapshots = parameters.getNonNull(SNAPSHOTS, SnapshotFiles.class);
   }
 
-  static Parameters parameters(ProvenReads reads, SnapshotFiles snapshots) {
+  /**
+   * @param connectionEnded told of each connection to the log that ends, on a network thread
+   */
+  static Parameters parameters(
+      ProvenReads reads, SnapshotFiles snapshots, Runnable connectionEnded) {
+    ServerTransportFilter watch =
+        new ServerTransportFilter() {
+          @Override
+          public void transportTerminated(Attributes ended) {
+            connectionEnded.run();
+          }
+        };
     Parameters parameters = new Parameters();
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters, (server, types) -> server.addTransportFilter(watch));
     parameters.put(SNAPSHOTS, snapshots, SnapshotFiles.class);
     parameters.put(READS, reads, ProvenReads.class);
     return parameters;

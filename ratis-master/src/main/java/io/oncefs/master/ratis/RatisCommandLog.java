@@ -10,7 +10,8 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
-import io.oncefs.master.log.TermCalls;
+import io.oncefs.master.log.PeerCalls;
+import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Host;
@@ -64,6 +65,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private final EntrySender entries;
   private final ProvenReads provenReads;
   private final ReadRounds reads;
+  private final Succession succession;
   private final MasterStateMachine stateMachine;
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -79,7 +81,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       CommandApplier applier,
       SnapshotFiles snapshots,
       LogLoops loops,
-      TermCalls others,
+      PeerCalls others,
       Host host)
       throws IOException {
     this.config = config;
@@ -95,6 +97,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
         new ProvenReads(
             new LeadershipProof(others, host.clock(), loops.answers(), config.timing().request()));
     this.reads = new ReadRounds(this::readRound);
+    this.succession =
+        new Succession(others, host.clock(), loops.calls(), config.timing().electionMax());
     this.stateMachine =
         new MasterStateMachine(
             tables,
@@ -114,7 +118,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setStateMachine(stateMachine)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
-            .setParameters(ProvenFactory.parameters(provenReads, snapshots))
+            .setParameters(ProvenFactory.parameters(provenReads, snapshots, succession::suspect))
             .build();
     this.division = server.getDivision(group);
     DivisionReign reign = new DivisionReign(division, tables);
@@ -144,7 +148,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
    *
    * @param tables the tables below that directory; they may lack a suffix of what was applied, or
    *     everything
-   * @param others asks the other masters in which term they are
+   * @param others asks the other masters how they stand
    * @throws StorageRefused if log and tables do not fit together
    * @throws LogStartFailed if the port is taken or Ratis cannot read its files
    */
@@ -153,7 +157,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       MasterStorage storage,
       TableStore tables,
       CommandApplier applier,
-      TermCalls others,
+      PeerCalls others,
       Host host)
       throws IOException {
     RatisProcess.tame();
@@ -166,6 +170,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     try {
       log = new RatisCommandLog(config, storage, tables, applier, snapshots, loops, others, host);
       log.server.start();
+      log.succession.use(new DivisionSeat(log.division, log.room));
       new StoredVote(log.division, loops.answers(), log.faults).watch();
       return log;
     } catch (IOException | RuntimeException e) {
@@ -309,8 +314,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   @Override
-  public long term() {
-    return division.getInfo().getCurrentTerm();
+  public Standing standing() {
+    return succession.standing(division.getInfo().getCurrentTerm());
   }
 
   @Override

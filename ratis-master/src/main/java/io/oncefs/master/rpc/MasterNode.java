@@ -9,6 +9,7 @@ import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.lead.Proposer;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeadershipListener;
+import io.oncefs.master.log.Standing;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.policy.Liveness;
@@ -206,13 +207,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
   }
 
   private MasterReply identity() {
+    Standing standing = log.standing();
     return new MasterReply.Identity(
         settings.cluster(),
         settings.node().value(),
         log.isReadyLeader(),
         log.hasRoom(),
         settings.version(),
-        log.term());
+        standing.term(),
+        standing.orphanedAt());
   }
 
   private void reportDamage(MasterRequest.ReportDamage report, Consumer<MasterReply> answer) {

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.log.TermCalls;
+import io.oncefs.master.log.PeerCalls;
+import io.oncefs.master.log.Standing;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.apache.ratis.protocol.RaftPeer;
@@ -213,18 +215,23 @@ class LeadershipProofTest {
   }
 
   /** Notes what they are asked; the test answers. */
-  private static final class AskedVoters implements TermCalls {
+  private static final class AskedVoters implements PeerCalls {
     private final List<Question> questions = new ArrayList<>();
     private String unaskable = "";
 
     private record Question(String node, LongConsumer term, Runnable noAnswer) {}
 
     @Override
-    public void ask(NodeId node, String logAddress, LongConsumer term, Runnable noAnswer) {
+    public void ask(
+        NodeId node, String logAddress, Consumer<Standing> answer, Consumer<Silence> silence) {
       if (node.value().equals(unaskable)) {
         throw new IllegalStateException("on purpose");
       }
-      questions.add(new Question(node.value(), term, noAnswer));
+      questions.add(
+          new Question(
+              node.value(),
+              term -> answer.accept(Standing.in(term)),
+              () -> silence.accept(Silence.NO_ANSWER)));
     }
 
     List<String> names() {

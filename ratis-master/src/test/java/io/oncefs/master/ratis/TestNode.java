@@ -3,7 +3,9 @@ package io.oncefs.master.ratis;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.LogStatus;
-import io.oncefs.master.log.TermCalls;
+import io.oncefs.master.log.PeerCalls;
+import io.oncefs.master.log.PeerCalls.Silence;
+import io.oncefs.master.log.Standing;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.master.tables.Cursor;
@@ -24,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +55,12 @@ final class TestNode implements AutoCloseable {
   private final RatisConfig config;
   private final Path directory;
   private final Host host = new RealHost((what, cause) -> faults.add(what + ": " + cause));
-  private final TermCalls others;
+  private final PeerCalls others;
   private @Nullable TableStore tables;
   private volatile @Nullable RatisCommandLog log;
   private volatile boolean silent;
 
-  TestNode(RatisConfig config, Path directory, TermCalls others) {
+  TestNode(RatisConfig config, Path directory, PeerCalls others) {
     this.others = others;
     this.config = config;
     this.member = config.self();
@@ -141,12 +143,12 @@ final class TestNode implements AutoCloseable {
   }
 
   /** As the node's own service would answer; nothing if it does not run. */
-  void askTerm(LongConsumer term, Runnable noAnswer) {
+  void ask(Consumer<Standing> answer, Consumer<Silence> silence) {
     RatisCommandLog running = log;
     if (running == null || silent) {
-      noAnswer.run();
+      silence.accept(Silence.GONE);
     } else {
-      term.accept(running.term());
+      answer.accept(running.standing());
     }
   }
 

@@ -7,7 +7,9 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
-import io.oncefs.master.log.TermCalls;
+import io.oncefs.master.log.PeerCalls;
+import io.oncefs.master.log.PeerCalls.Silence;
+import io.oncefs.master.log.Standing;
 import io.oncefs.runtime.real.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -31,7 +32,8 @@ final class TestQuorum implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** For a node that is alone. */
-  static final TermCalls NOBODY = (node, address, term, noAnswer) -> noAnswer.run();
+  static final PeerCalls NOBODY =
+      (node, address, answer, silence) -> silence.accept(Silence.NO_ANSWER);
 
   private static final RaftTiming TIMING =
       new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(2));
@@ -55,17 +57,19 @@ final class TestQuorum implements AutoCloseable {
     for (int i = 0; i < size; i++) {
       RatisConfig config = RatisConfig.standard(quorum, quorum.members().get(i)).withTiming(TIMING);
       TestNode node =
-          new TestNode(change.apply(config), directory.resolve("m" + i), formatted::askTerm);
+          new TestNode(change.apply(config), directory.resolve("m" + i), formatted::ask);
       node.format();
       formatted.nodes.add(node);
     }
     return formatted;
   }
 
-  private void askTerm(NodeId node, String address, LongConsumer term, Runnable noAnswer) {
+  private void ask(
+      NodeId node, String address, Consumer<Standing> answer, Consumer<Silence> silence) {
     Optional<TestNode> asked =
         nodes.stream().filter(each -> each.member.id().equals(node)).findFirst();
-    asked.ifPresentOrElse(each -> each.askTerm(term, noAnswer), noAnswer);
+    asked.ifPresentOrElse(
+        each -> each.ask(answer, silence), () -> silence.accept(Silence.NO_ANSWER));
   }
 
   static List<String> freeAddresses(int count) throws IOException {

@@ -6,6 +6,7 @@ import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
+import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
@@ -148,8 +149,8 @@ final class FakeQuorum {
     }
 
     @Override
-    public long term() {
-      return term;
+    public Standing standing() {
+      return Standing.in(term);
     }
 
     private NodeId leaderId() {

@@ -9,6 +9,7 @@ import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.protocol.MasterReply;
@@ -54,8 +55,8 @@ class RepairDeskTest {
     }
 
     @Override
-    public long term() {
-      return 1;
+    public Standing standing() {
+      return Standing.in(1);
     }
 
     @Override

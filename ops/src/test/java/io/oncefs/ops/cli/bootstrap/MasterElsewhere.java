@@ -23,7 +23,7 @@ final class MasterElsewhere implements AutoCloseable {
             network,
             new BindAddress(Quorum.host(address), Quorum.port(address), "oncefs.master.address"),
             (request, answer) ->
-                answer.accept(new Identity(cluster, "m-1", true, true, "test", 1)));
+                answer.accept(new Identity(cluster, "m-1", true, true, "test", 1, -1)));
   }
 
   String address() {

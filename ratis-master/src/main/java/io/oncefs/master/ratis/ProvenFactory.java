@@ -2,6 +2,7 @@ package io.oncefs.master.ratis;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -15,6 +16,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
+import org.apache.ratis.util.TimeDuration;
 
 /**
  * Ratis' gRPC transport with {@link ProvenReads} put in: followers get no read index without them.
@@ -24,6 +26,10 @@ final class ProvenFactory extends GrpcFactory {
   private static final String READS = "oncefs.proven-reads";
   private static final String SNAPSHOTS = "oncefs.snapshots";
 
+  /** Of a spare follower: what an entry may have to wait, twice, when another follower fails. */
+  private static final TimeDuration REST = TimeDuration.valueOf(10, TimeUnit.MILLISECONDS);
+
+  private final SpareFollower spare = new SpareFollower(REST::sleep);
   private final ProvenReads reads;
   private final SnapshotFiles snapshots;
 
@@ -81,7 +87,7 @@ final class ProvenFactory extends GrpcFactory {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-    return new AttentiveAppender(server, leader, follower);
+    return new AttentiveAppender(server, leader, follower, spare);
   }
 
   private static CompletableFuture<ReadIndexReplyProto> readIndex(

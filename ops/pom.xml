@@ -18,6 +18,8 @@
     <test.heap>2g</test.heap>
     <!-- The simulator runs long enough for all compilers. -->
     <test.vm>-XX:+UseParallelGC -XX:CompileCommandFile=packaging/compiler-commands</test.vm>
+    <test.processes>@${project.build.directory}/test-processes/arguments</test.processes>
+    <test.processes.skip>${skipTests}</test.processes.skip>
   </properties>
 
   <dependencies>
@@ -116,7 +118,7 @@
         <configuration>
           <environmentVariables>
             <!-- The servers and commands that tests start are over before the optimizing compiler would pay. -->
-            <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1</ONCEFS_JAVA_OPTS>
+            <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>
           </environmentVariables>
         </configuration>
       </plugin>
@@ -189,6 +191,19 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <id>test-processes</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${test.processes.skip}</skip>
+              <target>
+                <ant antfile="${project.basedir}/packaging/test-processes.xml" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>assemble</id>
             <phase>package</phase>
             <goals>
@@ -204,4 +219,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- A few tests are over before an archive of classes would be made. -->
+      <id>quick</id>
+      <properties>
+        <test.processes/>
+        <test.processes.skip>true</test.processes.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

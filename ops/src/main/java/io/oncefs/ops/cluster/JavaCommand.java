@@ -143,9 +143,9 @@ public final class JavaCommand {
     command.addAll(NO_LEAK_DETECTION);
     command.add("-Dfile.encoding=UTF-8");
     command.add("-Djava.library.path=" + System.getProperty("java.library.path"));
-    command.addAll(more);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
+    command.addAll(more);
     command.add(MAIN);
     command.addAll(arguments);
     return command;

@@ -63,7 +63,7 @@ class MasterServerTest {
       addresses.add("127.0.0.1:" + FreePorts.row(2));
     }
     for (String address : addresses) {
-      MasterConfig config = config(addresses, address);
+      MasterConfig config = config(addresses, address, RaftTiming.quick());
       MasterStorage.format(
           config.directory(), config.quorum(), config.self(), host.entropy().nextId());
       configs.add(config);
@@ -75,7 +75,7 @@ class MasterServerTest {
     return MasterServer.start(config, (what, cause) -> faults.add(cause));
   }
 
-  private MasterConfig config(List<String> addresses, String address) {
+  private MasterConfig config(List<String> addresses, String address, RaftTiming timing) {
     return new MasterConfig(
         CLUSTER,
         addresses,
@@ -86,7 +86,7 @@ class MasterServerTest {
         10_000,
         1_000,
         Upkeep.DEFAULT,
-        RaftTiming.quick(),
+        timing,
         SnapshotPolicy.standard(),
         RocksMemory.small(),
         "test");
@@ -135,6 +135,27 @@ class MasterServerTest {
                 ask(again.config().address(), new MasterRequest.Stat("/d/g"))
                     instanceof MasterReply.Status);
     await().atMost(PATIENCE).until(() -> again.status().counts().requests() == 2);
+  }
+
+  @Test
+  void aKilledLeaderIsReplacedLongBeforeAnyTimeout() throws IOException {
+    stopAll();
+    RaftTiming never =
+        new RaftTiming(Duration.ofHours(1), Duration.ofHours(2), Duration.ofSeconds(2));
+    List<String> addresses = configs.stream().map(MasterConfig::address).toList();
+    for (String each : addresses.subList(1, 3)) {
+      servers.add(start(config(addresses, each, never)));
+    }
+    MasterServer onlyOneThatTimesOut = start(configs.get(0));
+    servers.add(onlyOneThatTimesOut);
+    create(1, "/before");
+    await()
+        .atMost(PATIENCE)
+        .until(() -> servers.stream().allMatch(each -> each.status().counts().requests() == 1));
+
+    servers.remove(onlyOneThatTimesOut);
+    onlyOneThatTimesOut.kill();
+    create(2, "/after");
   }
 
   @Test

@@ -107,24 +107,6 @@ class RatisFailureTest {
   }
 
   @Test
-  void aKilledLeaderIsReplacedLongBeforeAnyTimeout() throws Exception {
-    RaftTiming never =
-        new RaftTiming(Duration.ofHours(1), Duration.ofHours(2), Duration.ofSeconds(2));
-    UnaryOperator<RatisConfig> onlyOneTimesOut =
-        config ->
-            config.self().equals(config.quorum().members().get(0))
-                ? config
-                : config.withTiming(never);
-    try (TestQuorum quorum = TestQuorum.start(3, directory, onlyOneTimesOut)) {
-      quorum.submit("before");
-      quorum.untilAllHold(List.of("before"));
-      quorum.leader().kill();
-      quorum.submit("after");
-      assertEquals(List.of("before", "after"), quorum.leader().commands());
-    }
-  }
-
-  @Test
   void commandsInFlightAtAKillAreAppliedAtMostOnceAndAcknowledgedOnesExactlyOnce()
       throws Exception {
     try (TestQuorum quorum = three()) {

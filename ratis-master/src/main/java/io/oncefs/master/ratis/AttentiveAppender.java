@@ -11,34 +11,44 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a leader's log to one follower: in batches while it is a {@link SpareFollower}, and a
- * snapshot only while it answers.
+ * Sends a leader's log to one follower: at its {@link FollowerPace}, and a snapshot only while it
+ * answers.
  *
  * <p>Ratis begins a snapshot also for a follower that is down, and does not notice that the call
  * has failed: it waits for room to send more, eight request timeouts long. A master that came back
  * meanwhile heard nothing. So one that is silent gets heartbeats until it has answered one.
  */
 final class AttentiveAppender extends GrpcLogAppender {
-  private final SpareFollower spare;
+  private final FollowerPace pace;
 
   /** Known to the one thread that sends. */
   private boolean lacksSnapshot;
 
   AttentiveAppender(
-      RaftServer.Division server, LeaderState leader, FollowerInfo follower, SpareFollower spare) {
+      RaftServer.Division server, LeaderState leader, FollowerInfo follower, FollowerPace pace) {
     super(server, leader, follower);
-    this.spare = spare;
+    this.pace = pace;
   }
 
   /** Asked between two messages, with no lock held; the wait it says ends with each new entry. */
   @Override
   public long getWaitTimeMs() {
     try {
-      spare.restIfSpare(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
+      pace.restIfSpare(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
     }
+    if (pace.isToBeToldAgain(getFollower().getMatchIndex(), getFollower().getCommitIndex())) {
+      super.triggerHeartbeat();
+    }
     return super.getWaitTimeMs();
+  }
+
+  /** Ratis asks for one when it has given this follower a read index. */
+  @Override
+  public void triggerHeartbeat() {
+    super.triggerHeartbeat();
+    pace.hurry(getRaftLog().getLastCommittedIndex());
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.oncefs.master.ratis;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -16,7 +17,6 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
-import org.apache.ratis.util.TimeDuration;
 
 /**
  * Ratis' gRPC transport with {@link ProvenReads} put in: followers get no read index without them.
@@ -27,9 +27,9 @@ final class ProvenFactory extends GrpcFactory {
   private static final String SNAPSHOTS = "oncefs.snapshots";
 
   /** Of a spare follower: what an entry may have to wait, twice, when another follower fails. */
-  private static final TimeDuration REST = TimeDuration.valueOf(10, TimeUnit.MILLISECONDS);
+  private static final Duration REST = Duration.ofMillis(10);
 
-  private final SpareFollower spare = new SpareFollower(REST::sleep);
+  private final Semaphore resting = new Semaphore(1);
   private final ProvenReads reads;
   private final SnapshotFiles snapshots;
 
@@ -87,7 +87,7 @@ final class ProvenFactory extends GrpcFactory {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-    return new AttentiveAppender(server, leader, follower, spare);
+    return new AttentiveAppender(server, leader, follower, new FollowerPace(resting, REST));
   }
 
   private static CompletableFuture<ReadIndexReplyProto> readIndex(

@@ -16,19 +16,24 @@ public final class Metadata {
   private Metadata() {}
 
   /**
-   * Creates for so long, stats for so long and lists for a while, nothing of it measured. What
-   * appends warm up is not what answers these.
+   * Creates for so long with many threads and as long with one, stats for so long and lists for a
+   * while, nothing of it measured. What appends warm up is not what answers these; and what masters
+   * do for each entry of their log is hardly warmed by many threads, who share few entries.
    */
   public static void warmUp(OnceFs fs, String root, Duration time, Processes processes)
       throws IOException, InterruptedException {
+    Schedule uncounted = new Schedule(time, Duration.ZERO);
     AtomicLong made = new AtomicLong();
-    Figures unused =
-        Operations.run(
-            "create",
-            WARM_UP_THREADS,
-            new Schedule(time, Duration.ZERO),
-            processes,
-            (thread, random) -> fs.create(root + "/" + thread + "/" + made.getAndIncrement()));
+    Figures unused;
+    for (int threads : List.of(WARM_UP_THREADS, 1)) {
+      unused =
+          Operations.run(
+              "create",
+              threads,
+              uncounted,
+              processes,
+              (thread, random) -> fs.create(root + "/" + thread + "/" + made.getAndIncrement()));
+    }
     for (int i = 0; i < WARM_UP_FILES; i++) {
       fs.create(root + "/few/" + i);
     }
@@ -36,7 +41,7 @@ public final class Metadata {
         Operations.run(
             "stat",
             WARM_UP_THREADS,
-            new Schedule(time, Duration.ZERO),
+            uncounted,
             processes,
             (thread, random) -> fs.stat(root + "/few/" + random.nextInt(WARM_UP_FILES)));
     unused =

@@ -45,8 +45,8 @@ final class Target {
       defaultValue = "40",
       description = {
         "Seconds of work before anything is measured, so that the compilers settle: 64 outstanding",
-        "appends of 1 KiB, as the peers' harness does it; for meta as long of creating as of"
-            + " asking,",
+        "appends of 1 KiB, as the peers' harness does it;",
+        "for meta as long of creating with many threads, of creating with one, and of asking;",
         "for read as long again of reading, half from front to back and half anywhere.",
         "Default ${DEFAULT-VALUE}."
       })

@@ -8,7 +8,7 @@
   <property name="home" location="${project.build.directory}/test-processes"/>
   <property name="archive" location="${home}/classes.jsa"/>
 
-  <target name="arguments">
+  <target name="arguments" unless="maven.test.skip">
     <delete dir="${home}"/>
     <jar destfile="${home}/oncefs-ops.jar" basedir="${project.build.outputDirectory}" compress="false"/>
     <pathconvert property="jars" refid="maven.runtime.classpath">

@@ -1,7 +1,8 @@
 package io.oncefs.ops.bench;
 
+import io.oncefs.common.Checks;
+import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.Premises;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,10 +31,16 @@ record Patched(Premises premises, Path classes) implements Premises {
   }
 
   @Override
-  public List<String> command(String server, List<String> java) {
-    List<String> patched = new ArrayList<>(java);
-    int path = patched.indexOf("-cp") + 1;
-    patched.set(path, classes + File.pathSeparator + patched.get(path));
+  public String flags(String server) {
+    return premises.flags(server);
+  }
+
+  @Override
+  public List<String> command(String server, List<String> start) {
+    Checks.invariant(
+        JavaCommand.isInstalled(), "only the launcher puts classes in front of others");
+    List<String> patched = new ArrayList<>(List.of("env", "ONCEFS_CLASSPATH=" + classes));
+    patched.addAll(start);
     return premises.command(server, patched);
   }
 }

@@ -9,6 +9,7 @@ import io.oncefs.ops.mutants.MutantBuild;
 import io.oncefs.ops.mutants.MutantFile;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +66,10 @@ public final class Price implements AutoCloseable {
     Path file = sources.resolve("ops").resolve("mutants").resolve(MUTANT + MutantFile.SUFFIX);
     new MutantBuild(sources, System.getProperty("java.class.path"))
         .build(MutantFile.read(file), classes);
-    ProcessCluster asItIs = ProcessCluster.start(directory.resolve("with"), Loopback.of(3, 3));
+    // With another class path a process has no archive of classes: so neither side has one.
+    Path none = Files.createDirectories(directory.resolve("none"));
+    ProcessCluster asItIs =
+        ProcessCluster.start(directory.resolve("with"), new Patched(Loopback.of(3, 3), none));
     try {
       ProcessCluster patched =
           ProcessCluster.start(

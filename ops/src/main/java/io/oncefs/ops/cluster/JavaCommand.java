@@ -1,7 +1,5 @@
 package io.oncefs.ops.cluster;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,18 +32,6 @@ public final class JavaCommand {
           "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled",
           "-Dorg.apache.ratis.thirdparty.io.netty.leakDetection.level=disabled");
 
-  /** What the launcher sets for a server, and says why; for one that it does not start. */
-  static final Map<String, String> MALLOC =
-      Map.of("MALLOC_ARENA_MAX", "2", "GLIBC_TUNABLES", "glibc.malloc.hugetlb=1");
-
-  /** The same for how its threads are scheduled. */
-  private static final List<String> IN_BATCHES = List.of("chrt", "--batch", "0");
-
-  /** And for Java's heap. */
-  private static final String IN_HUGE_PAGES = "-XX:+UseTransparentHugePages";
-
-  private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-
   private JavaCommand() {}
 
   /**
@@ -55,13 +41,18 @@ public final class JavaCommand {
    */
   public static List<String> installed(String flags, List<String> arguments) {
     String all = together(flags, System.getenv(MORE));
-    String launcher = System.getenv(LAUNCHER);
-    if (launcher == null || launcher.isEmpty()) {
+    if (!isInstalled()) {
       return sameClassPath("320m", all, arguments);
     }
-    List<String> command = new ArrayList<>(List.of("env", MORE + "=" + all, launcher));
+    List<String> command =
+        new ArrayList<>(List.of("env", MORE + "=" + all, System.getenv(LAUNCHER)));
     command.addAll(arguments);
     return command;
+  }
+
+  /** Whether a launcher has started this process; none has in tests. */
+  public static boolean isInstalled() {
+    return !System.getenv().getOrDefault(LAUNCHER, "").isEmpty();
   }
 
   /** The winners come last. Two collectors would be an error to the VM: only theirs is left. */
@@ -78,32 +69,6 @@ public final class JavaCommand {
   /** Leaves in a server's environment nothing that would make it one of another cluster. */
   public static void clear(Map<String, String> environment) {
     environment.keySet().removeAll(CLUSTER);
-  }
-
-  /** The command of a server, scheduled as the launcher does it. */
-  static List<String> scheduled(List<String> server) throws InterruptedException {
-    List<String> command = new ArrayList<>(mayRunInBatches() ? IN_BATCHES : List.of());
-    command.addAll(server);
-    return command;
-  }
-
-  private static boolean mayRunInBatches() throws InterruptedException {
-    List<String> trial = new ArrayList<>(IN_BATCHES);
-    trial.add("true");
-    try {
-      return new ProcessBuilder(trial).start().waitFor() == 0;
-    } catch (IOException missing) {
-      return false;
-    }
-  }
-
-  private static boolean hasHugePages() {
-    try {
-      String enabled = Files.readString(HUGE_PAGES);
-      return enabled.contains("[madvise]") || enabled.contains("[always]");
-    } catch (IOException none) {
-      return false;
-    }
   }
 
   private static List<String> parts(@Nullable String flags) {
@@ -132,9 +97,6 @@ public final class JavaCommand {
     List<String> more = parts(flags);
     if (more.stream().noneMatch(JavaCommand::isCollector)) {
       command.add("-XX:+UseSerialGC");
-    }
-    if (hasHugePages()) {
-      command.add(IN_HUGE_PAGES);
     }
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");

@@ -37,9 +37,14 @@ public interface Premises {
     ChunkStores.format(data, cluster);
   }
 
-  /** What starts a server: the line of its Java process within whatever surrounds it here. */
-  default List<String> command(String server, List<String> java) {
-    return java;
+  /** Flags for its Java VM beyond the launcher's, separated by spaces. */
+  default String flags(String server) {
+    return "";
+  }
+
+  /** What starts a server: the line that would, within whatever surrounds it here. */
+  default List<String> command(String server, List<String> start) {
+    return start;
   }
 
   /** Settings beyond the usual ones, each as {@code -Dkey=value}. */

@@ -19,12 +19,11 @@ import java.util.stream.Stream;
 
 /**
  * A whole cluster of processes, each of which can be killed, paused and started again; on loopback
- * unless the premises say otherwise. They are Java processes with the class path of this one.
+ * unless the premises say otherwise. They are started as those of a deployment are, by the
+ * launcher: what is measured and tested is what is shipped.
  */
 public final class ProcessCluster implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
-  private static final String MASTER_HEAP = "192m";
-  private static final String CHUNKSERVER_HEAP = "256m";
 
   private final Quorum quorum;
   private final Premises premises;
@@ -77,18 +76,17 @@ public final class ProcessCluster implements AutoCloseable {
     Path data = home.master(address);
     premises.furnish(name(data), data);
     premises.formatMaster(data, quorum, address, request);
-    masters.add(server("master", address, data, MASTER_HEAP));
+    masters.add(server("master", address, data));
   }
 
   private void addChunkserver(String address) throws IOException, InterruptedException {
     Path data = home.chunkserver(address);
     premises.furnish(name(data), data);
     premises.formatChunkserver(address, data, quorum.cluster());
-    chunkservers.add(server("chunkserver", address, data, CHUNKSERVER_HEAP));
+    chunkservers.add(server("chunkserver", address, data));
   }
 
-  private ServerProcess server(String kind, String address, Path data, String heap)
-      throws InterruptedException {
+  private ServerProcess server(String kind, String address, Path data) {
     String name = name(data);
     List<String> arguments =
         new ArrayList<>(
@@ -99,9 +97,8 @@ public final class ProcessCluster implements AutoCloseable {
                 "-Doncefs." + kind + ".address=" + address,
                 "-Doncefs." + kind + ".dir=" + data));
     arguments.addAll(premises.settings(name));
-    List<String> java = JavaCommand.sameClassPath(heap, arguments);
-    return new ServerProcess(
-        name, JavaCommand.scheduled(premises.command(name, java)), home.log(name));
+    List<String> start = JavaCommand.installed(premises.flags(name), arguments);
+    return new ServerProcess(name, premises.command(name, start), home.log(name));
   }
 
   private static String name(Path data) {

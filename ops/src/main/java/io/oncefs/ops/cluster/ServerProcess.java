@@ -48,7 +48,6 @@ public final class ServerProcess implements AutoCloseable {
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     JavaCommand.clear(builder.environment());
-    JavaCommand.MALLOC.forEach(builder.environment()::putIfAbsent);
     process = builder.start();
   }
 

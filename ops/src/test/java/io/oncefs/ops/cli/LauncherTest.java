@@ -92,6 +92,14 @@ class LauncherTest {
     assertTrue(started.contains("-cp " + directory.toRealPath() + "/lib/"), started);
   }
 
+  /** Else {@code bench price} would compare two clusters that are the same. */
+  @Test
+  void classesThatAreNamedComeFirst() throws Exception {
+    let("echo \"$@\" >\"$TOLD\"\n");
+    String started = told("ONCEFS_CLASSPATH=/patch bin/oncefs master");
+    assertTrue(started.contains("-cp /patch:" + directory.toRealPath() + "/lib/"), started);
+  }
+
   /** Has what stands in for the VM make archives, and write down what it is started with. */
   private Path noted() throws IOException {
     let(

@@ -16,7 +16,6 @@ import java.util.List;
  * have a heap of their own size.
  */
 public final class PreparedPremises implements Premises {
-  private static final String HEAP = "-Xmx";
 
   private final Loopback ports;
   private final TableStore tables;
@@ -61,10 +60,8 @@ public final class PreparedPremises implements Premises {
   }
 
   @Override
-  public List<String> command(String server, List<String> java) {
-    return server.startsWith("master")
-        ? java.stream().map(each -> each.startsWith(HEAP) ? HEAP + masterHeap : each).toList()
-        : java;
+  public String flags(String server) {
+    return server.startsWith("master") ? "-Xmx" + masterHeap : "";
   }
 
   @Override

@@ -177,18 +177,21 @@ public final class Ground implements Premises {
     }
   }
 
+  /** Seven Java machines on few cores: the optimizing compiler would take what the faults need. */
   @Override
-  public List<String> command(String server, List<String> java) {
+  public String flags(String server) {
+    return "-XX:TieredStopAtLevel=1";
+  }
+
+  @Override
+  public List<String> command(String server, List<String> start) {
     List<String> command = new ArrayList<>();
     if (namespaces != null) {
       command.addAll(namespaces.enter(server));
     }
     command.add("env");
     command.addAll(environment(server));
-    command.add(java.get(0));
-    // Seven Java machines on few cores: the optimizing compiler would take what the faults need.
-    command.add("-XX:TieredStopAtLevel=1");
-    command.addAll(java.subList(1, java.size()));
+    command.addAll(start);
     return command;
   }
 

@@ -45,6 +45,13 @@
   <build>
     <plugins>
       <plugin>
+        <!-- All other modules wait for this one, whose tests mostly wait for sockets: two processes share them. -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- Messages only: the two methods are described in wire by hand, which saves the gRPC compiler plugin and its stubs. -->
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>

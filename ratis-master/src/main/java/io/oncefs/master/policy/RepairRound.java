@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -162,12 +163,16 @@ public final class RepairRound {
     return !amiss;
   }
 
-  /** Looks at so many chunks more and says what to log. */
-  public List<Command> look(View view, int chunks) {
+  /**
+   * Looks at more chunks, one at least, and says what to log.
+   *
+   * @param enough asked after each with how many it has looked at
+   */
+  public List<Command> look(View view, IntPredicate enough) {
     List<Command> commands = new ArrayList<>(lostCopies(view));
     MovePlanner moves = new MovePlanner(view);
     findLost(view);
-    scan(view, chunks, moves, commands);
+    scan(view, enough, moves, commands);
     plan(view, commands);
     if (!backlog.isUrgent() && !moves.plans().isEmpty()) {
       commands.add(new Command.PlanCopies(moves.plans()));
@@ -213,7 +218,7 @@ public final class RepairRound {
     }
   }
 
-  private void scan(View view, int chunks, MovePlanner moves, List<Command> commands) {
+  private void scan(View view, IntPredicate enough, MovePlanner moves, List<Command> commands) {
     if (next == null) {
       next = new ChunkId(1);
       amiss = false;
@@ -224,9 +229,10 @@ public final class RepairRound {
     countingHoldings.look(view.states());
     FileTree tree = new FileTree(view.rows());
     Set<String> racks = view.racks();
-    int left = chunks;
+    int looked = 0;
+    boolean goesOn = true;
     try (Cursor<ChunkId, ChunkRow> rows = view.rows().rows(ChunkTables.CHUNKS).scan(next, null)) {
-      while (left > 0 && rows.next()) {
+      while (goesOn && rows.next()) {
         ChunkRow row = rows.value();
         FileRow file = row.isRemoved() ? null : tree.row(row.file());
         if (file != null) {
@@ -234,10 +240,10 @@ public final class RepairRound {
           judge(view, row, file, moves, commands);
         }
         next = new ChunkId(row.id().value() + 1);
-        left--;
+        goesOn = !enough.test(++looked);
       }
     }
-    if (left > 0) {
+    if (goesOn) {
       next = null;
       summary = counting;
       holdings = countingHoldings;

@@ -103,7 +103,7 @@ final class Leader implements SealWorld {
             proposer, views, liveness, calls, loop, clock, upkeep.censusMillis(), this::doubt);
     this.repairs =
         new RepairDesk(
-            upkeep, proposer, views, liveness, clock, this::isSeen, doubts::speakAgainst);
+            upkeep, proposer, views, liveness, loop, clock, this::isSeen, doubts::speakAgainst);
     this.clearance = new Clearance(proposer, views, upkeep.trashMillis());
     this.time = new LedTime(proposer, views);
   }

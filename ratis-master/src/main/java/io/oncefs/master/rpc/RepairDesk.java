@@ -28,6 +28,7 @@ import io.oncefs.master.policy.Transit;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.ServerDuty;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -42,8 +43,19 @@ import org.jspecify.annotations.Nullable;
  * Has every sealed chunk come to its goal, for a leader: one step at a time, and again and again.
  */
 final class RepairDesk {
-  /** Looked at in one step: so many take a few milliseconds. */
+  /** Looked at in one step, at most. */
   private static final int CHUNKS_PER_STEP = 4_000;
+
+  /** And at least, however slow the machine. */
+  private static final int CHUNKS_PER_STEP_MIN = 100;
+
+  /** For so long a step looks at chunks, at most: every change and every seal waits behind it. */
+  private static final long SCAN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
+
+  /** A step whose time was up goes on after so many times as long as it took. */
+  private static final int REST = 7;
+
+  private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final int ARRIVING_COUNTED_MAX = 100_000;
 
@@ -51,6 +63,7 @@ final class RepairDesk {
   private final Proposer proposer;
   private final Views views;
   private final Liveness liveness;
+  private final EventLoop loop;
   private final Clock clock;
   private final Spare seen;
   private final BiPredicate<ChunkId, StoreId> doubted;
@@ -68,6 +81,7 @@ final class RepairDesk {
   /** From one begin to its end: answers that come later are about another one. */
   private static final class Reign {
     private int underWay;
+    private boolean resting;
   }
 
   /**
@@ -79,6 +93,7 @@ final class RepairDesk {
       Proposer proposer,
       Views views,
       Liveness liveness,
+      EventLoop loop,
       Clock clock,
       Spare seen,
       BiPredicate<ChunkId, StoreId> doubted) {
@@ -86,6 +101,7 @@ final class RepairDesk {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
+    this.loop = loop;
     this.clock = clock;
     this.seen = seen;
     this.doubted = doubted;
@@ -97,13 +113,25 @@ final class RepairDesk {
   void tick() {
     long now = clock.nanos();
     Reign mine = reign;
-    if (mine.underWay > 0 || !(pace.isUnderWay() || pace.isToBeAsked(now))) {
+    if (mine.underWay > 0 || mine.resting || !(pace.isUnderWay() || pace.isToBeAsked(now))) {
       return;
     }
     List<Command> commands = views.look(rows -> step(rows, now));
     // What comes of them shows in the tables; the next step looks there.
     mine.underWay = commands.size();
     commands.forEach(each -> proposer.propose(each, answer -> mine.underWay--));
+    long took = clock.nanos() - now;
+    if (took >= SCAN_NANOS_MAX && pace.isUnderWay()) {
+      mine.resting = true;
+      loop.after(Math.min(REST * took, REST_NANOS_MAX), () -> goOn(mine));
+    }
+  }
+
+  private void goOn(Reign rested) {
+    rested.resting = false;
+    if (rested == reign) {
+      tick();
+    }
   }
 
   /** What a round finds is the same as long as these are, but for what ages. */
@@ -132,7 +160,13 @@ final class RepairDesk {
     if (!pace.isUnderWay()) {
       return List.of();
     }
-    List<Command> commands = round.look(view, CHUNKS_PER_STEP);
+    long untilNanos = clock.nanos() + SCAN_NANOS_MAX;
+    List<Command> commands =
+        round.look(
+            view,
+            looked ->
+                looked == CHUNKS_PER_STEP
+                    || (looked >= CHUNKS_PER_STEP_MIN && clock.nanos() - untilNanos >= 0));
     if (round.isComplete()) {
       pace.end(now, round.isAllWell());
     }

@@ -210,7 +210,7 @@ class OrdersTest {
                             (store, each) -> false,
                             (store, each) -> false,
                             (row, leaving) -> true),
-                        10));
+                        looked -> looked == 10));
     assertEquals(1, givenUp.size());
     settle(4, number, Kind.COPIED, AT);
     givenUp.forEach(state::apply);

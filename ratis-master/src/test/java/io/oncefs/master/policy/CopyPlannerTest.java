@@ -68,7 +68,7 @@ class CopyPlannerTest {
   }
 
   private List<CopyPlan> planned(int chunks) {
-    return state.look(rows -> round.look(view(rows), chunks)).stream()
+    return state.look(rows -> round.look(view(rows), looked -> looked == chunks)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())

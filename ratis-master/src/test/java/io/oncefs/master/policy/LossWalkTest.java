@@ -89,7 +89,7 @@ class LossWalkTest {
 
   /** In one call that looks at one chunk of the round. */
   private List<ChunkId> planned(RepairRound round) {
-    return state.look(rows -> round.look(view(rows), 1)).stream()
+    return state.look(rows -> round.look(view(rows), looked -> true)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())

@@ -24,7 +24,8 @@ class RepairRoundTest {
 
   /** A round while the second server serves but does not count, and has this duty. */
   private List<Command> round(ServerDuty duty) {
-    List<Command> commands = state.look(rows -> round.look(view(rows, duty), 10));
+    List<Command> commands =
+        state.look(rows -> round.look(view(rows, duty), looked -> looked == 10));
     assertTrue(round.isComplete());
     return commands;
   }
@@ -58,7 +59,7 @@ class RepairRoundTest {
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     state.openTail(state.create("/f"), null, candidate(1, 1), candidate(3, 1));
     assign(ServerDuty.LEAVING);
-    state.look(rows -> round.look(view(rows, ServerDuty.LEAVING), 1));
+    state.look(rows -> round.look(view(rows, ServerDuty.LEAVING), looked -> true));
     assertFalse(round.isComplete());
     assign(ServerDuty.IN_SERVICE);
     assign(ServerDuty.LEAVING);

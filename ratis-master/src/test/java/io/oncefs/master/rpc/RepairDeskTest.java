@@ -3,6 +3,7 @@ package io.oncefs.master.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.master.core.Fixture;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.lead.Proposer;
 import io.oncefs.master.log.CommandLog;
@@ -12,14 +13,19 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.policy.Liveness;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ServerDuty;
+import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.sim.SimHost;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RepairDeskTest {
@@ -73,6 +79,61 @@ class RepairDeskTest {
     public void close() {}
   }
 
+  private static RepairDesk desk(
+      Proposer proposer, TableStore tables, EventLoop loop, Clock clock) {
+    return new RepairDesk(
+        World.UPKEEP,
+        proposer,
+        new Views(tables),
+        new Liveness(1, 1, clock.nanos()),
+        loop,
+        clock,
+        (rows, row, leaving) -> true,
+        (chunk, store) -> false);
+  }
+
+  /** Each look at it takes a millisecond. */
+  private static final class SlowClock implements Clock {
+    private long nanos;
+
+    @Override
+    public long nanos() {
+      nanos += 1_000_000;
+      return nanos;
+    }
+
+    @Override
+    public long wallMillis() {
+      return 0;
+    }
+  }
+
+  @Test
+  void onASlowMachineAStepLeavesTheLoopToOthersAndGoesOnByItself() {
+    Fixture state = new Fixture();
+    IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
+    for (int i = 0; i < 250; i++) {
+      ChunkInfo tail = state.tail(state.create("/" + i), null);
+      state.seal(tail.description().chunk(), Fixture.position(2, 10), 1, 2, 3);
+    }
+    World world = new World();
+    EventLoop loop = world.host().newLoop("test");
+    SlowClock clock = new SlowClock();
+    Proposer proposer =
+        new Proposer(
+            new NodeId("m1"),
+            world.members.get(0),
+            loop,
+            clock,
+            new MasterMetrics(new MetricRegistry()));
+    RepairDesk desk = desk(proposer, state.tables(), loop, clock);
+    clock.nanos += TimeUnit.MINUTES.toNanos(1);
+    desk.tick();
+    assertEquals(0, desk.summary().chunks(), "the round is not through");
+    world.pass(3_000);
+    assertEquals(250, desk.summary().chunks());
+  }
+
   @Test
   void answersToAReignThatIsOverAreNotTakenForThoseOfTheNext() {
     World world = new World();
@@ -89,15 +150,7 @@ class RepairDeskTest {
     Proposer proposer =
         new Proposer(
             new NodeId("m1"), log, loop, host.clock(), new MasterMetrics(new MetricRegistry()));
-    RepairDesk desk =
-        new RepairDesk(
-            World.UPKEEP,
-            proposer,
-            new Views(world.members.get(0).tables()),
-            new Liveness(1, 1, host.clock().nanos()),
-            host.clock(),
-            (rows, row, leaving) -> true,
-            (chunk, store) -> false);
+    RepairDesk desk = desk(proposer, world.members.get(0).tables(), loop, host.clock());
     proposer.begin(0);
     world.pass(3_000);
     desk.tick();

@@ -22,9 +22,8 @@ import io.oncefs.protocol.ReadAnswer;
 import io.oncefs.protocol.WriterTable;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
+import io.oncefs.runtime.LoopGroup;
 import io.oncefs.runtime.ReadPace;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +43,10 @@ final class Readers {
   private final Views views;
   private final Outside outside;
   private final EngineMeter meter;
-  private final List<EventLoop> loops = new ArrayList<>();
+  private final LoopGroup loops;
   private final EventLoop timers;
   private final WriterTables tables;
   private final ReadPace pace;
-  private final AtomicInteger turn = new AtomicInteger();
   private final AtomicInteger held = new AtomicInteger();
 
   Readers(Host host, ChunkStore store, Views views, Outside outside, EngineMeter meter, int count) {
@@ -59,9 +57,7 @@ final class Readers {
     this.timers = host.newLoop("tables");
     this.tables = new WriterTables(timers);
     this.pace = new ReadPace(host.clock());
-    for (int i = 0; i < count; i++) {
-      loops.add(host.newLoop("reader-" + i));
-    }
+    this.loops = new LoopGroup(host, "reader", count);
   }
 
   /** Committed bytes; if there are none at the offset yet, holds the answer back for a while. */
@@ -70,7 +66,7 @@ final class Readers {
       answer.accept(invalid("no such read: " + request));
       return;
     }
-    EventLoop loop = next();
+    EventLoop loop = loops.next();
     Reading reading = new Reading(this, loop, request, answer);
     if (!pace.runs(request.max(), reading::answerAtOnce)) {
       loop.execute(reading);
@@ -83,7 +79,7 @@ final class Readers {
       answer.accept(invalid("no such read: " + request));
       return;
     }
-    EventLoop loop = next();
+    EventLoop loop = loops.next();
     loop.execute(
         () -> {
           if (!Lending.answered(this, request, answer)) {
@@ -106,7 +102,7 @@ final class Readers {
       answer.accept(invalid("a page has 1 to " + Limits.PAGE_MAX + " results"));
       return;
     }
-    EventLoop loop = next();
+    EventLoop loop = loops.next();
     loop.execute(new RecordLookup(this, loop, request, answer));
   }
 
@@ -126,7 +122,7 @@ final class Readers {
 
   /** Whether all of a sealed replica is what was decided; other reads go in between. */
   void verify(Verify request, Consumer<ChunkReply> answer) {
-    EventLoop loop = next();
+    EventLoop loop = loops.next();
     Verification verification = new Verification(store, request.chunk(), request.sealedAt());
     loop.execute(() -> verifyOn(loop, verification, answer));
   }
@@ -188,7 +184,10 @@ final class Readers {
               : new ChunkReply.Writers(table);
         };
     tables.give(
-        new WriterTables.Wanted(chunk, sealedAt), next(), () -> orRefused(chunk, fold), answer);
+        new WriterTables.Wanted(chunk, sealedAt),
+        loops.next(),
+        () -> orRefused(chunk, fold),
+        answer);
   }
 
   /** What a shard has published; of a chunk that none has in hand, what the store says. */
@@ -213,7 +212,7 @@ final class Readers {
   }
 
   private void onLoop(ChunkId chunk, Consumer<ChunkReply> answer, Lookup lookup) {
-    next().execute(() -> answer.accept(orRefused(chunk, lookup)));
+    loops.execute(() -> answer.accept(orRefused(chunk, lookup)));
   }
 
   /** Runs a lookup; that it cannot be done is an answer, and damage is told to the masters, too. */
@@ -226,10 +225,6 @@ final class Readers {
     } catch (ReadFailed failed) {
       return new Refused(Code.UNAVAILABLE, 0, String.valueOf(failed.getMessage()));
     }
-  }
-
-  private EventLoop next() {
-    return loops.get(Math.floorMod(turn.getAndIncrement(), loops.size()));
   }
 
   /** Whether one more read may be held back; if so, {@link #release} must follow. */
@@ -269,7 +264,7 @@ final class Readers {
   /** Ends the loops after what they are doing now; runs {@code closed} for each. */
   void close(Runnable closed) {
     timers.close();
-    for (EventLoop each : loops) {
+    for (EventLoop each : loops.all()) {
       each.execute(
           () -> {
             each.close();
@@ -279,7 +274,7 @@ final class Readers {
   }
 
   int loops() {
-    return loops.size();
+    return loops.all().size();
   }
 
   /** Something that reads the store. */

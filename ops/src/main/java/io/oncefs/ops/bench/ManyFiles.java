@@ -62,6 +62,9 @@ public final class ManyFiles {
       throws IOException, InterruptedException {
     if (!warmup.isZero()) {
       Metadata.warmUp(fs, "/warm", warmup.dividedBy(2), processes);
+      // Rows that are not in memory take other ways, which are compiled only when they are used.
+      Schedule uncounted = new Schedule(warmup.dividedBy(2), Duration.ZERO);
+      Figures unused = run("stat", THREADS, uncounted, this::stat);
     }
     List<Figures> all = new ArrayList<>();
     all.add(run("stat", THREADS, times, this::stat));

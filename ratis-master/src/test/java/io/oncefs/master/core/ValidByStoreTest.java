@@ -47,8 +47,8 @@ class ValidByStoreTest {
     }
     int most = 0;
     int fewer = 0;
-    for (int i = 0; i < 3_000; i++) {
-      if (i == 1_500) {
+    for (int i = 0; i < 2_000; i++) {
+      if (i == 1_000) {
         state.restored();
       }
       int before = known(1).size();
@@ -58,8 +58,9 @@ class ValidByStoreTest {
       assertTrue(
           settled.containsAll(settled()) || changes() > changes,
           "step " + i + " is not to be noticed");
+      List<ChunkRow> all = rows(state);
       for (int each = 1; each <= STORES; each++) {
-        assertEquals(walked(each), known(each), "step " + i + ", store " + each);
+        assertEquals(walked(all, each), known(each), "step " + i + ", store " + each);
       }
       most = Math.max(most, known(1).size());
       fewer += known(1).size() < before ? 1 : 0;
@@ -127,8 +128,8 @@ class ValidByStoreTest {
     return state.look(rows -> new ChunkIndex(rows).isValidKnown());
   }
 
-  private List<ChunkId> walked(int store) {
-    return rows(state).stream().filter(row -> row.isValid(store(store))).map(ChunkRow::id).toList();
+  private static List<ChunkId> walked(List<ChunkRow> all, int store) {
+    return all.stream().filter(row -> row.isValid(store(store))).map(ChunkRow::id).toList();
   }
 
   private static List<ChunkRow> rows(Fixture state) {

@@ -29,7 +29,7 @@ class KeptPayloadTest {
     private final Random random;
     private final ByteArrayOutputStream all = new ByteArrayOutputStream();
     private final TreeMap<Long, byte[]> rows = new TreeMap<>();
-    private final byte[] file = new byte[64 << 20];
+    private final byte[] file = new byte[16 << 20];
     private long fileFrom;
     private long fileTo;
 
@@ -93,8 +93,8 @@ class KeptPayloadTest {
         KeptChunk there = kept.of(CHUNK);
         int count = there == null ? 0 : there.read(at, found, at, 1 + random.nextInt(100_000));
         if (count == 0 && at >= fileFrom && at < fileTo) {
-          found[at] = file[at];
-          count = 1;
+          count = (int) Math.min(1 + random.nextInt(BLOCK), fileTo - at);
+          System.arraycopy(file, at, found, at, count);
         }
         if (count == 0) {
           count = fromRows(at, found);

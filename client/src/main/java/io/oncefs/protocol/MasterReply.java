@@ -164,6 +164,9 @@ public sealed interface MasterReply {
       long orphanedAt)
       implements MasterReply {}
 
+  /** To Witnessed: the reply is linearizable only if the claim is borne out. */
+  record Claimed(MasterReply reply, Claim claim) implements MasterReply {}
+
   /**
    * Ask the leader instead.
    *

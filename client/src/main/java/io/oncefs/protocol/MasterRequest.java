@@ -66,36 +66,44 @@ public sealed interface MasterRequest {
   /** Sets a file's or directory's modification time to the leader's clock. */
   record Touch(RequestId request, String path) implements Change {}
 
-  /** Linearizable. */
-  record Stat(String path) implements MasterRequest {}
-
-  /** Linearizable; for holders of an id, whatever its path is now. */
-  record StatFile(FileId file) implements MasterRequest {}
+  /** A linearizable read, which any master answers. */
+  sealed interface Look extends MasterRequest {}
 
   /**
-   * Linearizable, by ascending name.
+   * A read by one who asks other masters for their terms at the same time: a leader may answer with
+   * {@link MasterReply.Claimed}. Any other answer is what the read alone would have got.
+   */
+  record Witnessed(Look look) implements MasterRequest {}
+
+  /** What is at a path. */
+  record Stat(String path) implements Look {}
+
+  /** For holders of an id, whatever its path is now. */
+  record StatFile(FileId file) implements Look {}
+
+  /**
+   * By ascending name.
    *
    * @param startAfter the last name of the page before; empty for the first page
    */
-  record ListDirectory(String path, String startAfter, int max) implements MasterRequest {}
+  record ListDirectory(String path, String startAfter, int max) implements Look {}
 
   /**
-   * Linearizable: the file's chunks from the one that covers {@code offset} on, in order.
+   * The file's chunks from the one that covers {@code offset} on, in order.
    *
    * @param offset {@link Long#MAX_VALUE} for the last chunk only
    * @param deletedToo also of a file in the trash, for who reads it. Who appends has to hear that
    *     it was deleted.
    */
-  record ListChunks(FileId file, long offset, int max, boolean deletedToo)
-      implements MasterRequest {
+  record ListChunks(FileId file, long offset, int max, boolean deletedToo) implements Look {
     /** Of a file that was not deleted. */
     public ListChunks(FileId file, long offset, int max) {
       this(file, offset, max, false);
     }
   }
 
-  /** Linearizable. */
-  record DescribeChunk(ChunkId chunk) implements MasterRequest {}
+  /** Where a chunk lies, and where it is sealed if it is. */
+  record DescribeChunk(ChunkId chunk) implements Look {}
 
   /**
    * Compare-and-set: open the next tail, if the file's last chunk is still {@code predecessor}. If
@@ -249,7 +257,7 @@ public sealed interface MasterRequest {
    *
    * @param startAfter the last entry of the page before; null for the first page
    */
-  record ListTrash(@Nullable TrashMark startAfter, int max) implements MasterRequest {}
+  record ListTrash(@Nullable TrashMark startAfter, int max) implements Look {}
 
   /**
    * Where a page of the trash ends.

@@ -1,7 +1,6 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.ClusterId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.InvariantBroken;
@@ -10,6 +9,7 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Chunk;
 import io.oncefs.protocol.MasterReply.Chunks;
+import io.oncefs.protocol.MasterReply.Claimed;
 import io.oncefs.protocol.MasterReply.Deleted;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
@@ -30,7 +30,6 @@ import io.oncefs.wire.proto.DeletedReply;
 import io.oncefs.wire.proto.FailedReply;
 import io.oncefs.wire.proto.FailureCodeProto;
 import io.oncefs.wire.proto.HeartbeatReply;
-import io.oncefs.wire.proto.IdentityReply;
 import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.NotLeaderReply;
 import io.oncefs.wire.proto.NotedReply;
@@ -51,6 +50,15 @@ final class MasterReplies {
 
   static MasterAnswer write(long id, MasterReply reply) {
     MasterAnswer.Builder answer = MasterAnswer.newBuilder().setId(id);
+    if (reply instanceof Claimed claimed) {
+      write(claimed.reply(), answer.setClaim(Identities.write(claimed.claim())));
+    } else {
+      write(reply, answer);
+    }
+    return answer.build();
+  }
+
+  private static void write(MasterReply reply, MasterAnswer.Builder answer) {
     if (reply instanceof Status status) {
       answer.setStatus(StatusReply.newBuilder().setStatus(Files.write(status.status())));
     } else if (reply instanceof Deleted deleted) {
@@ -79,7 +87,7 @@ final class MasterReplies {
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
-      answer.setIdentity(write(identity));
+      answer.setIdentity(Identities.write(identity));
     } else if (reply instanceof NotLeader notLeader) {
       answer.setNotLeader(write(notLeader));
     } else if (reply instanceof Failed failed) {
@@ -87,7 +95,6 @@ final class MasterReplies {
     } else {
       throw new InvariantBroken("no message for " + reply.getClass());
     }
-    return answer.build();
   }
 
   static MasterReply read(MasterAnswer answer) throws MalformedMessage {
@@ -95,6 +102,11 @@ final class MasterReplies {
   }
 
   private static MasterReply readUnguarded(MasterAnswer answer) {
+    MasterReply reply = readReply(answer);
+    return answer.hasClaim() ? new Claimed(reply, Identities.read(answer.getClaim())) : reply;
+  }
+
+  private static MasterReply readReply(MasterAnswer answer) {
     return switch (answer.getReplyCase()) {
       case STATUS -> read(answer.getStatus());
       case DELETED ->
@@ -110,7 +122,7 @@ final class MasterReplies {
       case NOTED -> new Noted();
       case TRASH -> Trashes.read(answer.getTrash());
       case SERVERS -> read(answer.getServers());
-      case IDENTITY -> read(answer.getIdentity());
+      case IDENTITY -> Identities.read(answer.getIdentity());
       case NOT_LEADER -> read(answer.getNotLeader());
       case FAILED -> read(answer.getFailed());
       case REPLY_NOT_SET ->
@@ -228,37 +240,6 @@ final class MasterReplies {
 
   private static Servers read(ServersReply servers) {
     return new Servers(servers.getServersList().stream().map(Files::read).toList());
-  }
-
-  private static IdentityReply write(Identity identity) {
-    IdentityReply.Builder message =
-        IdentityReply.newBuilder()
-            .setCluster(Values.write(identity.cluster().id()))
-            .setNodeId(identity.nodeId())
-            .setLeader(identity.leader())
-            .setHasRoom(identity.room())
-            .setVersion(identity.version());
-    if (identity.term() >= 0) {
-      message.setTerm(identity.term());
-    }
-    if (identity.orphanedAt() >= 0) {
-      message.setOrphanedAt(identity.orphanedAt());
-    }
-    return message.build();
-  }
-
-  private static Identity read(IdentityReply identity) {
-    return new Identity(
-        new ClusterId(
-            Values.readId("identity.cluster", identity.hasCluster(), identity.getCluster())),
-        Bounds.text(Limits.NAME_BYTES_MAX, "node id", identity.getNodeId()),
-        identity.getLeader(),
-        identity.getHasRoom(),
-        Bounds.text(Limits.NAME_BYTES_MAX, "version", identity.getVersion()),
-        identity.hasTerm() ? Bounds.notNegative("identity.term", identity.getTerm()) : -1,
-        identity.hasOrphanedAt()
-            ? Bounds.notNegative("identity.orphaned_at", identity.getOrphanedAt())
-            : -1);
   }
 
   private static NotLeaderReply write(NotLeader notLeader) {

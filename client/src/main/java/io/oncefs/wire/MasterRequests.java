@@ -20,6 +20,7 @@ import io.oncefs.protocol.MasterRequest.ListChunks;
 import io.oncefs.protocol.MasterRequest.ListDirectory;
 import io.oncefs.protocol.MasterRequest.ListServers;
 import io.oncefs.protocol.MasterRequest.ListTrash;
+import io.oncefs.protocol.MasterRequest.Look;
 import io.oncefs.protocol.MasterRequest.OpenTail;
 import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
@@ -29,6 +30,7 @@ import io.oncefs.protocol.MasterRequest.SettleOrders;
 import io.oncefs.protocol.MasterRequest.Stat;
 import io.oncefs.protocol.MasterRequest.StatFile;
 import io.oncefs.protocol.MasterRequest.SwitchBalancing;
+import io.oncefs.protocol.MasterRequest.Witnessed;
 import io.oncefs.protocol.PlannedTail;
 import io.oncefs.protocol.ServerDuty;
 import io.oncefs.wire.proto.AssignDutyRequest;
@@ -60,6 +62,15 @@ final class MasterRequests {
 
   static MasterCall write(long id, MasterRequest request) {
     MasterCall.Builder call = MasterCall.newBuilder().setId(id);
+    if (request instanceof Witnessed witnessed) {
+      write(witnessed.look(), call.setWitnessed(true));
+    } else {
+      write(request, call);
+    }
+    return call.build();
+  }
+
+  private static void write(MasterRequest request, MasterCall.Builder call) {
     if (request instanceof Change change) {
       Changes.write(change, call);
     } else if (request instanceof Stat stat) {
@@ -111,7 +122,6 @@ final class MasterRequests {
     } else {
       throw new InvariantBroken("no message for " + request.getClass());
     }
-    return call.build();
   }
 
   static MasterRequest read(MasterCall call) throws MalformedMessage {
@@ -119,6 +129,17 @@ final class MasterRequests {
   }
 
   private static MasterRequest readUnguarded(MasterCall call) {
+    MasterRequest request = readRequest(call);
+    if (!call.getWitnessed()) {
+      return request;
+    }
+    if (request instanceof Look look) {
+      return new Witnessed(look);
+    }
+    throw new IllegalArgumentException("only a read is witnessed, not " + call.getRequestCase());
+  }
+
+  private static MasterRequest readRequest(MasterCall call) {
     return switch (call.getRequestCase()) {
       case CREATE_FILE -> Changes.read(call.getCreateFile());
       case MAKE_DIRECTORY -> Changes.read(call.getMakeDirectory());

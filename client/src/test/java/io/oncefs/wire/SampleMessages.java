@@ -45,6 +45,7 @@ import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
+import io.oncefs.protocol.Claim;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
@@ -250,6 +251,7 @@ final class SampleMessages {
             new MasterRequest.TrashMark(LONGEST_PATH, MAX_LONG), Limits.PAGE_MAX));
     all.add(new MasterRequest.ListServers());
     all.add(new MasterRequest.Identify());
+    all.add(new MasterRequest.Witnessed(new MasterRequest.Stat(LONGEST_PATH)));
     return all;
   }
 
@@ -327,6 +329,10 @@ final class SampleMessages {
     all.add(new MasterReply.Servers(List.of(silent, live)));
     all.add(new MasterReply.Identity(CLUSTER, "m1", true, true, "0.1.0", MAX_LONG, MAX_LONG));
     all.add(new MasterReply.Identity(CLUSTER, "m1", true, false, "0.1.0", -1, -1));
+    all.add(
+        new MasterReply.Claimed(
+            new MasterReply.Page(List.of(), true),
+            new Claim(CLUSTER, MAX_LONG, List.of("m2", "m3"))));
     all.add(new MasterReply.NotLeader(null));
     all.add(new MasterReply.NotLeader(LONGEST_ADDRESS));
     for (MasterReply.Failed.Code code : MasterReply.Failed.Code.values()) {

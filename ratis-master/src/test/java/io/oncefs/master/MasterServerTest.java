@@ -2,6 +2,7 @@ package io.oncefs.master;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -135,6 +137,47 @@ class MasterServerTest {
                 ask(again.config().address(), new MasterRequest.Stat("/d/g"))
                     instanceof MasterReply.Status);
     await().atMost(PATIENCE).until(() -> again.status().counts().requests() == 2);
+  }
+
+  @Test
+  void theClaimOfALeaderIsBorneOutByAFollowerUntilAnotherIsElected() {
+    MasterRequest.Look look = new MasterRequest.Stat("/");
+    MasterServer leader = readyLeader();
+    MasterServer follower =
+        servers.stream().filter(each -> each != leader).findFirst().orElseThrow();
+    MasterReply.Claimed claimed =
+        (MasterReply.Claimed)
+            await()
+                .atMost(PATIENCE)
+                .until(
+                    () -> ask(leader.config().address(), new MasterRequest.Witnessed(look)),
+                    MasterReply.Claimed.class::isInstance);
+    assertEquals(askLeader(look), claimed.reply());
+    assertTrue(claimed.claim().isBorneOutBy(List.of(identity(follower))));
+    assertFalse(claimed.claim().isBorneOutBy(List.of(identity(leader))));
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () -> ask(follower.config().address(), new MasterRequest.Witnessed(look)),
+            claimed.reply()::equals);
+
+    servers.remove(leader);
+    leader.kill();
+    MasterServer unused = readyLeader();
+    assertFalse(claimed.claim().isBorneOutBy(List.of(identity(follower))));
+  }
+
+  private MasterServer readyLeader() {
+    return await()
+        .atMost(PATIENCE)
+        .until(
+            () -> servers.stream().filter(each -> each.log().leaderReady()).findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private MasterReply.Identity identity(MasterServer master) {
+    return (MasterReply.Identity) ask(master.config().address(), new MasterRequest.Identify());
   }
 
   @Test

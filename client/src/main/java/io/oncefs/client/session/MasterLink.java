@@ -56,12 +56,17 @@ public final class MasterLink {
     Checks.argument(!masters.isEmpty(), "name at least one master");
     this.host = host;
     this.loop = loop;
-    this.calls = calls;
     this.masters = List.copyOf(masters);
     this.attemptNanos = attemptNanos;
     this.stalls = stalls;
     this.client = host.entropy().nextId();
     this.cursor = host.entropy().nextInt(masters.size());
+    this.calls =
+        new WitnessedReads(
+            calls,
+            new WitnessChoice(masters, client.hashCode(), host.clock()),
+            host.clock(),
+            leading -> loop.execute(() -> leader = leading));
   }
 
   /** Names this client, as long as it runs; on any thread. */
@@ -188,7 +193,10 @@ public final class MasterLink {
         return;
       }
       strangers = 0;
-      leader = address;
+      // Followers read too: that says nothing against who was found to lead meanwhile.
+      if (leader == null || !(request instanceof MasterRequest.Look)) {
+        leader = address;
+      }
       if (expected.isInstance(reply)) {
         answer.complete(expected.cast(reply));
       } else if (reply instanceof MasterReply.Failed failed) {

@@ -225,6 +225,13 @@ final class FakeNetwork implements ChunkCalls, MasterCalls {
   }
 
   private MasterReply answerOf(String address, MasterRequest request) {
+    // As masters that make no claims, and are no witnesses.
+    if (request instanceof MasterRequest.Witnessed witnessed) {
+      return answerOf(address, witnessed.look());
+    }
+    if (request instanceof MasterRequest.Identify) {
+      return new MasterReply.NotLeader(null);
+    }
     if (!address.equals(leader)) {
       return new MasterReply.NotLeader(hint());
     }

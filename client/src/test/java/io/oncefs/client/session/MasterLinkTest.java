@@ -4,11 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Deleted;
 import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.protocol.MasterReply.NotLeader;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.EventLoop;
@@ -56,6 +60,37 @@ class MasterLinkTest {
     askedOf.clear();
     assertEquals(new Deleted(1), ask().join());
     assertEquals(List.of("m3"), askedOf);
+  }
+
+  /** The next read is on its way to the follower when it is found out who leads. */
+  @Test
+  void whoReadsAtAFollowerWithoutPauseComesToTheLeader() {
+    ClusterId cluster = new ClusterId(new Id128(1, 1));
+    List<String> read = new ArrayList<>();
+    MasterCalls calls =
+        (address, request, timeout, listener) -> {
+          boolean who = request instanceof MasterRequest.Identify;
+          if (!who) {
+            read.add(address);
+          }
+          String leader = MASTERS.get((MASTERS.indexOf(read.get(0)) + 1) % MASTERS.size());
+          MasterReply reply =
+              who
+                  ? new Identity(cluster, address, address.equals(leader), true, "", 1, -1)
+                  : new Deleted(1);
+          scheduler.after(who ? 100_000 : 1_000_000, () -> listener.onReply(reply));
+        };
+    Stalls stalls = new Stalls(host.clock(), loop, SessionEvents.NONE);
+    MasterLink reader = new MasterLink(host, loop, calls, MASTERS, SECOND, stalls);
+    for (int i = 0; i < 30; i++) {
+      CompletableFuture<Deleted> answer = new CompletableFuture<>();
+      long deadline = host.clock().nanos() + SECOND;
+      reader.askAnywhere(new MasterRequest.Stat("/"), Deleted.class, deadline, answer);
+      while (!answer.isDone()) {
+        scheduler.step();
+      }
+    }
+    assertEquals(MASTERS.get((MASTERS.indexOf(read.get(0)) + 1) % MASTERS.size()), read.get(29));
   }
 
   @Test

@@ -192,12 +192,14 @@ class ReadTest {
   void manyPiecesAreAskedForAtOnce() {
     FileReading file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
-    world.await(file.read(0, 1, length));
+    // From now on it is known where all chunks are.
+    world.await(file.read(0, (int) length, length));
     long before = world.scheduler.nowNanos();
     int count = (int) length - 3;
     byte[] expected = Arrays.copyOfRange(world.cluster.content(), 2, 2 + count);
     assertArrayEquals(expected, join(world.await(file.read(2, count, length))));
-    assertTrue(world.scheduler.nowNanos() - before < 3 * world.network.delayNanosMax);
+    // Of seventeen pieces those across the end of a chunk take two round trips, the others one.
+    assertTrue(world.scheduler.nowNanos() - before < 5 * world.network.delayNanosMax);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.oncefs.client.session.SessionEvents;
 import io.oncefs.client.session.SessionSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.protocol.ChunkCalls;
+import io.oncefs.protocol.MasterCalls;
 import io.oncefs.runtime.FaultHandler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class SimClient extends SimNode {
   private final Runnable onStart;
   private @Nullable ClusterSession session;
   private @Nullable ChunkCalls chunkCalls;
+  private @Nullable MasterCalls masterCalls;
 
   SimClient(
       SimNetwork network,
@@ -49,20 +51,23 @@ final class SimClient extends SimNode {
     return current;
   }
 
+  /** For talking to one master past the session. */
+  MasterCalls masterCalls() {
+    MasterCalls current = masterCalls;
+    Checks.invariant(current != null, "%s is not running", address);
+    return current;
+  }
+
   @Override
   void boot(SimProcess started) {
     ChunkCalls calls = network.chunkCalls(started);
     chunkCalls = calls;
+    masterCalls = network.masterCalls(started);
     SessionSettings settings =
         new SessionSettings(30 * SECOND, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, TERMS);
     session =
         new ClusterSession(
-            started.host(),
-            calls,
-            network.masterCalls(started),
-            masters,
-            settings,
-            SessionEvents.NONE);
+            started.host(), calls, masterCalls, masters, settings, SessionEvents.NONE);
     network.scheduler.after(0, onStart);
   }
 
@@ -70,5 +75,6 @@ final class SimClient extends SimNode {
   void crash() {
     session = null;
     chunkCalls = null;
+    masterCalls = null;
   }
 }

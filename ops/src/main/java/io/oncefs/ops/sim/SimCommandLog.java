@@ -8,6 +8,7 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
+import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.tables.AppliedPosition;
@@ -132,9 +133,24 @@ final class SimCommandLog implements CommandLog {
     return reached;
   }
 
+  @Override
+  public @Nullable Reigning reigning() {
+    if (!isReadyLeader() || hasEntriesToApply()) {
+      return null;
+    }
+    raft.watch.sightings().saw(applied() < raft.size() ? Sighting.STALE_CLAIM : Sighting.CLAIM);
+    return new Reigning(leadsInTerm, raft.votersBut(id));
+  }
+
+  /** That it has heard of: who still believes that it leads knows none of a later leader. */
+  private boolean hasEntriesToApply() {
+    return applied() < raft.size()
+        && (leadsInTerm < 0 || raft.entry(applied()).term() <= leadsInTerm);
+  }
+
   /** Goes on applying what is logged, an entry at a time. */
   void advance() {
-    if (applying || host.isDead() || applied() >= raft.size()) {
+    if (applying || host.isDead() || !hasEntriesToApply()) {
       return;
     }
     applying = true;
@@ -175,6 +191,7 @@ final class SimCommandLog implements CommandLog {
   void elected(long term) {
     leadsInTerm = term;
     announcedReady = false;
+    advance();
     announceIfReady();
   }
 
@@ -199,6 +216,7 @@ final class SimCommandLog implements CommandLog {
 
   private void learnDeposed(long term) {
     leadsInTerm = -1;
+    advance();
     List<CompletableFuture<byte[]>> lost = new ArrayList<>(awaited.values());
     awaited.clear();
     lost.forEach(

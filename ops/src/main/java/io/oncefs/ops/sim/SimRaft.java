@@ -14,8 +14,10 @@ import io.oncefs.ops.sim.watch.Watch;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ final class SimRaft {
   final SimScheduler scheduler;
   final int voters;
   private final Map<NodeId, SimCommandLog> up = new LinkedHashMap<>();
+  private final Set<NodeId> known = new LinkedHashSet<>();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable SimCommandLog leader;
   private long term;
@@ -52,6 +55,7 @@ final class SimRaft {
   }
 
   void join(SimCommandLog node) {
+    known.add(node.id());
     up.put(node.id(), node);
     node.advance();
     electIfNeeded();
@@ -92,6 +96,10 @@ final class SimRaft {
 
   boolean leads(SimCommandLog node, long inTerm) {
     return leader == node && term == inTerm && hasQuorum();
+  }
+
+  List<NodeId> votersBut(NodeId one) {
+    return known.stream().filter(each -> !each.equals(one)).toList();
   }
 
   long term() {

@@ -153,12 +153,15 @@ public final class Simulation {
               path + " to be created");
       targets.add(new Target(path, created.status().file()));
     }
+    SimMark mark = SimMark.make(this, first);
+    List<SimClient> applications = new ArrayList<>();
     for (int i = 0; i < plan.workload().clients; i++) {
-      addApplication(i);
+      applications.add(addApplication(i));
     }
+    mark.goOn(applications);
   }
 
-  private void addApplication(int index) {
+  private SimClient addApplication(int index) {
     List<SimWriter> mine = new ArrayList<>();
     List<SimReader> readers = new ArrayList<>();
     List<SimTailer> tailers = new ArrayList<>();
@@ -186,6 +189,7 @@ public final class Simulation {
     scratches.add(new SimScratch(this, client, index));
     writers.addAll(mine);
     client.start();
+    return client;
   }
 
   /** Lets the cluster go on until it is there. */

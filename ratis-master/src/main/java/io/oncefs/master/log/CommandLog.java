@@ -1,6 +1,7 @@
 package io.oncefs.master.log;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A log of commands that a majority of masters holds, applied in the same order on each.
@@ -25,6 +26,16 @@ public interface CommandLog extends AutoCloseable {
    * LogUnavailable}.
    */
   CompletableFuture<Void> linearize();
+
+  /**
+   * Half of {@link #linearize}, at once and on any thread, for a caller that sees to the other
+   * half: the tables hold all that was committed before this call, unless somebody had been elected
+   * in a later term by then. A majority of the voters that is in no later term excludes that.
+   *
+   * @return null if this node does not lead, has not applied all that it knows to be committed, or
+   *     while the voters are being changed
+   */
+  @Nullable Reigning reigning();
 
   /** What this node knows right now; never waits for another node. */
   LogStatus status();

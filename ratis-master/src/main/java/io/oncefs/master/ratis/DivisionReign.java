@@ -1,7 +1,10 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.master.log.NodeId;
 import io.oncefs.master.tables.TableStore;
+import java.util.List;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 
 /** What Ratis says of this node's part, and its tables of how far they are. */
 record DivisionReign(RaftServer.Division division, TableStore tables) implements LeaderReads.Reign {
@@ -23,5 +26,10 @@ record DivisionReign(RaftServer.Division division, TableStore tables) implements
   @Override
   public long applied() {
     return tables.applied().index();
+  }
+
+  @Override
+  public @Nullable List<NodeId> otherVoters() {
+    return Electorate.of(division.getRaftConf()).settledBeside(division.getId());
   }
 }

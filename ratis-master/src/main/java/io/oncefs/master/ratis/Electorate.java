@@ -1,12 +1,16 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.master.log.NodeId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who votes.
@@ -27,6 +31,17 @@ record Electorate(Collection<RaftPeer> current, Collection<RaftPeer> previous) {
   private static boolean isMajority(Set<RaftPeerId> voters, Collection<RaftPeer> peers) {
     long count = peers.stream().map(RaftPeer::getId).filter(voters::contains).count();
     return peers.isEmpty() || count > peers.size() / 2;
+  }
+
+  /** All but one of them; null if it is none, or while one configuration replaces another. */
+  @Nullable List<NodeId> settledBeside(RaftPeerId self) {
+    List<NodeId> others = new ArrayList<>();
+    for (RaftPeer each : current) {
+      if (!each.getId().equals(self)) {
+        others.add(new NodeId(each.getId().toString()));
+      }
+    }
+    return previous.isEmpty() && others.size() < current.size() ? others : null;
   }
 
   /** All but one, each once. */

@@ -1,5 +1,8 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.master.log.NodeId;
+import io.oncefs.master.log.Reigning;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,9 @@ final class LeaderReads {
 
     /** The index up to which its tables are. */
     long applied();
+
+    /** The other voters; null while they are being changed, or if this node is none. */
+    @Nullable List<NodeId> otherVoters();
   }
 
   private final Reign reign;
@@ -53,6 +59,15 @@ final class LeaderReads {
                 ready && holds(term, committed)
                     ? CompletableFuture.<Void>completedFuture(null)
                     : readIndex.get().thenApply(LeaderReads::nothing));
+  }
+
+  /** See {@link io.oncefs.master.log.CommandLog#reigning}. */
+  @Nullable Reigning reigning() {
+    long term = reign.term();
+    boolean ready = reign.isReady();
+    long committed = reign.committed();
+    List<NodeId> others = ready ? reign.otherVoters() : null;
+    return others != null && holds(term, committed) ? new Reigning(term, others) : null;
   }
 
   /**

@@ -11,6 +11,7 @@ import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.PeerCalls;
+import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.tables.TableStore;
@@ -229,6 +230,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   @Override
   public CompletableFuture<Void> linearize() {
     return faults.isRunning() ? reads.join() : CompletableFuture.failedFuture(closed());
+  }
+
+  @Override
+  public @Nullable Reigning reigning() {
+    return faults.isRunning() ? leaderReads.reigning() : null;
   }
 
   /**

@@ -4,7 +4,6 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.chunks.ChunkIndex;
-import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.lead.Proposer;
 import io.oncefs.master.log.CommandLog;
@@ -30,8 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One master of a cluster: answers requests, and leads when the log says so. It has two loops, one
- * for what changes and one for what reads, and knows the world through the seams only, so that it
+ * One master of a cluster: answers requests, and leads when the log says so. It has one loop for
+ * what changes and several for what reads, and knows the world through the seams only, so that it
  * is the same in production and in the simulator.
  *
  * <p>The log it is given applies entries with {@code new MasterState(tables)::apply} to the same
@@ -45,7 +44,6 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final Clock clock;
   private final CommandLog log;
   private final EventLoop loop;
-  private final EventLoop readLoop;
   private final Views views;
   private final Replies replies;
   private final Liveness liveness;
@@ -53,11 +51,13 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final Leader leader;
   private final Changes changes;
   private final ServerDesk servers;
-  private final ShortReads shortReads;
+  private final ReadDesk reads;
   private final FreshReads freshReads;
-  private final FreshReads freshLooks;
   private volatile NodeStatus sampled;
   private long sampleDueNanos;
+
+  /** As of the last tick: who says it is on the network's thread, and must not ask the disk. */
+  private volatile boolean room;
 
   public MasterNode(
       NodeSettings settings,
@@ -71,7 +71,6 @@ public final class MasterNode implements MasterService, AutoCloseable {
     this.sampleDueNanos = clock.nanos();
     this.log = log;
     this.loop = host.newLoop("master-" + settings.node());
-    this.readLoop = host.newLoop("master-reads-" + settings.node());
     this.views = new Views(tables);
     this.replies = new Replies(settings);
     this.liveness =
@@ -93,10 +92,10 @@ public final class MasterNode implements MasterService, AutoCloseable {
             metrics);
     this.changes = new Changes(proposer, settings.defaults(), replies);
     this.servers = new ServerDesk(settings, views, liveness, clock, proposer, leader, metrics);
-    this.shortReads = new ShortReads(log, readLoop, host);
-    this.freshReads = new FreshReads(log, readLoop);
-    this.freshLooks = new FreshReads(log, loop);
+    this.reads = new ReadDesk(settings, host, log, views, replies);
+    this.freshReads = new FreshReads(log, loop);
     this.sampled = sample();
+    this.room = log.hasRoom();
     StatusGauges.register(metrics, this::status);
   }
 
@@ -121,6 +120,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     long now = clock.nanos();
     liveness.tick(now);
     leader.tick();
+    room = log.hasRoom();
     if (now - sampleDueNanos >= 0) {
       sampleDueNanos = now + SAMPLE_NANOS;
       sampled = sample();
@@ -130,49 +130,16 @@ public final class MasterNode implements MasterService, AutoCloseable {
 
   @Override
   public void handle(MasterRequest request, Consumer<MasterReply> answer) {
-    if (isShortRead(request)) {
-      shortReads.read(() -> look(request, answer), why -> answer.accept(replies.failed(why)));
-    } else if (isRead(request)) {
-      freshReads.read(() -> look(request, answer), why -> answer.accept(replies.failed(why)));
+    if (request instanceof MasterRequest.Look look) {
+      reads.read(look, answer);
+    } else if (request instanceof MasterRequest.Witnessed witnessed) {
+      reads.readWitnessed(witnessed.look(), answer);
     } else if (request instanceof MasterRequest.Identify) {
-      // On the network's thread: every read of the leader waits for one of these.
+      // On the network's thread: every linearizable read waits for one of these.
       answer.accept(identity());
     } else {
       loop.execute(() -> change(request, answer));
     }
-  }
-
-  private static boolean isShortRead(MasterRequest request) {
-    return request instanceof MasterRequest.Stat
-        || request instanceof MasterRequest.StatFile
-        || request instanceof MasterRequest.DescribeChunk;
-  }
-
-  private static boolean isRead(MasterRequest request) {
-    return request instanceof MasterRequest.ListDirectory
-        || request instanceof MasterRequest.ListChunks
-        || request instanceof MasterRequest.ListTrash;
-  }
-
-  private void look(MasterRequest request, Consumer<MasterReply> answer) {
-    answer.accept(views.look(rows -> read(rows, request)));
-  }
-
-  private MasterReply read(RowSource rows, MasterRequest request) {
-    if (request instanceof MasterRequest.Stat stat) {
-      return Reads.stat(rows, stat);
-    } else if (request instanceof MasterRequest.StatFile stat) {
-      return Reads.statFile(rows, stat);
-    } else if (request instanceof MasterRequest.ListDirectory list) {
-      return Reads.listDirectory(rows, list);
-    } else if (request instanceof MasterRequest.ListChunks list) {
-      return Reads.listChunks(rows, list);
-    } else if (request instanceof MasterRequest.DescribeChunk describe) {
-      return Reads.describeChunk(rows, describe.chunk());
-    } else if (request instanceof MasterRequest.ListTrash list) {
-      return Reads.listTrash(rows, list, settings.upkeep().trashMillis());
-    }
-    throw new InvariantBroken("no read: " + request);
   }
 
   private void change(MasterRequest request, Consumer<MasterReply> answer) {
@@ -187,7 +154,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     } else if (request instanceof MasterRequest.RegisterServer register) {
       servers.register(register, answer);
     } else if (request instanceof MasterRequest.FetchOrders fetch) {
-      freshLooks.read(
+      freshReads.read(
           () -> answer.accept(servers.orders(fetch)), why -> answer.accept(replies.failed(why)));
     } else if (request instanceof MasterRequest.AssignDuty assign) {
       servers.assign(assign, answer);
@@ -212,7 +179,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
         settings.cluster(),
         settings.node().value(),
         log.isReadyLeader(),
-        log.hasRoom(),
+        room,
         settings.version(),
         standing.term(),
         standing.orphanedAt());
@@ -233,7 +200,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
       answer.accept(replies.to(proposer.notLeading()));
       return;
     }
-    freshLooks.read(
+    freshReads.read(
         () ->
             leader.planTail(
                 plan,
@@ -253,7 +220,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
       return;
     }
     // Maybe it was opened by a leader this node has not heard of yet.
-    freshLooks.read(
+    freshReads.read(
         () -> {
           ChunkRow row = views.look(rows -> new ChunkIndex(rows).row(request.chunk()));
           if (row == null) {
@@ -309,8 +276,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   /** Stops at once: nothing that was begun is finished, as if the process had ended. */
   @Override
   public void close() {
-    shortReads.close();
+    reads.close();
     loop.close();
-    readLoop.close();
   }
 }

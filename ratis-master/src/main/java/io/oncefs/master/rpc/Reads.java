@@ -2,6 +2,7 @@ package io.oncefs.master.rpc;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
+import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
@@ -32,7 +33,25 @@ import org.jspecify.annotations.Nullable;
 final class Reads {
   private Reads() {}
 
-  static MasterReply stat(RowSource rows, MasterRequest.Stat request) {
+  /** {@code keptMillis}: how long the trash keeps what is deleted. */
+  static MasterReply of(RowSource rows, MasterRequest.Look look, long keptMillis) {
+    if (look instanceof MasterRequest.Stat stat) {
+      return stat(rows, stat);
+    } else if (look instanceof MasterRequest.StatFile stat) {
+      return statFile(rows, stat);
+    } else if (look instanceof MasterRequest.ListDirectory list) {
+      return listDirectory(rows, list);
+    } else if (look instanceof MasterRequest.ListChunks list) {
+      return listChunks(rows, list);
+    } else if (look instanceof MasterRequest.DescribeChunk describe) {
+      return describeChunk(rows, describe.chunk());
+    } else if (look instanceof MasterRequest.ListTrash list) {
+      return listTrash(rows, list, keptMillis);
+    }
+    throw new InvariantBroken("a read of no known kind: " + look);
+  }
+
+  private static MasterReply stat(RowSource rows, MasterRequest.Stat request) {
     String problem = FilePath.problemWith(request.path());
     if (problem != null) {
       return new Failed(Code.INVALID, problem);
@@ -44,7 +63,7 @@ final class Reads {
         : new MasterReply.Status(FileTree.status(request.path(), found));
   }
 
-  static MasterReply statFile(RowSource rows, MasterRequest.StatFile request) {
+  private static MasterReply statFile(RowSource rows, MasterRequest.StatFile request) {
     FileTree tree = new FileTree(rows);
     String path = tree.pathOf(request.file());
     FileRow row = tree.row(request.file());
@@ -53,7 +72,7 @@ final class Reads {
         : new MasterReply.Status(FileTree.status(path, row));
   }
 
-  static MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
+  private static MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
     String problem = FilePath.problemWith(request.path());
     if (problem == null && !request.startAfter().isEmpty()) {
       problem = FilePath.problemWith("/" + request.startAfter());
@@ -78,7 +97,7 @@ final class Reads {
     return new MasterReply.Page(entries, children.size() <= max);
   }
 
-  static MasterReply listChunks(RowSource rows, MasterRequest.ListChunks request) {
+  private static MasterReply listChunks(RowSource rows, MasterRequest.ListChunks request) {
     if (request.offset() < 0) {
       return new Failed(Code.INVALID, "an offset is not negative: " + request.offset());
     }
@@ -102,13 +121,14 @@ final class Reads {
         || (deletedToo && top != null && rows.rows(NamespaceTables.DETACHED).get(top) == null);
   }
 
-  static MasterReply describeChunk(RowSource rows, ChunkId chunk) {
+  private static MasterReply describeChunk(RowSource rows, ChunkId chunk) {
     ChunkIndex index = new ChunkIndex(rows);
     ChunkRow row = index.row(chunk);
     return row == null ? noSuchChunk(chunk) : new MasterReply.Chunk(index.info(row));
   }
 
-  static MasterReply listTrash(RowSource rows, MasterRequest.ListTrash request, long keptMillis) {
+  private static MasterReply listTrash(
+      RowSource rows, MasterRequest.ListTrash request, long keptMillis) {
     TrashMark after = request.startAfter();
     String problem = after == null ? null : FilePath.problemWith(after.path());
     if (problem != null) {

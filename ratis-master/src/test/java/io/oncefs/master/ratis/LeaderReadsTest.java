@@ -2,8 +2,10 @@ package io.oncefs.master.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.master.log.Reigning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +54,26 @@ class LeaderReadsTest {
     proofs.get(0).complete(null);
     assertFalse(read.isDone());
     assertEquals(1, indices.size());
+  }
+
+  @Test
+  void onlyAReadyLeaderThatHasAppliedAllLeavesTheProofToAReader() {
+    assertEquals(new Reigning(1, reign.others), reads.reigning());
+    reign.committed = 11;
+    assertNull(reads.reigning());
+    reign.applied = 11;
+    reign.ready = false;
+    assertNull(reads.reigning());
+    reign.ready = true;
+    reign.others = null;
+    assertNull(reads.reigning());
+    assertEquals(List.of(), proofs);
+  }
+
+  @Test
+  void whatWasSeenInTwoTermsIsNoReign() {
+    reign.meanwhile = () -> reign.term = 3;
+    assertNull(reads.reigning());
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
+import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.tables.AppliedPosition;
@@ -146,6 +147,12 @@ final class FakeQuorum {
             }
           });
       return done;
+    }
+
+    @Override
+    public Reigning reigning() {
+      List<NodeId> others = members.stream().filter(each -> each != this).map(Member::id).toList();
+      return leader == this ? new Reigning(term, others) : null;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.SubmitOutcomeUnknown;
 import io.oncefs.master.policy.Liveness;
@@ -48,6 +49,11 @@ class RepairDeskTest {
     @Override
     public CompletableFuture<Void> linearize() {
       return other.linearize();
+    }
+
+    @Override
+    public Reigning reigning() {
+      return other.reigning();
     }
 
     @Override

@@ -80,6 +80,8 @@ public enum Sighting {
   DAMAGE_MET_BY_READ("a read came to bytes that had gone bad, and was refused"),
   DAMAGE_REPORTED("a server told the master that a replica of its own is damaged"),
 
+  CLAIM("a leader answered a read and left the proof to the reader's witnesses"),
+  STALE_CLAIM("one did so that knew nothing of a later leader, and of what that had logged"),
   DEPOSED_LEADERS_COMMAND_LOGGED("a command of a leader deposed meanwhile was logged"),
   DEPOSED_LEADERS_COMMAND_LOST("a command of a leader deposed meanwhile was not logged"),
   SERVER_EMPTIED("nothing depended any more on a server that was told to leave"),

@@ -16,13 +16,14 @@ public interface LogAdmin {
   CompletableFuture<Long> triggerSnapshot();
 
   /**
-   * Changes who votes, in one step; only the leader can. Who joins has no vote until it holds what
-   * the others hold; completes when the change is committed by a majority of the voters before and
-   * one of those after. Asking again for what holds already changes nothing, and for what is under
-   * way waits for its outcome.
+   * Lets one voter in or out, or in for the one whose address it has; only the leader can. Who
+   * joins has no vote until it holds what the others hold; completes when the change is committed
+   * by a majority of the voters before and one of those after. Asking again for what holds already
+   * changes nothing, and for what is under way waits for its outcome.
    *
-   * <p>Fails with {@link LogUnavailable} if who joins does not catch up, or nobody would be left,
-   * and with {@link VotersChanging} during another change; the voters are then as they were.
+   * <p>Fails with {@link LogUnavailable} if who joins does not catch up, nobody would be left or
+   * more would change, and with {@link VotersChanging} during another change; the voters are then
+   * as they were.
    */
   CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining);
 }

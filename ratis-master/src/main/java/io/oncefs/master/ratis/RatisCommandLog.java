@@ -303,6 +303,10 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     if (change.leavesNobody()) {
       return CompletableFuture.failedFuture(new LogUnavailable("nobody would vote", null));
     }
+    if (!change.majoritiesOverlap()) {
+      return CompletableFuture.failedFuture(
+          new LogUnavailable("voters come and go one by one: add first, then remove", null));
+    }
     return division.getInfo().isLeader() && change.changesNothing()
         ? CompletableFuture.completedFuture(null)
         : typed(client.change(change), RatisCommandLog::nothing);

@@ -41,6 +41,25 @@ record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
     return peers.stream().map(each -> each.getId().toString()).collect(Collectors.toSet());
   }
 
+  /**
+   * Whether any majority before has a voter in common with any after, of those that can still vote.
+   * Joint consensus would make that needless; but a new leader of Ratis drops the earlier half of a
+   * joint configuration, committed or not. So only one may come or go (Ongaro's thesis, section
+   * 4.1), or take the address of one that therefore runs no more.
+   */
+  boolean majoritiesOverlap() {
+    List<String> gone = addresses(before, ids(after));
+    List<String> come = addresses(after, ids(before));
+    return gone.size() + come.size() <= 1 || (gone.size() == 1 && gone.equals(come));
+  }
+
+  private static List<String> addresses(List<RaftPeer> peers, Set<String> butOf) {
+    return peers.stream()
+        .filter(each -> !butOf.contains(each.getId().toString()))
+        .map(RaftPeer::getAddress)
+        .toList();
+  }
+
   boolean leavesNobody() {
     return after.isEmpty();
   }

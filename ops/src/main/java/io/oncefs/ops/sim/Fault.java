@@ -30,6 +30,8 @@ public enum Fault {
   NEEDLESS_SEAL,
   /** Servers that have just stored a fence are killed and come back at once. */
   KILL_WHEN_FENCED,
+  /** A primary whose batch 0 has just reached a replica is killed, and comes back at once. */
+  KILL_WHEN_BEGINNING,
   /** All servers lose power at the same moment. */
   POWER_CUT,
   RESTART_CLIENT,

@@ -42,6 +42,7 @@ public enum FaultMix {
       EnumSet.of(
           Fault.NEEDLESS_SEAL,
           Fault.KILL_WHEN_FENCED,
+          Fault.KILL_WHEN_BEGINNING,
           Fault.CUT_FROM_MASTERS,
           Fault.LOST_LOG_ANSWERS,
           Fault.DEPOSE_LEADER,

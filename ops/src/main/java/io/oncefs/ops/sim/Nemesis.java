@@ -120,6 +120,7 @@ final class Nemesis {
       case LOST_LOG_ANSWERS -> loseLogAnswers();
       case NEEDLESS_SEAL -> seals.needlessSeal();
       case KILL_WHEN_FENCED -> killWhenFenced();
+      case KILL_WHEN_BEGINNING -> always(seals::killWhenBeginning);
       case POWER_CUT -> always(seals::powerCut);
       case DEPOSE_LEADER -> always(cluster.raft::depose);
       case RESTART_CLIENT ->

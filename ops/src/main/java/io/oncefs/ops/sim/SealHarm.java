@@ -8,6 +8,7 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Disturbs those who end chunks, at the moments that matter. */
@@ -18,11 +19,13 @@ final class SealHarm {
   private final SimCluster cluster;
   private final SplittableRandom random;
   private long killFencedUntilNanos;
+  private long killBeginningUntilNanos;
 
   SealHarm(SimCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.scheduler.random();
     cluster.network.onFenced(this::fenced);
+    cluster.network.onBegun(this::begun);
   }
 
   /** Asks for the end of a chunk that is open somewhere. Whether there was one. */
@@ -84,11 +87,38 @@ final class SealHarm {
 
   private void fenced(String address) {
     if (cluster.scheduler.nowNanos() < killFencedUntilNanos && random.nextBoolean()) {
-      cluster.servers.stream()
-          .filter(each -> each.address.equals(address))
+      at(address)
           .forEach(
               each -> cluster.scheduler.after(1 + random.nextLong(5 * MILLI), () -> blink(each)));
     }
+  }
+
+  /**
+   * The next primary that begins a chunk ends, often before it has stored batch 0 itself. Clients
+   * reach it when it is back and registered, and ask for a chunk of which it knows nothing.
+   */
+  void killWhenBeginning() {
+    killBeginningUntilNanos = cluster.scheduler.nowNanos() + 2 * SECOND;
+  }
+
+  private void begun(String primary) {
+    if (cluster.scheduler.nowNanos() < killBeginningUntilNanos) {
+      killBeginningUntilNanos = 0;
+      at(primary).forEach(each -> cluster.scheduler.after(1, () -> restartUnseen(each)));
+    }
+  }
+
+  private void restartUnseen(SimServer server) {
+    if (server.isUp()) {
+      cluster.clients.forEach(each -> cluster.network.cut(each.address, server.address));
+      cluster.scheduler.after(random.nextLong(100 * MILLI), cluster.network::heal);
+      server.kill();
+      server.start();
+    }
+  }
+
+  private Stream<SimServer> at(String address) {
+    return cluster.servers.stream().filter(each -> each.address.equals(address));
   }
 
   /** All servers at once; they are back a little later, one by one. */

@@ -41,6 +41,7 @@ final class SimNetwork {
   private final Watch watch;
   private final Promises promises;
   private Consumer<String> fencedListener = address -> {};
+  private Consumer<String> begunListener = address -> {};
   private BiConsumer<String, ChunkId> openedListener = (address, chunk) -> {};
   private BiConsumer<String, MasterRequest> askedListener = (from, request) -> {};
 
@@ -77,6 +78,11 @@ final class SimNetwork {
   /** Told the address of every server that answers a fence. */
   void onFenced(Consumer<String> listener) {
     fencedListener = listener;
+  }
+
+  /** Told the address of every primary whose batch 0 reaches a replica. */
+  void onBegun(Consumer<String> listener) {
+    begunListener = listener;
   }
 
   /** Told the address of every server that opens a writer, and in which chunk. */
@@ -188,6 +194,9 @@ final class SimNetwork {
       Consumer<ChunkReply> answer) {
     ChunkService service = target.chunkService();
     if (service != null) {
+      if (request instanceof ChunkRequest.Prepare prepare && prepare.before().lsn() == 0) {
+        begunListener.accept(from.address());
+      }
       Consumer<ChunkReply> watched =
           watch.heard(from.address(), from.host().isDead(), store, request, answer);
       service.handle(

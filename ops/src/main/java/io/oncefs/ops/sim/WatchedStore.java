@@ -8,6 +8,7 @@ import io.oncefs.chunk.store.StoreFailed;
 import io.oncefs.chunk.store.StoreFull;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.WriteUnit;
+import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Generation;
@@ -19,6 +20,7 @@ import io.oncefs.ops.check.Promises;
 import io.oncefs.ops.check.ReplicaOracle;
 import io.oncefs.ops.sim.watch.Sighting;
 import io.oncefs.ops.sim.watch.Watch;
+import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.FirstBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,9 @@ final class WatchedStore implements ChunkStore {
     List<@Nullable StoredReplica> before = new ArrayList<>();
     for (Change each : unit.changes()) {
       before.add(isRare(each) ? replica(each) : null);
+      if (each instanceof Change.Create create) {
+        checkOpenedForThisStart(create.first().chunk());
+      }
     }
     try {
       store.commit(unit);
@@ -61,6 +66,18 @@ final class WatchedStore implements ChunkStore {
     }
     oracle.committed(store.store(), unit);
     promises.committed(store.store(), unit);
+  }
+
+  /** A restart never resumes an open chunk (append-protocol.md): it does not begin one either. */
+  private void checkOpenedForThisStart(ChunkDescription chunk) {
+    Checks.invariant(
+        chunk.replicas().stream()
+            .anyMatch(
+                each -> each.store().equals(store()) && each.generation().equals(generation())),
+        "%s begins at %s under %s, for which it was not opened",
+        chunk.chunk(),
+        store(),
+        generation());
   }
 
   private static boolean isRare(Change change) {

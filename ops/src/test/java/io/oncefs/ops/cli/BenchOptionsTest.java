@@ -50,6 +50,8 @@ class BenchOptionsTest {
         "read --mib 0|--mib is 1 to 1048576, not 0",
         "read --threads 0|--threads is 1 to 1024, not 0",
         "meta --threads 1025|--threads is 1 to 1024, not 1025",
+        "meta --vs none.tsv|--vs is a file that can be read, not none.tsv",
+        "meta --results none/ours.json|--results is a file in a directory that exists",
         "failover --times 0|--times is 1 to 1000, not 0",
         "failover --chunk-bytes 1|--chunk-bytes is 65536 to 1073741824, not 1",
       })

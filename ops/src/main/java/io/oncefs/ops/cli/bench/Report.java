@@ -16,25 +16,49 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Where figures go, and what they are held against. */
 final class Report {
   @Mixin private OutputOptions options = new OutputOptions();
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  private final List<Figures> all = new ArrayList<>();
+  private @Nullable Path results;
+  private @Nullable Path versus;
+
   @Option(
       names = "--results",
       paramLabel = "FILE",
       description = "Add one line of JSON for each measurement to this file.")
-  private @Nullable Path results;
+  void results(Path file) {
+    Path directory = file.toAbsolutePath().getParent();
+    if (directory == null || !Files.isDirectory(directory) || Files.isDirectory(file)) {
+      throw refusal("--results is a file in a directory that exists, not " + file);
+    }
+    results = file;
+  }
 
   @Option(
       names = "--vs",
       paramLabel = "FILE",
       description = "Compare with these results: of the peers' harness, or an earlier --results.")
-  private @Nullable Path versus;
+  void versus(Path file) {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw refusal("--vs is a file that can be read, not " + file);
+    }
+    versus = file;
+  }
 
-  private final List<Figures> all = new ArrayList<>();
+  /** At once: not when minutes of measuring are over. */
+  private ParameterException refusal(String why) {
+    return new ParameterException(command.commandLine(), why);
+  }
 
   void say(String line) {
     options.say(line);

@@ -16,9 +16,10 @@ public final class Metadata {
   private Metadata() {}
 
   /**
-   * Creates for so long with many threads and as long with one, stats for so long and lists for a
-   * while, nothing of it measured. What appends warm up is not what answers these; and what masters
-   * do for each entry of their log is hardly warmed by many threads, who share few entries.
+   * Creates for so long with many threads and as long with one, stats for half as long with each,
+   * and lists for a while, nothing of it measured. What appends warm up is not what answers these;
+   * and many threads hardly warm what is done for one: they share entries of the log, and proofs
+   * that a master leads.
    */
   public static void warmUp(OnceFs fs, String root, Duration time, Processes processes)
       throws IOException, InterruptedException {
@@ -37,13 +38,15 @@ public final class Metadata {
     for (int i = 0; i < WARM_UP_FILES; i++) {
       fs.create(root + "/few/" + i);
     }
-    unused =
-        Operations.run(
-            "stat",
-            WARM_UP_THREADS,
-            uncounted,
-            processes,
-            (thread, random) -> fs.stat(root + "/few/" + random.nextInt(WARM_UP_FILES)));
+    for (int threads : List.of(WARM_UP_THREADS, 1)) {
+      unused =
+          Operations.run(
+              "stat",
+              threads,
+              new Schedule(time.dividedBy(2), Duration.ZERO),
+              processes,
+              (thread, random) -> fs.stat(root + "/few/" + random.nextInt(WARM_UP_FILES)));
+    }
     unused =
         Operations.run(
             "list",

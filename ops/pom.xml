@@ -116,12 +116,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Tests of servers wait for a third of their time: the simulator, which comes before them, has it. -->
-          <forkCount>2</forkCount>
-          <runOrder>alphabetical</runOrder>
-          <systemPropertyVariables>
-            <oncefs.ports.skipped>${surefire.forkNumber}0000</oncefs.ports.skipped>
-          </systemPropertyVariables>
           <environmentVariables>
             <!-- The servers and commands that tests start are over before the optimizing compiler would pay. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>

@@ -15,11 +15,8 @@ public final class Ports {
   private static final int LOWEST = 15_000;
   private static final int COUNT = 15_000;
 
-  /** Processes that search side by side for long are told to begin far from each other. */
   private static final AtomicInteger SEARCHES =
-      new AtomicInteger(
-          Integer.getInteger(
-              "oncefs.ports.skipped", (int) (ProcessHandle.current().pid() * 53 % COUNT)));
+      new AtomicInteger((int) (ProcessHandle.current().pid() * 53 % COUNT));
 
   /** The first of so many free ports in a row. */
   public int freeRow(int length) throws IOException {

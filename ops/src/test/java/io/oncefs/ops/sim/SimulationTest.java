@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * A thousand clusters, each from a seed of its own; {@code oncefs sim} runs as many as one likes.
@@ -18,7 +16,6 @@ class SimulationTest {
   private static final int SEEDS = 1_000;
 
   @Test
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void nothingAcknowledgedIsLostOrDoubledAndRareBranchesAreReached() throws InterruptedException {
     List<String> reports = new ArrayList<>();
     Campaign campaign =

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -91,11 +92,12 @@ class ReplaceMasterTest {
     Files.write(file, bytes);
   }
 
+  /** Its longest file: the last one has no entry yet right after an election. */
   private static Path log(Path data) throws IOException {
     try (Stream<Path> files = Files.walk(data)) {
       return files
-          .filter(each -> String.valueOf(each.getFileName()).startsWith("log_inprogress"))
-          .findFirst()
+          .filter(each -> String.valueOf(each.getFileName()).startsWith("log_"))
+          .max(Comparator.comparingLong(each -> each.toFile().length()))
           .orElseThrow();
     }
   }

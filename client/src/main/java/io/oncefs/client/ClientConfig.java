@@ -8,7 +8,11 @@ import java.time.Duration;
 
 /** The keys under {@code oncefs.client}, each explained in {@code reference.conf}. */
 record ClientConfig(
-    SessionSettings session, AppenderSettings appender, long readAhead, Duration rebind) {
+    SessionSettings session,
+    AppenderSettings appender,
+    long readAhead,
+    Duration rebind,
+    boolean polls) {
 
   /** From system properties over application.conf over reference.conf. */
   static ClientConfig load() {
@@ -30,7 +34,8 @@ record ClientConfig(
         new AppenderSettings(
             terms, append.getBytes("max-unacked"), append.getDuration("max-block")),
         Math.min(client.getBytes("read-ahead"), Runtime.getRuntime().maxMemory() / 16),
-        append.getDuration("rebind"));
+        append.getDuration("rebind"),
+        client.getBoolean("poll"));
   }
 
   ClientConfig withRequestTimeout(Duration timeout) {
@@ -41,10 +46,10 @@ record ClientConfig(
             session.readAttemptNanos(),
             session.aheadBytes(),
             session.writer());
-    return new ClientConfig(changed, appender, readAhead, rebind);
+    return new ClientConfig(changed, appender, readAhead, rebind, polls);
   }
 
   ClientConfig withAppender(AppenderSettings changed) {
-    return new ClientConfig(session, changed, readAhead, rebind);
+    return new ClientConfig(session, changed, readAhead, rebind, polls);
   }
 }

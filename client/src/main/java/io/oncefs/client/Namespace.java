@@ -22,14 +22,16 @@ final class Namespace {
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY);
 
   private final ClusterSession session;
+  private final ShortWaits waits;
 
-  Namespace(ClusterSession session) {
+  Namespace(ClusterSession session, ShortWaits waits) {
     this.session = session;
+    this.waits = waits;
   }
 
   FileStatus status(String path) throws OnceFsException {
     MasterRequest.Stat question = new MasterRequest.Stat(WellFormed.path(path));
-    return Exceptions.await(session.ask(question, MasterReply.Status.class)).status();
+    return waits.await(session.ask(question, MasterReply.Status.class)).status();
   }
 
   /** The same; a directory is refused. */

@@ -44,12 +44,17 @@ public final class OnceFs implements AutoCloseable {
   /**
    * @param parts closed behind the session, in this order
    */
-  OnceFs(Host host, ClusterSession session, ClientConfig config, List<AutoCloseable> parts) {
+  OnceFs(
+      Host host,
+      ClusterSession session,
+      ShortWaits waits,
+      ClientConfig config,
+      List<AutoCloseable> parts) {
     this.session = session;
-    this.namespace = new Namespace(session);
+    this.namespace = new Namespace(session, waits);
     this.listing = new Listing(session);
     this.trash = new Trash(session);
-    this.readers = new Readers(session, namespace, config.readAhead());
+    this.readers = new Readers(session, namespace, waits, config.readAhead());
     this.appenders = new Appenders(session, namespace, config.appender(), host.faults());
     this.shared = new SharedAppenders(appenders, namespace, host.clock(), config.rebind());
     this.parts = parts;

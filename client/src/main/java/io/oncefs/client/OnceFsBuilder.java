@@ -71,7 +71,9 @@ public final class OnceFsBuilder {
     ClusterSession session =
         new ClusterSession(host, chunkCalls, masterCalls, masters, config.session(), heard);
     broken.closes(session);
-    return new OnceFs(host, session, config, List.of(chunkCalls, masterCalls, network));
+    ShortWaits waits =
+        config.polls() ? new ShortWaits.Awake(host.clock(), network::alert) : ShortWaits.ASLEEP;
+    return new OnceFs(host, session, waits, config, List.of(chunkCalls, masterCalls, network));
   }
 
   private static List<String> parse(String masters) {

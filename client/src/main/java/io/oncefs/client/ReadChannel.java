@@ -15,6 +15,7 @@ public final class ReadChannel implements SeekableByteChannel {
 
   private final ClusterSession session;
   private final FileReading file;
+  private final ShortWaits waits;
   private final long readAheadBytes;
   private long position;
 
@@ -29,9 +30,10 @@ public final class ReadChannel implements SeekableByteChannel {
   /**
    * @param readAheadBytes for who follows the file
    */
-  ReadChannel(ClusterSession session, FileReading file, long readAheadBytes) {
+  ReadChannel(ClusterSession session, FileReading file, ShortWaits waits, long readAheadBytes) {
     this.session = session;
     this.file = file;
+    this.waits = waits;
     this.readAheadBytes = readAheadBytes;
   }
 
@@ -49,7 +51,7 @@ public final class ReadChannel implements SeekableByteChannel {
       return -1;
     }
     int count = (int) Math.min(wanted, knownLength - position);
-    for (Slice each : Exceptions.await(file.read(position, count, knownLength))) {
+    for (Slice each : waits.await(file.read(position, count, knownLength))) {
       target.put(each.buffer());
     }
     position += count;

@@ -9,14 +9,16 @@ import java.io.InputStream;
 final class Readers {
   private final ClusterSession session;
   private final Namespace namespace;
+  private final ShortWaits waits;
   private final long readAhead;
 
   /**
    * @param readAhead bytes that a stream may have read ahead
    */
-  Readers(ClusterSession session, Namespace namespace, long readAhead) {
+  Readers(ClusterSession session, Namespace namespace, ShortWaits waits, long readAhead) {
     this.session = session;
     this.namespace = namespace;
+    this.waits = waits;
     this.readAhead = readAhead;
   }
 
@@ -38,7 +40,7 @@ final class Readers {
   }
 
   private ReadChannel channel(FileStatus there) throws OnceFsException {
-    return new ReadChannel(session, reading(there), readAhead);
+    return new ReadChannel(session, reading(there), waits, readAhead);
   }
 
   private FileReading reading(FileStatus there) throws OnceFsException {

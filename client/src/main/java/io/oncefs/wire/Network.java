@@ -2,8 +2,10 @@ package io.oncefs.wire;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.IoHandler;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
@@ -14,9 +16,13 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ThreadAwareExecutor;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.DaemonPool;
+import io.oncefs.runtime.real.Polling;
+import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -35,17 +41,24 @@ public final class Network implements AutoCloseable {
   private static final int LOOKUP_THREADS_MAX = 4;
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
+  /** For so long after {@link #alert} the next message is expected at once. */
+  private static final long ALERT_NANOS = 1_000_000L;
+
   private final Host host;
   private final EventLoopGroup threads;
   private final ExecutorService lookups;
   private final EventLoop loop;
   private final Deadlines deadlines;
 
-  private Network(Host host, IoHandlerFactory io) {
+  private volatile long alertUntilNanos;
+
+  private Network(Host host) {
     this.host = host;
+    this.alertUntilNanos = host.clock().nanos();
     // Netty's own threads, not those of runtime.real: they carry its buffer caches in plain fields.
     this.threads =
-        new MultiThreadIoEventLoopGroup(THREADS, new DefaultThreadFactory("oncefs-net", true), io);
+        new MultiThreadIoEventLoopGroup(
+            THREADS, new DefaultThreadFactory("oncefs-net", true), this::newHandler);
     this.lookups = DaemonPool.of("oncefs-lookup", LOOKUP_THREADS_MAX);
     this.loop = host.newLoop("oncefs-net-deadlines");
     this.deadlines = new Deadlines(host.clock(), loop);
@@ -53,8 +66,30 @@ public final class Network implements AutoCloseable {
 
   /** Starts the threads. */
   public static Network open(Host host) {
-    return new Network(
-        host, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    return new Network(host);
+  }
+
+  private IoHandler newHandler(ThreadAwareExecutor thread) {
+    SingleThreadEventExecutor tasks = (SingleThreadEventExecutor) thread;
+    SelectStrategyFactory vigil =
+        () -> new Vigil(new Polling(host.clock()), this::isAlert, () -> tasks.pendingTasks() > 0);
+    IoHandlerFactory handlers =
+        Epoll.isAvailable()
+            ? EpollIoHandler.newFactory(0, vigil)
+            : NioIoHandler.newFactory(SelectorProvider.provider(), vigil);
+    return handlers.newHandler(thread);
+  }
+
+  /**
+   * An answer is expected at once, and the next call behind it: the threads poll before they sleep,
+   * where that pays. On any thread; wakes none.
+   */
+  public void alert() {
+    alertUntilNanos = host.clock().nanos() + ALERT_NANOS;
+  }
+
+  private boolean isAlert() {
+    return alertUntilNanos - host.clock().nanos() > 0;
   }
 
   Host host() {

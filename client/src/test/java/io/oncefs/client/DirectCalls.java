@@ -51,7 +51,7 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
   /** A client of this cluster. */
   OnceFs connect(Duration requestTimeout, SessionEvents events) {
     ClientConfig config = ClientConfig.load().withRequestTimeout(requestTimeout);
-    return new OnceFs(HOST, session(config, events), config, List.of());
+    return new OnceFs(HOST, session(config, events), ShortWaits.ASLEEP, config, List.of());
   }
 
   ClusterSession session(ClientConfig config, SessionEvents events) {

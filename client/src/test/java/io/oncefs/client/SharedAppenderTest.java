@@ -27,7 +27,7 @@ class SharedAppenderTest {
   private final ClientConfig config =
       ClientConfig.load().withRequestTimeout(Duration.ofMillis(300));
   private final ClusterSession session = calls.session(config, SessionEvents.NONE);
-  private final Namespace namespace = new Namespace(session);
+  private final Namespace namespace = new Namespace(session, ShortWaits.ASLEEP);
   private final Appenders appenders =
       new Appenders(session, namespace, config.appender(), DirectCalls.HOST.faults());
   private final SharedAppender shared = new SharedAppender(appenders, namespace, LOG);

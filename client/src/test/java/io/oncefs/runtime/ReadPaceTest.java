@@ -8,21 +8,8 @@ import org.junit.jupiter.api.Test;
 class ReadPaceTest {
   private static final long MILLIS = 1_000_000;
 
-  private long nowNanos = Long.MAX_VALUE - 10 * MILLIS;
-
-  private final ReadPace pace =
-      new ReadPace(
-          new Clock() {
-            @Override
-            public long nanos() {
-              return nowNanos;
-            }
-
-            @Override
-            public long wallMillis() {
-              return 0;
-            }
-          });
+  private final ManualClock clock = new ManualClock();
+  private final ReadPace pace = new ReadPace(clock);
 
   @Test
   void smallReadsRunWhereTheyArriveWhileTheyAreQuick() {
@@ -44,11 +31,11 @@ class ReadPaceTest {
 
   @Test
   void slowOnesTakeAtMostAFiftiethOfTheTime() {
-    long began = nowNanos;
+    long began = clock.nanos();
     long waited = 0;
-    while (nowNanos - began < 20_000 * MILLIS) {
+    while (clock.nanos() - began < 20_000 * MILLIS) {
       waited += runs(1, 10 * MILLIS) ? 10 * MILLIS : 0;
-      nowNanos += MILLIS;
+      clock.advance(MILLIS);
     }
     assertTrue(waited >= 380 * MILLIS && waited <= 450 * MILLIS, waited + " ns");
   }
@@ -76,7 +63,7 @@ class ReadPaceTest {
     return pace.runs(
         bytes,
         () -> {
-          nowNanos += nanos;
+          clock.advance(nanos);
           return true;
         });
   }

@@ -5,6 +5,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
+import io.oncefs.master.log.VotersRefused;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,6 +74,9 @@ public final class RaftActions {
       String message = String.valueOf(why == null ? failed.getMessage() : why.getMessage());
       if (why instanceof VotersChanging) {
         return underWay();
+      }
+      if (why instanceof VotersRefused) {
+        return Answer.failure(400, "INVALID", message);
       }
       return why instanceof NotLeader
           ? Answer.failure(409, "NOT_LEADER", message)

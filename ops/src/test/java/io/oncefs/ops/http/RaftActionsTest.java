@@ -77,6 +77,7 @@ class RaftActionsTest {
     assertEquals("INVALID", code(post("/v1/raft/transfer", TOKEN)));
     assertEquals("INVALID", code(post("/v1/raft/transfer?to=" + "x".repeat(300), TOKEN)));
     assertEquals("INVALID", code(post("/v1/raft/voters?add=m4", TOKEN)));
+    assertEquals("INVALID", code(post("/v1/raft/voters?remove=m2", TOKEN)));
     assertEquals(405, post("/raft/status", TOKEN).status());
   }
 

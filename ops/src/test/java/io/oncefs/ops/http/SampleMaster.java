@@ -10,6 +10,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
+import io.oncefs.master.log.VotersRefused;
 import io.oncefs.protocol.ServerDuty;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
@@ -202,6 +203,9 @@ final class SampleMaster implements MasterView {
       @Override
       public CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining) {
         asked.add("voters -" + leaving + " +" + joining);
+        if (leaving.contains(new NodeId("m2"))) {
+          return CompletableFuture.failedFuture(new VotersRefused("nobody would vote"));
+        }
         return leaving.contains(new NodeId("m1"))
             ? CompletableFuture.failedFuture(new VotersChanging(null))
             : CompletableFuture.completedFuture(null);

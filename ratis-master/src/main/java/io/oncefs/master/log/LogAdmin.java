@@ -21,9 +21,9 @@ public interface LogAdmin {
    * by a majority of the voters before and one of those after. Asking again for what holds already
    * changes nothing, and for what is under way waits for its outcome.
    *
-   * <p>Fails with {@link LogUnavailable} if who joins does not catch up, nobody would be left or
-   * more would change, and with {@link VotersChanging} during another change; the voters are then
-   * as they were.
+   * <p>Fails with {@link LogUnavailable} if who joins does not catch up, with {@link VotersRefused}
+   * if nobody would be left or more would change, and with {@link VotersChanging} during another
+   * change; the voters are then as they were.
    */
   CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining);
 }

@@ -14,6 +14,7 @@ import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.Voter;
+import io.oncefs.master.log.VotersRefused;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
@@ -206,10 +207,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     if (!faults.isRunning()) {
       return CompletableFuture.failedFuture(closed());
     }
-    DivisionInfo info = division.getInfo();
-    if (!info.isLeader()) {
-      return CompletableFuture.failedFuture(
-          Outcomes.notLeader(config.self().id(), info.getLeaderId()));
+    if (!division.getInfo().isLeader()) {
+      return CompletableFuture.failedFuture(notLeader());
     }
     if (contact.isLost()) {
       return CompletableFuture.failedFuture(
@@ -221,6 +220,10 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     CompletableFuture<byte[]> answer = submissions.add(command);
     entries.sendNext();
     return answer;
+  }
+
+  private NotLeader notLeader() {
+    return Outcomes.notLeader(config.self().id(), division.getInfo().getLeaderId());
   }
 
   private static LogUnavailable closed() {
@@ -241,12 +244,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
    * Ratis gives a read index and waits for it, or this node leads, proves it and knows the index.
    */
   private CompletableFuture<Void> readRound() {
-    DivisionInfo info = division.getInfo();
-    if (info.isLeader()) {
+    if (division.getInfo().isLeader()) {
       // The thread that brings the proof holds no lock: no need to hand over to another.
       return typed(leaderReads.read(), Runnable::run);
     }
-    NotLeader refusal = Outcomes.notLeader(config.self().id(), info.getLeaderId());
+    NotLeader refusal = notLeader();
     return refusal.leader() == null
         ? CompletableFuture.failedFuture(refusal)
         : typed(client.read(), RatisCommandLog::nothing);
@@ -299,15 +301,16 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   private CompletableFuture<Void> beginChange(Set<NodeId> leaving, List<Voter> joining) {
+    if (!division.getInfo().isLeader()) {
+      // Its idea of the voters may be old.
+      return CompletableFuture.failedFuture(notLeader());
+    }
     VoterChange change = VoterChange.of(division.getRaftConf().getCurrentPeers(), leaving, joining);
-    if (change.leavesNobody()) {
-      return CompletableFuture.failedFuture(new LogUnavailable("nobody would vote", null));
+    VotersRefused refusal = change.refusal();
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
     }
-    if (!change.majoritiesOverlap()) {
-      return CompletableFuture.failedFuture(
-          new LogUnavailable("voters come and go one by one: add first, then remove", null));
-    }
-    return division.getInfo().isLeader() && change.changesNothing()
+    return change.changesNothing()
         ? CompletableFuture.completedFuture(null)
         : typed(client.change(change), RatisCommandLog::nothing);
   }

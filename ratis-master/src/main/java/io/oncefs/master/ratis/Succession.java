@@ -33,7 +33,7 @@ final class Succession {
   /** Between two rounds of questions: the others miss the leader at about the same time. */
   static final long PAUSE_NANOS = 5_000_000L;
 
-  private static final Comparator<Map.Entry<RaftPeerId, Long>> BY_CLAIM =
+  private static final Comparator<Map.Entry<RaftPeerId, Long>> BY_LENGTH_OF_LOG =
       Map.Entry.<RaftPeerId, Long>comparingByValue()
           .thenComparing(orphan -> orphan.getKey().toString());
 
@@ -186,7 +186,7 @@ final class Succession {
     private boolean isHeir() {
       return following.voters().isMajority(orphans.keySet())
           && orphans.entrySet().stream()
-              .max(BY_CLAIM)
+              .max(BY_LENGTH_OF_LOG)
               .filter(first -> first.getKey().equals(following.self()))
               .isPresent();
     }

@@ -2,6 +2,7 @@ package io.oncefs.master.ratis;
 
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.Voter;
+import io.oncefs.master.log.VotersRefused;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SetConfigurationRequest.Arguments;
 import org.apache.ratis.protocol.SetConfigurationRequest.Mode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * From one set of voters to the next. The request names both, so that of two operators who work at
@@ -60,8 +62,14 @@ record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
         .toList();
   }
 
-  boolean leavesNobody() {
-    return after.isEmpty();
+  /** Why it must not be made; null if it may. */
+  @Nullable VotersRefused refusal() {
+    if (after.isEmpty()) {
+      return new VotersRefused("nobody would vote");
+    }
+    return majoritiesOverlap()
+        ? null
+        : new VotersRefused("voters come and go one by one: add first, then remove");
   }
 
   Arguments arguments() {

@@ -16,6 +16,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
+import io.oncefs.master.log.VotersRefused;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
@@ -129,7 +130,9 @@ class ReplacementTest {
       assertInstanceOf(
           NotLeader.class, failureOf(follower.log().changeVoters(Set.of(), List.of(nobody))));
       Set<NodeId> all = Set.copyOf(quorum.nodes().stream().map(n -> n.member.id()).toList());
-      assertInstanceOf(LogUnavailable.class, failureOf(leader.log().changeVoters(all, List.of())));
+      assertInstanceOf(VotersRefused.class, failureOf(leader.log().changeVoters(all, List.of())));
+      var elsewhere = leader.log().changeVoters(Set.of(follower.member.id()), List.of(nobody));
+      assertInstanceOf(VotersRefused.class, failureOf(elsewhere));
       var waiting = leader.log().changeVoters(Set.of(), List.of(nobody));
       var again = leader.log().changeVoters(Set.of(), List.of(nobody));
       var other = leader.log().changeVoters(Set.of(follower.member.id()), List.of());

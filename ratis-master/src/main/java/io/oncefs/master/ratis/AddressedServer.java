@@ -46,13 +46,14 @@ final class AddressedServer {
   private AddressedServer() {}
 
   /**
-   * Passes on what is addressed to the server.
+   * Passes on what is addressed to the server; entries and elections by way of the intake.
    *
    * @param snapshotBegun hears when the first part of a snapshot was taken
    * @param readIndex answers a request for a read index in its own way
    */
   static RaftServer of(
       RaftServer server,
+      Intake intake,
       SnapshotBegun snapshotBegun,
       Function<ReadIndexRequestProto, CompletableFuture<ReadIndexReplyProto>> readIndex) {
     return (RaftServer)
@@ -68,6 +69,16 @@ final class AddressedServer {
               requireOurs(server.getId(), first);
               if (first instanceof ReadIndexRequestProto asked) {
                 return readIndex.apply(asked);
+              }
+              if (first instanceof AppendEntriesRequestProto append
+                  && append.getEntriesCount() > 0) {
+                return intake.take(() -> server.appendEntriesAsync(append));
+              }
+              if (first instanceof RequestVoteRequestProto vote) {
+                return intake.betweenEntries(() -> server.requestVote(vote));
+              }
+              if (first instanceof StartLeaderElectionRequestProto election) {
+                return intake.betweenEntries(() -> server.startLeaderElection(election));
               }
               Object reply = passOn(server, method, arguments);
               if (first instanceof InstallSnapshotRequestProto install

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A follower as Ratis has it. It is made to stand as if its leader had handed over to it. */
-record DivisionSeat(RaftServer.Division division, LogRoom room) implements Succession.Seat {
+record DivisionSeat(RaftServer.Division division, Intake intake, LogRoom room)
+    implements Succession.Seat {
   private static final Logger LOG = LoggerFactory.getLogger(DivisionSeat.class);
 
   @Override
@@ -58,7 +59,7 @@ record DivisionSeat(RaftServer.Division division, LogRoom room) implements Succe
                 TermIndex.valueOf(following.term(), following.lastIndex()).toProto())
             .build();
     try {
-      division.getRaftServer().startLeaderElection(request);
+      intake.betweenEntries(() -> division.getRaftServer().startLeaderElection(request));
     } catch (IOException | IllegalStateException ending) {
       LOG.warn("this master cannot stand, the others will elect one: {}", ending.toString());
     }

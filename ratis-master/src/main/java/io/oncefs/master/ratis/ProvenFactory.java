@@ -20,10 +20,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 
 /**
  * Ratis' gRPC transport with {@link ProvenReads} put in: followers get no read index without them.
- * What a leader sends goes through an {@link AttentiveAppender}.
+ * What a leader sends goes through an {@link AttentiveAppender}, what a follower takes through its
+ * {@link Intake}.
  */
 final class ProvenFactory extends GrpcFactory {
   private static final String READS = "oncefs.proven-reads";
+  private static final String INTAKE = "oncefs.intake";
   private static final String SNAPSHOTS = "oncefs.snapshots";
 
   /** Of a spare follower: what an entry may have to wait, twice, when another follower fails. */
@@ -31,6 +33,7 @@ final class ProvenFactory extends GrpcFactory {
 
   private final Semaphore resting = new Semaphore(1);
   private final ProvenReads reads;
+  private final Intake intake;
   private final SnapshotFiles snapshots;
 
   /** How Ratis finds the factory: by the name of this class. */
@@ -49,6 +52,7 @@ final class ProvenFactory extends GrpcFactory {
   private ProvenFactory(Parameters parameters) {
     super(parameters);
     this.reads = parameters.getNonNull(READS, ProvenReads.class);
+    this.intake = parameters.getNonNull(INTAKE, Intake.class);
     this.snapshots = parameters.getNonNull(SNAPSHOTS, SnapshotFiles.class);
   }
 
@@ -56,7 +60,7 @@ final class ProvenFactory extends GrpcFactory {
    * @param connectionEnded told of each connection to the log that ends, on a network thread
    */
   static Parameters parameters(
-      ProvenReads reads, SnapshotFiles snapshots, Runnable connectionEnded) {
+      ProvenReads reads, Intake intake, SnapshotFiles snapshots, Runnable connectionEnded) {
     ServerTransportFilter watch =
         new ServerTransportFilter() {
           @Override
@@ -68,6 +72,7 @@ final class ProvenFactory extends GrpcFactory {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters, (server, types) -> server.addTransportFilter(watch));
     parameters.put(SNAPSHOTS, snapshots, SnapshotFiles.class);
+    parameters.put(INTAKE, intake, Intake.class);
     parameters.put(READS, reads, ProvenReads.class);
     return parameters;
   }
@@ -77,6 +82,7 @@ final class ProvenFactory extends GrpcFactory {
     return super.newRaftServerRpc(
         AddressedServer.of(
             server,
+            intake,
             snapshots::arrivingAs,
             asked ->
                 reads

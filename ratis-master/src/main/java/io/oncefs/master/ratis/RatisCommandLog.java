@@ -74,6 +74,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private final LocalClient client;
   private final MajorityContact contact;
   private final LeaderReads leaderReads;
+  private final Intake intake = new Intake();
   private final VoterChanges changes = new VoterChanges();
 
   private RatisCommandLog(
@@ -120,7 +121,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setStateMachine(stateMachine)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
-            .setParameters(ProvenFactory.parameters(provenReads, snapshots, succession::suspect))
+            .setParameters(
+                ProvenFactory.parameters(provenReads, intake, snapshots, succession::suspect))
             .build();
     this.division = server.getDivision(group);
     DivisionReign reign = new DivisionReign(division, tables);
@@ -172,7 +174,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     try {
       log = new RatisCommandLog(config, storage, tables, applier, snapshots, loops, others, host);
       log.server.start();
-      log.succession.use(new DivisionSeat(log.division, log.room));
+      log.succession.use(new DivisionSeat(log.division, log.intake, log.room));
       new StoredVote(log.division, loops.answers(), log.faults).watch();
       return log;
     } catch (IOException | RuntimeException e) {

@@ -111,6 +111,8 @@ final class RatisProperties {
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     // Would add an entry to the log for each commit; a new leader finds the commit index without.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+    // Entries would wait outside the log, where no vote sees them; see Intake.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, size(sizes.segmentBytes()));
     RaftServerConfigKeys.Log.setPreallocatedSize(
         properties, size(Math.min(PREALLOCATED_BYTES_MAX, sizes.segmentBytes())));

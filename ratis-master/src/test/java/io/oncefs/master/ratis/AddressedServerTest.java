@@ -38,6 +38,7 @@ class AddressedServerTest {
   private final RaftServer port =
       AddressedServer.of(
           recording(),
+          new Intake(),
           reached::add,
           asked -> CompletableFuture.failedFuture(new AssertionError("reached")));
 

@@ -70,9 +70,10 @@ public final class Network implements AutoCloseable {
   }
 
   private IoHandler newHandler(ThreadAwareExecutor thread) {
-    SingleThreadEventExecutor tasks = (SingleThreadEventExecutor) thread;
+    SingleThreadEventExecutor executor = (SingleThreadEventExecutor) thread;
     SelectStrategyFactory vigil =
-        () -> new Vigil(new Polling(host.clock()), this::isAlert, () -> tasks.pendingTasks() > 0);
+        () ->
+            new Vigil(new Polling(host.clock()), this::isAlert, () -> executor.pendingTasks() > 0);
     IoHandlerFactory handlers =
         Epoll.isAvailable()
             ? EpollIoHandler.newFactory(0, vigil)

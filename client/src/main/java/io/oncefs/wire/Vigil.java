@@ -22,8 +22,8 @@ final class Vigil implements SelectStrategy {
 
   /** How many sockets are ready, or {@link #SELECT} to sleep until there is something to do. */
   @Override
-  public int calculateStrategy(IntSupplier sockets, boolean tasks) throws Exception {
-    if (tasks) {
+  public int calculateStrategy(IntSupplier sockets, boolean hadTasks) throws Exception {
+    if (hadTasks) {
       return sockets.get();
     }
     return expected.getAsBoolean() && polling.until(() -> hasWork(sockets)) ? ready : SELECT;

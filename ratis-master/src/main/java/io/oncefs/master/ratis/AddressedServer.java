@@ -7,10 +7,9 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
@@ -46,15 +45,14 @@ final class AddressedServer {
   private AddressedServer() {}
 
   /**
-   * Passes on what is addressed to the server; entries and elections by way of the intake.
+   * Passes on what is addressed to the server.
    *
-   * @param snapshotBegun hears when the first part of a snapshot was taken
+   * @param intake takes entries, snapshots and elections; asked for when one comes
    * @param readIndex answers a request for a read index in its own way
    */
   static RaftServer of(
       RaftServer server,
-      Intake intake,
-      SnapshotBegun snapshotBegun,
+      Supplier<Intake> intake,
       Function<ReadIndexRequestProto, CompletableFuture<ReadIndexReplyProto>> readIndex) {
     return (RaftServer)
         Proxy.newProxyInstance(
@@ -66,44 +64,33 @@ final class AddressedServer {
                     new IOException("this port is for masters only: no " + method.getName()));
               }
               Object first = arguments == null || arguments.length == 0 ? null : arguments[0];
-              requireOurs(server.getId(), first);
-              if (first instanceof ReadIndexRequestProto asked) {
-                return readIndex.apply(asked);
+              RaftRpcRequestProto header = header(first);
+              if (first == null || header == null) {
+                return passOn(server, method, arguments);
               }
-              if (first instanceof AppendEntriesRequestProto append
-                  && append.getEntriesCount() > 0) {
-                return intake.take(() -> server.appendEntriesAsync(append));
-              }
-              if (first instanceof RequestVoteRequestProto vote) {
-                return intake.betweenEntries(() -> server.requestVote(vote));
-              }
-              if (first instanceof StartLeaderElectionRequestProto election) {
-                return intake.betweenEntries(() -> server.startLeaderElection(election));
-              }
-              Object reply = passOn(server, method, arguments);
-              if (first instanceof InstallSnapshotRequestProto install
-                  && hasBegun(install, reply)) {
-                snapshotBegun.as(install.getSnapshotChunk().getRequestId());
-              }
-              return reply;
+              requireOurs(server.getId(), header);
+              return first instanceof ReadIndexRequestProto asked
+                  ? readIndex.apply(asked)
+                  : take(intake.get(), first);
             });
   }
 
-  /** Hears of an install by its id. */
-  interface SnapshotBegun {
-    void as(String requestId) throws IOException;
+  /** Returns what the method does by which gRPC's service hands in such a request. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private static Object take(Intake intake, Object request) throws IOException {
+    if (request instanceof AppendEntriesRequestProto append) {
+      return intake.append(append);
+    }
+    if (request instanceof RequestVoteRequestProto vote) {
+      return intake.vote(vote);
+    }
+    return request instanceof InstallSnapshotRequestProto snapshot
+        ? intake.install(snapshot)
+        : intake.stand((StartLeaderElectionRequestProto) request);
   }
 
-  private static boolean hasBegun(InstallSnapshotRequestProto install, @Nullable Object reply) {
-    return install.hasSnapshotChunk()
-        && install.getSnapshotChunk().getRequestIndex() == 0
-        && reply instanceof InstallSnapshotReplyProto answer
-        && answer.getResult() == InstallSnapshotResult.SUCCESS;
-  }
-
-  private static void requireOurs(RaftPeerId self, @Nullable Object request) throws IOException {
-    RaftRpcRequestProto header = header(request);
-    if (header != null && !header.getReplyId().equals(self.toByteString())) {
+  private static void requireOurs(RaftPeerId self, RaftRpcRequestProto header) throws IOException {
+    if (!header.getReplyId().equals(self.toByteString())) {
       throw new IOException("this is " + self + ", not " + RaftPeerId.valueOf(header.getReplyId()));
     }
   }

@@ -59,7 +59,7 @@ record DivisionSeat(RaftServer.Division division, Intake intake, LogRoom room)
                 TermIndex.valueOf(following.term(), following.lastIndex()).toProto())
             .build();
     try {
-      intake.betweenEntries(() -> division.getRaftServer().startLeaderElection(request));
+      intake.stand(request);
     } catch (IOException | IllegalStateException ending) {
       LOG.warn("this master cannot stand, the others will elect one: {}", ending.toString());
     }

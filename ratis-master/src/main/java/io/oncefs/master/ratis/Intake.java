@@ -1,46 +1,132 @@
 package io.oncefs.master.ratis;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer;
 
 /**
- * How a follower takes entries, so that two rules of Raft hold however slow its disk is (Ongaro and
- * Ousterhout, "In search of an understandable consensus algorithm", section 5.4.1 and figure 2).
- * Ratis 3.3.0 can be set to keep either one, but not both (decision 35).
+ * How a master takes what other masters send: one request at a time, and what it changes is on the
+ * disk before it is answered and before the next is looked at. Raft is proved for such a server
+ * (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", figure 2); that of
+ * Ratis 3.3.0 lets requests overlap, and loses committed entries by it (decision 35).
  *
- * <ul>
- *   <li>An entry that was accepted in some term is in the log before a vote of a later one is
- *       given: else a leader is elected without it, while the former one counts it as committed.
- *   <li>An entry is acknowledged when it is synced, also if it is sent a second time and Ratis
- *       finds it in the log's memory.
- * </ul>
+ * <p>What stores nothing does not wait: a heartbeat that brings no later term, a pre-vote.
  */
 final class Intake {
-  /** A call of Ratis' server. */
-  interface Call<T> {
-    T run() throws IOException;
-  }
+  private final RaftServer.Division division;
+  private final RaftServer server;
+  private final LeadersEntries entries;
+  private final StoredVote vote;
+  private final SnapshotFiles snapshots;
+  private final RaftFaults faults;
+  private final OneAtATime turn;
 
   /**
-   * Done when all entries so far are synced or refused. What fails to be written ends the master
-   * before its future hears of it.
+   * @param patience for how long a request waits for those before it; then it fails
    */
-  private CompletableFuture<?> settled = CompletableFuture.completedFuture(null);
-
-  /**
-   * Takes entries; what is returned completes as their reply does, and not before earlier ones.
-   *
-   * @param append has them in the log's memory when it returns
-   */
-  synchronized <R> CompletableFuture<R> take(Call<CompletableFuture<R>> append) throws IOException {
-    CompletableFuture<R> reply = append.run();
-    CompletableFuture<R> inOrder = settled.thenCompose(before -> reply);
-    settled = inOrder.handle((given, failure) -> true);
-    return inOrder;
+  Intake(
+      RaftServer.Division division,
+      StoredVote vote,
+      SnapshotFiles snapshots,
+      RaftFaults faults,
+      Duration patience) {
+    this.division = division;
+    this.server = division.getRaftServer();
+    this.entries = new LeadersEntries(division);
+    this.vote = vote;
+    this.snapshots = snapshots;
+    this.faults = faults;
+    this.turn = new OneAtATime(patience);
   }
 
-  /** Votes, or stands for election, while no entry is between its acceptance and the log. */
-  synchronized <T> T betweenEntries(Call<T> election) throws IOException {
-    return election.run();
+  CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+      throws IOException {
+    if (request.getEntriesCount() == 0 && request.getLeaderTerm() <= term()) {
+      return entries.take(request);
+    }
+    return turn.until(
+        () -> {
+          requireRunning();
+          return entries.take(request).thenCompose(this::onceVoteIsKept);
+        });
+  }
+
+  private <R> CompletableFuture<R> onceVoteIsKept(R reply) {
+    try {
+      vote.keep();
+      return CompletableFuture.completedFuture(reply);
+    } catch (IOException notKept) {
+      return CompletableFuture.failedFuture(notKept);
+    }
+  }
+
+  RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+    return request.getPreVote()
+        ? server.requestVote(request)
+        : inTurn(() -> server.requestVote(request));
+  }
+
+  StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {
+    return turn.during(() -> server.startLeaderElection(request));
+  }
+
+  InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+    return inTurn(
+        () -> {
+          InstallSnapshotReplyProto reply = server.installSnapshot(harmless(request));
+          if (request.hasSnapshotChunk() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+            taken(request.getSnapshotChunk());
+          }
+          return reply;
+        });
+  }
+
+  /** Ratis takes the voters from a part of a snapshot also when it refuses the sender. */
+  private InstallSnapshotRequestProto harmless(InstallSnapshotRequestProto request) {
+    return request.getLeaderTerm() < term()
+        ? request.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+        : request;
+  }
+
+  private void taken(SnapshotChunkProto part) throws IOException {
+    if (part.getRequestIndex() == 0) {
+      snapshots.arrivingAs(part.getRequestId());
+    }
+    if (part.getDone()) {
+      // The log is purged: the next vote goes by the snapshot.
+      snapshots.arrived();
+    }
+  }
+
+  private <R> R inTurn(OneAtATime.Work<R> work) throws IOException {
+    return turn.during(
+        () -> {
+          requireRunning();
+          R reply = work.run();
+          vote.keep();
+          return reply;
+        });
+  }
+
+  /** A log that has failed has entries in its memory that are on no disk. */
+  private void requireRunning() throws IOException {
+    if (!faults.isRunning()) {
+      throw new IOException("the log of " + server.getId() + " is closed");
+    }
+  }
+
+  private long term() {
+    return division.getInfo().getCurrentTerm();
   }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,14 @@ record LogRange(long first, long last) {
   static void read(Path current, Consumer<LogEntryProto> entries) throws IOException {
     for (Path each : files(current)) {
       readFile(each, entries);
+    }
+  }
+
+  /** Removes the log from {@code current/}; a crash leaves its end. */
+  static void delete(Path current) throws IOException {
+    for (Path each : files(current)) {
+      Files.delete(each);
+      DurableFiles.force(current);
     }
   }
 

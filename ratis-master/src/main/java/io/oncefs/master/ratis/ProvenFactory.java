@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -24,17 +25,26 @@ import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
  * {@link Intake}.
  */
 final class ProvenFactory extends GrpcFactory {
-  private static final String READS = "oncefs.proven-reads";
-  private static final String INTAKE = "oncefs.intake";
-  private static final String SNAPSHOTS = "oncefs.snapshots";
+  private static final String PARTS = "oncefs.parts";
 
   /** Of a spare follower: what an entry may have to wait, twice, when another follower fails. */
   private static final Duration REST = Duration.ofMillis(10);
 
   private final Semaphore resting = new Semaphore(1);
-  private final ProvenReads reads;
-  private final Intake intake;
-  private final SnapshotFiles snapshots;
+  private final Parts parts;
+
+  /**
+   * What the transport is given.
+   *
+   * @param intake there by the time the server starts
+   * @param beforeLeading runs before a leader sends a follower anything
+   * @param connectionEnded told of each connection to the log that ends, on a network thread
+   */
+  record Parts(
+      ProvenReads reads,
+      Supplier<Intake> intake,
+      Runnable beforeLeading,
+      Runnable connectionEnded) {}
 
   /** How Ratis finds the factory: by the name of this class. */
   static final class Type implements RpcType {
@@ -51,39 +61,31 @@ final class ProvenFactory extends GrpcFactory {
 
   private ProvenFactory(Parameters parameters) {
     super(parameters);
-    this.reads = parameters.getNonNull(READS, ProvenReads.class);
-    this.intake = parameters.getNonNull(INTAKE, Intake.class);
-    this.snapshots = parameters.getNonNull(SNAPSHOTS, SnapshotFiles.class);
+    this.parts = parameters.getNonNull(PARTS, Parts.class);
   }
 
-  /**
-   * @param connectionEnded told of each connection to the log that ends, on a network thread
-   */
-  static Parameters parameters(
-      ProvenReads reads, Intake intake, SnapshotFiles snapshots, Runnable connectionEnded) {
+  static Parameters parameters(Parts parts) {
     ServerTransportFilter watch =
         new ServerTransportFilter() {
           @Override
           public void transportTerminated(Attributes ended) {
-            connectionEnded.run();
+            parts.connectionEnded().run();
           }
         };
     Parameters parameters = new Parameters();
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters, (server, types) -> server.addTransportFilter(watch));
-    parameters.put(SNAPSHOTS, snapshots, SnapshotFiles.class);
-    parameters.put(INTAKE, intake, Intake.class);
-    parameters.put(READS, reads, ProvenReads.class);
+    parameters.put(PARTS, parts, Parts.class);
     return parameters;
   }
 
   @Override
   public GrpcServices newRaftServerRpc(RaftServer server) {
+    ProvenReads reads = parts.reads();
     return super.newRaftServerRpc(
         AddressedServer.of(
             server,
-            intake,
-            snapshots::arrivingAs,
+            parts.intake(),
             asked ->
                 reads
                     .whenProven()
@@ -93,6 +95,7 @@ final class ProvenFactory extends GrpcFactory {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    parts.beforeLeading().run();
     return new AttentiveAppender(server, leader, follower, new FollowerPace(resting, REST));
   }
 

@@ -74,7 +74,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private final LocalClient client;
   private final MajorityContact contact;
   private final LeaderReads leaderReads;
-  private final Intake intake = new Intake();
+  private final StoredVote vote;
+  private final Intake intake;
   private final VoterChanges changes = new VoterChanges();
 
   private RatisCommandLog(
@@ -121,10 +122,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setStateMachine(stateMachine)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
-            .setParameters(
-                ProvenFactory.parameters(provenReads, intake, snapshots, succession::suspect))
+            .setParameters(ProvenFactory.parameters(transportParts()))
             .build();
     this.division = server.getDivision(group);
+    this.vote = new StoredVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
+    this.intake = new Intake(division, vote, snapshots, faults, config.timing().request());
     DivisionReign reign = new DivisionReign(division, tables);
     provenReads.use(division, reign);
     this.contact = new MajorityContact(division, config.timing().electionMax());
@@ -145,6 +147,12 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             reign,
             provenReads::whenProven,
             () -> provenReads.readyIndex(() -> typed(client.read(), RatisCommandLog::nothing)));
+  }
+
+  /** Intake and vote need the server that is built with these. */
+  private ProvenFactory.Parts transportParts() {
+    return new ProvenFactory.Parts(
+        provenReads, () -> intake, () -> vote.keepOwn(), succession::suspect);
   }
 
   /**
@@ -175,7 +183,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       log = new RatisCommandLog(config, storage, tables, applier, snapshots, loops, others, host);
       log.server.start();
       log.succession.use(new DivisionSeat(log.division, log.intake, log.room));
-      new StoredVote(log.division, loops.answers(), log.faults).watch();
+      log.vote.watch();
       return log;
     } catch (IOException | RuntimeException e) {
       if (log == null) {

@@ -111,7 +111,7 @@ final class RatisProperties {
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     // Would add an entry to the log for each commit; a new leader finds the commit index without.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // Entries would wait outside the log, where no vote sees them; see Intake.
+    // Two more threads on an entry's way, to keep an order that Intake keeps.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, size(sizes.segmentBytes()));
     RaftServerConfigKeys.Log.setPreallocatedSize(

@@ -2,6 +2,7 @@ package io.oncefs.master.ratis;
 
 import io.oncefs.master.ratis.StorageRefused.Reason;
 import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TableStoreException;
 import java.io.IOException;
@@ -44,6 +45,10 @@ final class Recovery {
     if (log.isPresent() && log.get().first() > snapshotIndex + 1) {
       bridgeWithTables(log.get());
     }
+    if (log.isPresent() && log.get().last() < snapshotIndex) {
+      // A leader's snapshot came right before the end: Ratis could append nothing to that log.
+      LogRange.delete(current());
+    }
     renewLostVote();
   }
 
@@ -64,6 +69,8 @@ final class Recovery {
     Optional<Path> open = LogRange.open(current());
     if (open.isPresent()) {
       TornEntry.cut(open.get());
+      // Ratis takes all that it reads for synced, also what a killed process left in the cache.
+      DurableFiles.rewrite(open.get());
     }
     try {
       return LogRange.in(current());

@@ -129,6 +129,12 @@ final class SnapshotFiles implements StateMachineStorage {
     }
   }
 
+  /** Ratis has given what arrived its name. */
+  void arrived() throws IOException {
+    DurableFiles.force(group);
+    refresh();
+  }
+
   /**
    * Nothing of another cluster is ever restored.
    *
@@ -152,7 +158,7 @@ final class SnapshotFiles implements StateMachineStorage {
   }
 
   /** Looks at the directory again. */
-  void refresh() throws IOException {
+  synchronized void refresh() throws IOException {
     Optional<Snapshot> newest = newest();
     latest = newest.isPresent() ? info(newest.get()) : null;
   }

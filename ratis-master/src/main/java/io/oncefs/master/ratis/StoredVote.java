@@ -4,25 +4,77 @@ import io.oncefs.runtime.EventLoop;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a node that cannot store its vote. Ratis leaves such a node a candidate that never stands
- * again, also once the disk is well: two of three like that, and nobody leads any more.
+ * Sees to it that term and vote are on the disk before anybody relies on them, and ends a node that
+ * cannot store them. Ratis leaves such a node a candidate that never stands again, also once the
+ * disk is well: two of three like that, and nobody leads any more.
  */
 final class StoredVote {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final RaftServer.Division division;
+  private final VoteFile file;
   private final EventLoop loop;
   private final RaftFaults faults;
 
   /** The term that was not stored when it was last looked; storing one takes a moment. */
   private long unstored;
 
-  StoredVote(RaftServer.Division division, EventLoop loop, RaftFaults faults) {
+  /** The last that a power cut does not undo. */
+  private volatile @Nullable RaftStorageMetadata kept;
+
+  StoredVote(RaftServer.Division division, VoteFile file, EventLoop loop, RaftFaults faults) {
+    this.file = file;
     this.division = division;
     this.loop = loop;
     this.faults = faults;
+  }
+
+  /**
+   * Returns when term and vote, as they were when it was called, outlast a power cut.
+   *
+   * @throws IOException also if Ratis has gone on to a term that it has not stored
+   */
+  void keep() throws IOException {
+    long term = division.getInfo().getCurrentTerm();
+    RaftStorageMetadata stored = stored();
+    if (stored.getTerm() < term) {
+      throw notStored(term, stored.getTerm());
+    }
+    if (!stored.equals(kept)) {
+      file.forceName();
+      kept = stored;
+    }
+  }
+
+  /**
+   * The same for a node that begins to lead, under Ratis' lock. It ends unless it voted for itself:
+   * the thread of an election that was won in an earlier term can make it the leader of this one.
+   */
+  void keepOwn() {
+    if (!Thread.holdsLock(division) || !division.getInfo().isLeader()) {
+      // A sender is begun anew, perhaps for a leadership that is over.
+      return;
+    }
+    try {
+      keep();
+      if (!division.getId().equals(stored().getVotedFor())) {
+        throw new IOException("it has not stood in this term: " + stored());
+      }
+    } catch (IOException notKept) {
+      faults.fatal("this master must not lead", notKept);
+    }
+  }
+
+  private RaftStorageMetadata stored() throws IOException {
+    return division.getRaftStorage().getMetadataFile().getMetadata();
+  }
+
+  private static IOException notStored(long term, long stored) {
+    return new IOException("it is in term " + term + ", the last one it has stored is " + stored);
   }
 
   /** Looks every ten seconds from now on: a disk may be slow to store one. */
@@ -32,11 +84,10 @@ final class StoredVote {
 
   private void look() {
     try {
-      long stored = division.getRaftStorage().getMetadataFile().getMetadata().getTerm();
+      long stored = stored().getTerm();
       long term = division.getInfo().getCurrentTerm();
       if (stored < term && term == unstored) {
-        throw new IOException(
-            "it is in term " + term + ", the last one it has stored is " + stored);
+        throw notStored(term, stored);
       }
       unstored = stored < term ? term : 0;
       watch();

@@ -35,6 +35,11 @@ record VoteFile(Path file) {
     }
   }
 
+  /** Ratis syncs a new file and renames it, but not the directory: a power cut would undo that. */
+  void forceName() throws IOException {
+    DurableFiles.forceParent(file);
+  }
+
   boolean isLost() throws IOException {
     Properties properties = new Properties();
     try (Reader text = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {

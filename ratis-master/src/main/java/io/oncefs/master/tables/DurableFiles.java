@@ -48,6 +48,16 @@ public final class DurableFiles {
     publish(unfinished, file);
   }
 
+  /**
+   * Writes over a file what it holds, and forces it and its name. After a sync that failed, what is
+   * read is on no disk, and another sync alone would not bring it there.
+   */
+  public static void rewrite(Path file) throws IOException {
+    Files.write(file, Files.readAllBytes(file), StandardOpenOption.WRITE);
+    force(file);
+    forceParent(file);
+  }
+
   /** Puts into a directory what belongs there, and forces it. */
   @FunctionalInterface
   public interface Filling {

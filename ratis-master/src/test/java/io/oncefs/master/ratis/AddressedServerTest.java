@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -34,12 +31,12 @@ class AddressedServerTest {
   private static final RaftPeerId SELF = RaftPeerId.valueOf("m-new");
 
   private final List<String> reached = new ArrayList<>();
-  private InstallSnapshotResult result = InstallSnapshotResult.SUCCESS;
   private final RaftServer port =
       AddressedServer.of(
           recording(),
-          new Intake(),
-          reached::add,
+          () -> {
+            throw new AssertionError("reached");
+          },
           asked -> CompletableFuture.failedFuture(new AssertionError("reached")));
 
   private RaftServer recording() {
@@ -52,9 +49,7 @@ class AddressedServerTest {
                 return SELF;
               }
               reached.add(method.getName());
-              return arguments[0] instanceof InstallSnapshotRequestProto
-                  ? InstallSnapshotReplyProto.newBuilder().setResult(result).build()
-                  : null;
+              return null;
             });
   }
 
@@ -109,35 +104,5 @@ class AddressedServerTest {
         refused.containsAll(
             List.of("submitClientRequestAsync", "groupManagementAsync", "setConfigurationAsync")),
         refused::toString);
-  }
-
-  @Test
-  void aSnapshotThatIsTakenIsAnnouncedOnce() throws Exception {
-    install(0);
-    install(1);
-    result = InstallSnapshotResult.NOT_LEADER;
-    install(0);
-    assertEquals(
-        List.of("installSnapshot", "install-1", "installSnapshot", "installSnapshot"), reached);
-  }
-
-  private void install(int part) throws Exception {
-    SnapshotChunkProto chunk =
-        SnapshotChunkProto.newBuilder().setRequestId("install-1").setRequestIndex(part).build();
-    port.installSnapshot(
-        InstallSnapshotRequestProto.newBuilder()
-            .setServerRequest(to("m-new"))
-            .setSnapshotChunk(chunk)
-            .build());
-  }
-
-  @Test
-  void whatIsForThisOnePasses() throws Throwable {
-    for (Executable each : requests(to("m-new"))) {
-      each.execute();
-    }
-    assertEquals(
-        List.of("requestVote", "appendEntriesAsync", "installSnapshot", "startLeaderElection"),
-        reached);
   }
 }

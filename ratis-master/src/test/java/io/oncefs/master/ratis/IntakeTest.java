@@ -1,51 +1,178 @@
 package io.oncefs.master.ratis;
 
+import static io.oncefs.master.ratis.PlayedPeer.entry;
+import static io.oncefs.master.ratis.PlayedPeer.voters;
 import static io.oncefs.master.ratis.TestQuorum.until;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+/** A real follower, whose log may not be written for a while, and two leaders in turn. */
+@Timeout(60)
 class IntakeTest {
-  private final Intake intake = new Intake();
+  private static final String WRITER_BEGINS = "SegmentedRaftLogWorker.runWorker";
+  private static final RaftTiming PATIENT =
+      new RaftTiming(Duration.ofMinutes(2), Duration.ofMinutes(3), Duration.ofSeconds(30));
 
-  @Test
-  void aReplyWaitsForAllBeforeItThoughOneBetweenThemFailed() throws IOException {
-    CompletableFuture<String> syncing = new CompletableFuture<>();
-    var first = intake.take(() -> syncing);
-    var refused = intake.take(() -> CompletableFuture.failedFuture(new IOException("not ready")));
-    var again = intake.take(() -> completedFuture("has it"));
-    assertFalse(again.isDone());
+  private static final LogEntryProto FIRST = entry(1, 0);
+  private static final LogEntryProto SECOND = entry(1, 1);
 
-    syncing.complete("synced");
-    assertEquals("synced", first.getNow(""));
-    assertTrue(refused.isCompletedExceptionally());
-    assertEquals("has it", again.getNow(""));
+  private final CompletableFuture<Boolean> diskGoesOn = new CompletableFuture<>();
+  private TestQuorum quorum;
+  private TestNode follower;
+  private PlayedPeer leader;
+  private PlayedPeer successor;
+  private CompletableFuture<AppendEntriesReplyProto> first;
+
+  @BeforeEach
+  void oneEntryWaitsForTheDisk(@TempDir Path directory) throws IOException {
+    quorum = TestQuorum.formatted(3, directory, config -> config.withTiming(PATIENT));
+    follower = quorum.nodes().get(0);
+    CodeInjectionForTesting.put(
+        WRITER_BEGINS,
+        (self, other, arguments) ->
+            String.valueOf(self).equals(follower.member.id().value()) && diskGoesOn.join());
+    follower.start();
+    leader = new PlayedPeer(quorum.nodes().get(1), follower);
+    successor = new PlayedPeer(quorum.nodes().get(2), follower);
+    first = leader.send(1, null, FIRST);
+    until(() -> follower.status().log().lastIndex() == 0);
+  }
+
+  @AfterEach
+  void stop() {
+    diskGoesOn.complete(true);
+    CodeInjectionForTesting.remove(WRITER_BEGINS);
+    leader.close();
+    successor.close();
+    quorum.close();
   }
 
   @Test
-  void aVoteWaitsUntilAnAcceptedEntryIsInTheLogButNotForItsSync() throws Exception {
-    List<String> done = new CopyOnWriteArrayList<>();
-    var vote = new FutureTask<>(() -> intake.betweenEntries(() -> done.add("vote")));
-    Thread voter = new Thread(vote);
-    var unused =
-        intake.take(
-            () -> {
-              voter.start();
-              until(() -> vote.isDone() || voter.getState() == Thread.State.BLOCKED);
-              done.add("entry");
-              return new CompletableFuture<>();
-            });
-    assertTrue(vote.get());
-    assertEquals(List.of("entry", "vote"), done);
+  void whoLacksAnEntryThatIsAcknowledgedGetsNoVote() throws Exception {
+    var second = waiting(leader.send(1, FIRST, SECOND));
+    var vote = waiting(successor.askForVote(2, FIRST, false));
+    diskGoesOn.complete(true);
+    assertNotEquals(
+        second.get().getResult() == AppendResult.SUCCESS, vote.get().getServerReply().getSuccess());
+  }
+
+  @Test
+  void anEntryOfALaterLeaderIsNotTakenForTheOneThatWaitsInItsPlace() throws Exception {
+    var unused = waiting(leader.send(1, FIRST, SECOND));
+    var later = waiting(successor.send(2, FIRST, entry(2, 1)));
+    diskGoesOn.complete(true);
+    assertAcknowledges(1, later);
+    assertEquals(AppendResult.SUCCESS, successor.send(2, entry(2, 1)).get().getResult());
+  }
+
+  @Test
+  void anEntryThatIsSentAgainIsAcknowledgedOnlyOnceItIsSynced() throws Exception {
+    var again = waiting(successor.send(2, null, FIRST));
+    diskGoesOn.complete(true);
+    assertAcknowledges(0, again);
+  }
+
+  @Test
+  void aSnapshotWaitsForTheEntriesBeforeItWhoseWritesItWouldDrop() throws Exception {
+    var begun = waiting(leader.beginSnapshot(1, "a", voters(1, 0, members(3))));
+    diskGoesOn.complete(true);
+    assertAcknowledges(0, first);
+    assertEquals(InstallSnapshotResult.SUCCESS, begun.get().getResult());
+  }
+
+  @Test
+  void heartbeatsAndPreVotesDoNotWaitForTheDisk() throws Exception {
+    assertEquals(AppendResult.SUCCESS, leader.send(1, null).get().getResult());
+    assertEquals(1, successor.askForVote(1, FIRST, true).get().getTerm());
+    assertFalse(first.isDone());
+  }
+
+  @Test
+  void votersThatComeWithEntriesWhichReplaceOthersCount() throws Exception {
+    storeBoth();
+    assertAcknowledges(2, successor.send(2, FIRST, entry(2, 1), voters(2, 2, members(2))));
+    assertEquals(2, follower.status().voters());
+  }
+
+  @Test
+  void votersOutlastEarlierEntriesThatAreSentAgain() throws Exception {
+    storeBoth();
+    assertAcknowledges(2, leader.send(1, SECOND, voters(1, 2, members(2))));
+    assertAcknowledges(1, leader.send(1, FIRST, SECOND));
+    assertEquals(2, follower.status().voters());
+  }
+
+  @Test
+  void votersOutlastTheSnapshotOfALeaderThatWasDeposed() throws Exception {
+    storeBoth();
+    assertAcknowledges(2, successor.send(2, SECOND, voters(2, 2, members(2))));
+    var late = leader.beginSnapshot(1, "a", voters(1, 0, members(3)));
+    assertEquals(InstallSnapshotResult.NOT_LEADER, late.get().getResult());
+    assertEquals(2, follower.status().voters());
+  }
+
+  @Test
+  void nothingIsCommittedThatTheLeaderIsNotKnownToHave() throws Exception {
+    storeBoth();
+    assertEquals(-1, successor.commit(1, 2, null).get().getFollowerCommit());
+    assertEquals(0, successor.commit(1, 2, null, FIRST).get().getFollowerCommit());
+  }
+
+  @Test
+  void whatIsThereOfASnapshotGoesWhenTheNextBegins() throws Exception {
+    storeBoth();
+    for (String id : List.of("a", "b")) {
+      var begun = leader.beginSnapshot(1, id, voters(1, 0, members(3)));
+      assertEquals(InstallSnapshotResult.SUCCESS, begun.get().getResult());
+    }
+    Path arriving = follower.raftGroup().resolve("tmp");
+    assertFalse(Files.exists(arriving.resolve("snapshot-a")));
+    assertTrue(Files.exists(arriving.resolve("snapshot-b")));
+  }
+
+  private void storeBoth() throws Exception {
+    diskGoesOn.complete(true);
+    assertAcknowledges(1, leader.send(1, FIRST, SECOND));
+  }
+
+  /** The follower is among them. */
+  private List<Member> members(int count) {
+    return Stream.of(0, 2, 1).limit(count).map(i -> quorum.nodes().get(i).member).toList();
+  }
+
+  private static <F extends Future<?>> F waiting(F reply) {
+    assertThrows(TimeoutException.class, () -> reply.get(300, TimeUnit.MILLISECONDS));
+    return reply;
+  }
+
+  private static void assertAcknowledges(long index, Future<AppendEntriesReplyProto> reply)
+      throws Exception {
+    assertEquals(AppendResult.SUCCESS, reply.get().getResult());
+    assertEquals(index, reply.get().getMatchIndex());
+    assertFalse(reply.get().getIsHearbeat());
   }
 }

@@ -1,21 +1,29 @@
 package io.oncefs.master.ratis;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static java.util.Objects.requireNonNull;
 
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -23,8 +31,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** A voter whose part a test plays: one stream of entries to a real node. It commits nothing. */
-final class PlayedPeer implements StreamObserver<AppendEntriesReplyProto>, AutoCloseable {
+/** A voter whose part a test plays: one stream of entries to a real node. */
+final class PlayedPeer implements AutoCloseable {
   private final ManagedChannel channel;
   private final RaftRpcRequestProto header;
   private final StreamObserver<AppendEntriesRequestProto> stream;
@@ -42,75 +50,117 @@ final class PlayedPeer implements StreamObserver<AppendEntriesReplyProto>, AutoC
             .build();
     this.channel =
         NettyChannelBuilder.forAddress(to.member.host(), to.member.port()).usePlaintext().build();
-    this.stream = RaftServerProtocolServiceGrpc.newStub(channel).appendEntries(this);
+    this.stream =
+        RaftServerProtocolServiceGrpc.newStub(channel)
+            .appendEntries(new Replies<>(this::heard, this::broke));
   }
 
-  /** As the leader of the entry's term; returns when the node has taken the request. */
-  CompletableFuture<AppendEntriesReplyProto> send(@Nullable TermIndex previous, TermIndex entry)
-      throws Exception {
-    CompletableFuture<AppendEntriesReplyProto> reply =
-        call(
-            request(entry.getTerm(), previous)
-                .addEntries(
-                    LogEntryProto.newBuilder()
-                        .setTerm(entry.getTerm())
-                        .setIndex(entry.getIndex())
-                        .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(-1))));
-    assertEquals(entry.getTerm(), heartbeat(entry.getTerm(), null).getTerm());
+  /** An entry that changes nothing. */
+  static LogEntryProto entry(long term, long index) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(-1))
+        .build();
+  }
+
+  static LogEntryProto voters(long term, long index, List<Member> members) {
+    RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
+    for (Member each : members) {
+      voters.addPeers(
+          RaftPeer.newBuilder()
+              .setId(each.id().value())
+              .setAddress(each.address())
+              .build()
+              .getRaftPeerProto());
+    }
+    return entry(term, index).toBuilder().setConfigurationEntry(voters).build();
+  }
+
+  /** As the leader of that term, who has committed nothing; a heartbeat if there is no entry. */
+  CompletableFuture<AppendEntriesReplyProto> send(
+      long term, @Nullable LogEntryProto previous, LogEntryProto... entries) {
+    return commit(-1, term, previous, entries);
+  }
+
+  /** The same as one who has committed up to that index. */
+  CompletableFuture<AppendEntriesReplyProto> commit(
+      long index, long term, @Nullable LogEntryProto previous, LogEntryProto... entries) {
+    long id = calls.size();
+    AppendEntriesRequestProto.Builder request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(header.toBuilder().setCallId(id))
+            .setLeaderTerm(term)
+            .setLeaderCommit(index)
+            .addAllEntries(List.of(entries));
+    if (previous != null) {
+      request.setPreviousLog(TermIndex.valueOf(previous).toProto());
+    }
+    CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+    calls.put(id, reply);
+    stream.onNext(request.build());
     return reply;
   }
 
-  /** Is answered whatever the disk does, and taken behind what was sent before. */
-  AppendEntriesReplyProto heartbeat(long term, @Nullable TermIndex previous) throws Exception {
-    return call(request(term, previous)).get(20, TimeUnit.SECONDS);
-  }
-
-  boolean getsVote(long term, TermIndex last) {
-    return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+  Future<RequestVoteReplyProto> askForVote(long term, LogEntryProto last, boolean preVote) {
+    return RaftServerProtocolServiceGrpc.newFutureStub(channel)
         .requestVote(
             RequestVoteRequestProto.newBuilder()
                 .setServerRequest(header)
                 .setCandidateTerm(term)
-                .setCandidateLastEntry(last.toProto())
-                .build())
-        .getServerReply()
-        .getSuccess();
+                .setCandidateLastEntry(TermIndex.valueOf(last).toProto())
+                .setPreVote(preVote)
+                .build());
   }
 
-  private static AppendEntriesRequestProto.Builder request(
-      long term, @Nullable TermIndex previous) {
-    var request = AppendEntriesRequestProto.newBuilder().setLeaderTerm(term).setLeaderCommit(-1);
-    return previous == null ? request : request.setPreviousLog(previous.toProto());
-  }
-
-  private CompletableFuture<AppendEntriesReplyProto> call(
-      AppendEntriesRequestProto.Builder request) {
-    long id = calls.size();
-    CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
-    calls.put(id, reply);
-    stream.onNext(request.setServerRequest(header.toBuilder().setCallId(id)).build());
+  /** The first part of a snapshot, with no file in it. */
+  CompletableFuture<InstallSnapshotReplyProto> beginSnapshot(
+      long term, String id, LogEntryProto voters) {
+    CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
+    RaftServerProtocolServiceGrpc.newStub(channel)
+        .installSnapshot(
+            new Replies<InstallSnapshotReplyProto>(reply::complete, reply::completeExceptionally))
+        .onNext(
+            InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(header)
+                .setLeaderTerm(term)
+                .setLastRaftConfigurationLogEntryProto(voters)
+                .setSnapshotChunk(
+                    SnapshotChunkProto.newBuilder()
+                        .setRequestId(id)
+                        .setTermIndex(TermIndex.valueOf(term, 100).toProto()))
+                .build());
     return reply;
   }
 
-  @Override
-  public void onNext(AppendEntriesReplyProto reply) {
-    calls
-        .computeIfAbsent(reply.getServerReply().getCallId(), id -> new CompletableFuture<>())
-        .complete(reply);
+  private void heard(AppendEntriesReplyProto reply) {
+    requireNonNull(calls.get(reply.getServerReply().getCallId())).complete(reply);
   }
 
-  @Override
-  public void onError(Throwable failure) {
+  private void broke(Throwable failure) {
     calls.values().forEach(each -> each.completeExceptionally(failure));
-  }
-
-  @Override
-  public void onCompleted() {
-    onError(new AssertionError("the node ended the stream"));
   }
 
   @Override
   public void close() {
     channel.shutdownNow();
+  }
+
+  private record Replies<R>(Consumer<R> heard, Consumer<Throwable> broke)
+      implements StreamObserver<R> {
+    @Override
+    public void onNext(R reply) {
+      heard.accept(reply);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      broke.accept(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      broke.accept(new AssertionError("the node ended the stream"));
+    }
   }
 }

@@ -156,6 +156,22 @@ class RecoveryTest {
   }
 
   @Test
+  void aLogThatEndsBeforeTheSnapshotWhichArrivedIsBegunAnew(@TempDir Path aside) throws Exception {
+    Path current = raft().resolve("current");
+    DurableFiles.copyTree(current, aside.resolve("current"));
+    assertEverythingIsThere();
+    node.log().triggerSnapshot().get(20, TimeUnit.SECONDS);
+    node.close();
+    LogRange.delete(current);
+    for (Path each : files(aside.resolve("current"), "log_*")) {
+      Files.copy(each, current.resolve(each.getFileName()));
+    }
+    assertEverythingIsThere();
+    node.close();
+    assertEverythingIsThere();
+  }
+
+  @Test
   void aLogThatLostItsEndIsRefused() throws Exception {
     Path open = files(raft().resolve("current"), "log_inprogress_*").get(0);
     long entries = Files.size(open);

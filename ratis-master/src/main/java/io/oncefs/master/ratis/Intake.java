@@ -7,8 +7,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -27,8 +25,8 @@ final class Intake {
   private final RaftServer.Division division;
   private final RaftServer server;
   private final LeadersEntries entries;
+  private final LeadersSnapshot snapshot;
   private final StoredVote vote;
-  private final SnapshotFiles snapshots;
   private final RaftFaults faults;
   private final OneAtATime turn;
 
@@ -44,8 +42,8 @@ final class Intake {
     this.division = division;
     this.server = division.getRaftServer();
     this.entries = new LeadersEntries(division);
+    this.snapshot = new LeadersSnapshot(division, snapshots);
     this.vote = vote;
-    this.snapshots = snapshots;
     this.faults = faults;
     this.turn = new OneAtATime(patience);
   }
@@ -82,31 +80,7 @@ final class Intake {
   }
 
   InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
-    return inTurn(
-        () -> {
-          InstallSnapshotReplyProto reply = server.installSnapshot(harmless(request));
-          if (request.hasSnapshotChunk() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-            taken(request.getSnapshotChunk());
-          }
-          return reply;
-        });
-  }
-
-  /** Ratis takes the voters from a part of a snapshot also when it refuses the sender. */
-  private InstallSnapshotRequestProto harmless(InstallSnapshotRequestProto request) {
-    return request.getLeaderTerm() < term()
-        ? request.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
-        : request;
-  }
-
-  private void taken(SnapshotChunkProto part) throws IOException {
-    if (part.getRequestIndex() == 0) {
-      snapshots.arrivingAs(part.getRequestId());
-    }
-    if (part.getDone()) {
-      // The log is purged: the next vote goes by the snapshot.
-      snapshots.arrived();
-    }
+    return inTurn(() -> snapshot.take(request));
   }
 
   private <R> R inTurn(OneAtATime.Work<R> work) throws IOException {

@@ -14,7 +14,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * forgets the configurations from the first of them on, whether or not the log keeps those, and
  * commits one entry too many if no previous one is named.
  *
- * <p>For entries the log must be synced and stand still until the reply: see {@link Intake}.
+ * <p>For entries the log must stand still until the reply: see {@link Intake}.
  */
 record LeadersEntries(RaftServer.Division division) {
   CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request)
@@ -52,8 +52,8 @@ record LeadersEntries(RaftServer.Division division) {
    */
   private CompletableFuture<AppendEntriesReplyProto> overwrite(AppendEntriesRequestProto request)
       throws IOException {
-    AppendEntriesRequestProto twice = uncommitted(request);
-    return append(twice).thenCombine(append(twice), (stored, again) -> stored);
+    AppendEntriesRequestProto withoutCommit = uncommitted(request);
+    return append(withoutCommit).thenCombine(append(withoutCommit), (stored, again) -> stored);
   }
 
   private static AppendEntriesRequestProto uncommitted(AppendEntriesRequestProto request) {

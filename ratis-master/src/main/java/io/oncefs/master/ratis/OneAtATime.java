@@ -55,11 +55,13 @@ final class OneAtATime {
     try {
       if (!free.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)) {
         throw new IOException(
-            "the disk has not stored what came before within " + patience.toMillis() + " ms");
+            "what came before, a sync or an election, has not ended within "
+                + patience.toMillis()
+                + " ms");
       }
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while the disk stores what came before");
+      throw new InterruptedIOException("interrupted while waiting for what came before");
     }
   }
 }

@@ -53,6 +53,7 @@ final class StoredVote {
   /**
    * The same for a node that begins to lead, under Ratis' lock. It ends unless it voted for itself:
    * the thread of an election that was won in an earlier term can make it the leader of this one.
+   * That is seen here as long as it has not stood anew.
    */
   void keepOwn() {
     if (!Thread.holdsLock(division) || !division.getInfo().isLeader()) {

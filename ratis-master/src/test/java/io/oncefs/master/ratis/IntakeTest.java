@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -152,6 +153,40 @@ class IntakeTest {
     Path arriving = follower.raftGroup().resolve("tmp");
     assertFalse(Files.exists(arriving.resolve("snapshot-a")));
     assertTrue(Files.exists(arriving.resolve("snapshot-b")));
+  }
+
+  @Test
+  void aLogThatGoesAstrayBeforeTheEndOfASnapshotIsDiscarded(@TempDir Path scratch)
+      throws Exception {
+    storeBoth();
+    assertAcknowledges(3, leader.send(1, SECOND, entry(1, 2), entry(1, 3)));
+    var installed = successor.sendSnapshot(2, entry(2, 2), voters(2, 1, members(3)), scratch);
+    assertEquals(InstallSnapshotResult.SUCCESS, installed.get().getResult());
+
+    assertFalse(leader.askForVote(3, entry(1, 3), false).get().getServerReply().getSuccess());
+    assertAcknowledges(3, successor.send(4, entry(2, 2), entry(4, 3)));
+    List<Long> terms = new ArrayList<>();
+    LogRange.read(follower.raftGroup().resolve("current"), each -> terms.add(each.getTerm()));
+    assertEquals(List.of(4L), terms);
+  }
+
+  @Test
+  void aLogThatHasTheEndOfASnapshotGoesOn(@TempDir Path scratch) throws Exception {
+    storeBoth();
+    assertAcknowledges(2, leader.send(1, SECOND, entry(1, 2)));
+    var unused = leader.sendSnapshot(1, SECOND, voters(1, 0, members(3)), scratch).get();
+    assertAcknowledges(3, leader.send(1, entry(1, 2), entry(1, 3)));
+    assertEquals(List.of(), follower.faults);
+  }
+
+  @Test
+  void votersThatCameWithASnapshotOutlastTheEntriesBehindIt(@TempDir Path scratch)
+      throws Exception {
+    storeBoth();
+    var installed = successor.sendSnapshot(3, entry(2, 10), voters(3, 20, members(2)), scratch);
+    assertEquals(InstallSnapshotResult.SUCCESS, installed.get().getResult());
+    assertAcknowledges(11, successor.send(3, entry(2, 10), entry(2, 11)));
+    assertEquals(2, follower.status().voters());
   }
 
   private void storeBoth() throws Exception {

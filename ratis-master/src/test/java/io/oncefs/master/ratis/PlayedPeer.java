@@ -2,6 +2,13 @@ package io.oncefs.master.ratis;
 
 import static java.util.Objects.requireNonNull;
 
+import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.master.tables.rocksdb.RocksMemory;
+import io.oncefs.master.tables.rocksdb.RocksTables;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -9,8 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
@@ -26,6 +35,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
@@ -116,6 +126,42 @@ final class PlayedPeer implements AutoCloseable {
   /** The first part of a snapshot, with no file in it. */
   CompletableFuture<InstallSnapshotReplyProto> beginSnapshot(
       long term, String id, LogEntryProto voters) {
+    return install(term, part(id, entry(term, 100)), voters);
+  }
+
+  /** All of a snapshot of tables without rows, in one part. */
+  CompletableFuture<InstallSnapshotReplyProto> sendSnapshot(
+      long term, LogEntryProto last, LogEntryProto voters, Path scratch) throws Exception {
+    Path checkpoint = scratch.resolve("checkpoint");
+    try (TableStore tables = RocksTables.open(scratch.resolve("tables"), RocksMemory.small())) {
+      tables.apply(new AppliedPosition(last.getTerm(), last.getIndex()), () -> {});
+      tables.checkpoint(checkpoint);
+    }
+    SnapshotChunkProto.Builder whole = part("whole", last).setDone(true);
+    String directory = "sm/snapshot-" + last.getTerm() + "-" + last.getIndex() + "/";
+    try (Stream<Path> files = Files.list(checkpoint)) {
+      for (Path each : files.toList()) {
+        byte[] content = Files.readAllBytes(each);
+        whole.addFileChunks(
+            FileChunkProto.newBuilder()
+                .setFilename(directory + each.getFileName())
+                .setData(ByteString.copyFrom(content))
+                .setFileDigest(
+                    ByteString.copyFrom(MessageDigest.getInstance("MD5").digest(content)))
+                .setDone(true));
+      }
+    }
+    return install(term, whole, voters);
+  }
+
+  private static SnapshotChunkProto.Builder part(String id, LogEntryProto last) {
+    return SnapshotChunkProto.newBuilder()
+        .setRequestId(id)
+        .setTermIndex(TermIndex.valueOf(last).toProto());
+  }
+
+  private CompletableFuture<InstallSnapshotReplyProto> install(
+      long term, SnapshotChunkProto.Builder part, LogEntryProto voters) {
     CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
     RaftServerProtocolServiceGrpc.newStub(channel)
         .installSnapshot(
@@ -125,10 +171,7 @@ final class PlayedPeer implements AutoCloseable {
                 .setServerRequest(header)
                 .setLeaderTerm(term)
                 .setLastRaftConfigurationLogEntryProto(voters)
-                .setSnapshotChunk(
-                    SnapshotChunkProto.newBuilder()
-                        .setRequestId(id)
-                        .setTermIndex(TermIndex.valueOf(term, 100).toProto()))
+                .setSnapshotChunk(part)
                 .build());
     return reply;
   }

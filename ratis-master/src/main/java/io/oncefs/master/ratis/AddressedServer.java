@@ -1,8 +1,6 @@
 package io.oncefs.master.ratis;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,10 +61,10 @@ final class AddressedServer {
                 return CompletableFuture.failedFuture(
                     new IOException("this port is for masters only: no " + method.getName()));
               }
-              Object first = arguments == null || arguments.length == 0 ? null : arguments[0];
+              Object first = Proxies.first(arguments);
               RaftRpcRequestProto header = header(first);
               if (first == null || header == null) {
-                return passOn(server, method, arguments);
+                return Proxies.passOn(server, method, arguments);
               }
               requireOurs(server.getId(), header);
               return first instanceof ReadIndexRequestProto asked
@@ -109,14 +107,5 @@ final class AddressedServer {
       return election.getServerRequest();
     }
     return request instanceof ReadIndexRequestProto read ? read.getServerRequest() : null;
-  }
-
-  private static @Nullable Object passOn(
-      RaftServer server, Method method, Object @Nullable [] arguments) throws Throwable {
-    try {
-      return method.invoke(server, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
   }
 }

@@ -1,6 +1,9 @@
 package io.oncefs.master.ratis;
 
+import java.io.IOException;
+import java.util.function.Consumer;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -9,6 +12,8 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends a leader's log to one follower: at its {@link FollowerPace}, and a snapshot only while it
@@ -19,15 +24,49 @@ import org.jspecify.annotations.Nullable;
  * meanwhile heard nothing. So one that is silent gets heartbeats until it has answered one.
  */
 final class AttentiveAppender extends GrpcLogAppender {
+  private static final Logger LOG = LoggerFactory.getLogger(AttentiveAppender.class);
+
   private final FollowerPace pace;
+  private final Consumer<String> resign;
 
   /** Known to the one thread that sends. */
   private boolean lacksSnapshot;
 
+  /**
+   * @param resign ends the leadership; is told why
+   */
   AttentiveAppender(
-      RaftServer.Division server, LeaderState leader, FollowerInfo follower, FollowerPace pace) {
+      RaftServer.Division server,
+      LeaderState leader,
+      FollowerInfo follower,
+      FollowerPace pace,
+      Consumer<String> resign) {
     super(server, leader, follower);
     this.pace = pace;
+    this.resign = resign;
+  }
+
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    return (GrpcServicesImpl) CountingTransport.within(getServer().getRaftServer().getServerRpc());
+  }
+
+  /**
+   * Ratis replaces a sender that fails, and goes on counting what the former was told: its follower
+   * would never be part of a majority again. A new leadership counts anew.
+   */
+  @Override
+  public void run() {
+    try {
+      super.run();
+    } catch (IOException | RuntimeException failed) {
+      if (isRunning()) {
+        LOG.warn("{} has failed", this, failed);
+        resign.accept("it can send nothing more to " + getFollowerId());
+      } else {
+        LOG.debug("{} was stopped", this, failed);
+      }
+    }
   }
 
   /** Asked between two messages, with no lock held; the wait it says ends with each new entry. */

@@ -33,6 +33,16 @@ record Electorate(Collection<RaftPeer> current, Collection<RaftPeer> previous) {
     return peers.isEmpty() || count > peers.size() / 2;
   }
 
+  /** Whether it alone decided until now; Ratis lets it go on so while a second one joins. */
+  boolean wasOnly(RaftPeerId voter) {
+    return previous.size() == 1 && isMajority(Set.of(voter), previous);
+  }
+
+  /** In the configuration as it is. */
+  boolean counts(RaftPeerId voter) {
+    return current.stream().anyMatch(each -> each.getId().equals(voter));
+  }
+
   /** All but one of them; null if it is none, or while one configuration replaces another. */
   @Nullable List<NodeId> settledBeside(RaftPeerId self) {
     List<NodeId> others = new ArrayList<>();

@@ -26,6 +26,7 @@ final class Intake {
   private final RaftServer server;
   private final LeadersEntries entries;
   private final LeadersSnapshot snapshot;
+  private final CandidatesRequest candidate;
   private final StoredVote vote;
   private final RaftFaults faults;
   private final OneAtATime turn;
@@ -43,6 +44,7 @@ final class Intake {
     this.server = division.getRaftServer();
     this.entries = new LeadersEntries(division);
     this.snapshot = new LeadersSnapshot(division, snapshots);
+    this.candidate = new CandidatesRequest(division);
     this.vote = vote;
     this.faults = faults;
     this.turn = new OneAtATime(patience);
@@ -70,9 +72,7 @@ final class Intake {
   }
 
   RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-    return request.getPreVote()
-        ? server.requestVote(request)
-        : inTurn(() -> server.requestVote(request));
+    return request.getPreVote() ? candidate.take(request) : inTurn(() -> candidate.take(request));
   }
 
   StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request) throws IOException {

@@ -19,47 +19,77 @@ import org.apache.ratis.util.IOUtils;
  *
  * <p>The log must stand still meanwhile: see {@link Intake}.
  */
-record LeadersSnapshot(RaftServer.Division division, SnapshotFiles snapshots) {
+final class LeadersSnapshot {
+  private final RaftServer.Division division;
+  private final RaftServer server;
+  private final SnapshotFiles snapshots;
+
+  /** The transfer whose first part came last; Ratis would take parts of any other for its own. */
+  private String arriving = "";
+
+  LeadersSnapshot(RaftServer.Division division, SnapshotFiles snapshots) {
+    this.division = division;
+    this.server = division.getRaftServer();
+    this.snapshots = snapshots;
+  }
+
   InstallSnapshotReplyProto take(InstallSnapshotRequestProto request) throws IOException {
-    RaftServer server = division.getRaftServer();
     if (!request.hasSnapshotChunk()
         || request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
       // Ratis refuses it, but would take the voters all the same.
       return server.installSnapshot(withoutVoters(request));
     }
     SnapshotChunkProto part = request.getSnapshotChunk();
+    requireArriving(part);
     TermIndex last = TermIndex.valueOf(part.getTermIndex());
-    RaftLog log = division.getRaftLog();
-    if (log.contains(last)) {
-      // With that committed Ratis needs no snapshot, and says so.
-      server.appendEntries(heartbeat(request, last));
-    } else if (part.getDone() && log.getTermIndex(last.getIndex()) != null) {
-      discardFrom(last, request);
+    if (division.getRaftLog().contains(last)) {
+      commit(last, request);
+    } else if (part.getDone() && !isCommitted(last)) {
+      return complete(last, request);
     }
-    boolean needed = log.getLastCommittedIndex() < last.getIndex();
-    InstallSnapshotReplyProto reply =
-        server.installSnapshot(needed ? withVotersAsOf(last, request) : withoutVoters(request));
-    if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
-      afterPart(part);
-    }
-    return reply;
+    return server.installSnapshot(withoutVoters(request));
   }
 
-  /** What is before it goes with the install. The heartbeat makes this node a follower first. */
-  private void discardFrom(TermIndex last, InstallSnapshotRequestProto request) throws IOException {
-    division.getRaftServer().appendEntries(heartbeat(request, last));
-    IOUtils.getFromFuture(
-        division.getRaftLog().truncate(last.getIndex()), () -> "truncating at " + last);
-  }
-
-  private void afterPart(SnapshotChunkProto part) throws IOException {
+  private void requireArriving(SnapshotChunkProto part) throws IOException {
     if (part.getRequestIndex() == 0) {
-      snapshots.arrivingAs(part.getRequestId());
+      arriving = part.getRequestId();
+      snapshots.arrivingAs(arriving);
+    } else if (!part.getRequestId().equals(arriving)) {
+      throw new IOException("another snapshot has begun to arrive since " + part.getRequestId());
     }
-    if (part.getDone()) {
+  }
+
+  /** With that committed Ratis needs no snapshot, and says so. */
+  private void commit(TermIndex last, InstallSnapshotRequestProto request) throws IOException {
+    server.appendEntries(heartbeat(request, last));
+    if (!isCommitted(last)) {
+      throw new IOException("the log has " + last + " and has not synced it yet");
+    }
+  }
+
+  private boolean isCommitted(TermIndex entry) {
+    return division.getRaftLog().getLastCommittedIndex() >= entry.getIndex();
+  }
+
+  /** Its voters count once it is there, and not before: it may never be. */
+  private InstallSnapshotReplyProto complete(TermIndex last, InstallSnapshotRequestProto request)
+      throws IOException {
+    RaftLog log = division.getRaftLog();
+    if (log.getTermIndex(last.getIndex()) != null) {
+      // The heartbeat makes this node a follower first. What is before it goes with the install.
+      server.appendEntries(heartbeat(request, last));
+      IOUtils.getFromFuture(log.truncate(last.getIndex()), () -> "truncating at " + last);
+    }
+    LogEntryProto voters = asOf(last, request.getLastRaftConfigurationLogEntryProto());
+    VotersFile.enclose(snapshots.arrivingIn(arriving), voters);
+    InstallSnapshotReplyProto reply =
+        server.installSnapshot(
+            request.toBuilder().setLastRaftConfigurationLogEntryProto(voters).build());
+    if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
       // The log is purged: the next vote goes by the snapshot.
       snapshots.arrived();
     }
+    return reply;
   }
 
   /** Says what the sender's snapshot says too: it leads, and that entry is committed. */
@@ -83,13 +113,7 @@ record LeadersSnapshot(RaftServer.Division division, SnapshotFiles snapshots) {
    * The leader names the voters it has now. Under their own index, if that is behind the snapshot,
    * the next entries would take them away, and those from before the snapshot would count again.
    */
-  private static InstallSnapshotRequestProto withVotersAsOf(
-      TermIndex last, InstallSnapshotRequestProto request) {
-    LogEntryProto voters = request.getLastRaftConfigurationLogEntryProto();
-    return voters.getIndex() <= last.getIndex()
-        ? request
-        : request.toBuilder()
-            .setLastRaftConfigurationLogEntryProto(voters.toBuilder().setIndex(last.getIndex()))
-            .build();
+  private static LogEntryProto asOf(TermIndex last, LogEntryProto voters) {
+    return voters.toBuilder().setIndex(Math.min(voters.getIndex(), last.getIndex())).build();
   }
 }

@@ -2,6 +2,7 @@ package io.oncefs.master.ratis;
 
 import io.oncefs.common.Checks;
 import io.oncefs.master.log.NodeId;
+import org.apache.ratis.protocol.RaftPeer;
 
 /** A voting master and where its log listens. */
 public record Member(NodeId id, String host, int port) {
@@ -14,5 +15,9 @@ public record Member(NodeId id, String host, int port) {
 
   public String address() {
     return host + ":" + port;
+  }
+
+  RaftPeer peer() {
+    return RaftPeer.newBuilder().setId(id.value()).setAddress(address()).build();
   }
 }

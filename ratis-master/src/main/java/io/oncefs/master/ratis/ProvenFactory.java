@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -38,12 +39,15 @@ final class ProvenFactory extends GrpcFactory {
    *
    * @param intake there by the time the server starts
    * @param beforeLeading runs before a leader sends a follower anything
+   * @param resign has a leader step down; is told why
    * @param connectionEnded told of each connection to the log that ends, on a network thread
    */
   record Parts(
       ProvenReads reads,
       Supplier<Intake> intake,
+      Ballots ballots,
       Runnable beforeLeading,
+      Consumer<String> resign,
       Runnable connectionEnded) {}
 
   /** How Ratis finds the factory: by the name of this class. */
@@ -82,21 +86,24 @@ final class ProvenFactory extends GrpcFactory {
   @Override
   public GrpcServices newRaftServerRpc(RaftServer server) {
     ProvenReads reads = parts.reads();
-    return super.newRaftServerRpc(
-        AddressedServer.of(
-            server,
-            parts.intake(),
-            asked ->
-                reads
-                    .whenProven()
-                    .thenCompose(proven -> reads.readyIndex(() -> readIndex(server, asked)))));
+    GrpcServices plain =
+        super.newRaftServerRpc(
+            AddressedServer.of(
+                server,
+                parts.intake(),
+                asked ->
+                    reads
+                        .whenProven()
+                        .thenCompose(proven -> reads.readyIndex(() -> readIndex(server, asked)))));
+    return CountingTransport.around(plain, parts.ballots());
   }
 
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     parts.beforeLeading().run();
-    return new AttentiveAppender(server, leader, follower, new FollowerPace(resting, REST));
+    return new AttentiveAppender(
+        server, leader, follower, new FollowerPace(resting, REST), parts.resign());
   }
 
   private static CompletableFuture<ReadIndexReplyProto> readIndex(

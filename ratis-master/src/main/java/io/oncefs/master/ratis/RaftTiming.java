@@ -20,6 +20,11 @@ public record RaftTiming(Duration electionMin, Duration electionMax, Duration re
     Checks.argument(request.toMillis() >= 100, "request timeout %s", request);
   }
 
+  /** For how long a leader's disk may hold up the others: an election would not end it sooner. */
+  Duration stuckDisk() {
+    return electionMax.multipliedBy(2);
+  }
+
   /** Tolerates the pauses of a busy machine. */
   public static RaftTiming server() {
     return new RaftTiming(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(3));

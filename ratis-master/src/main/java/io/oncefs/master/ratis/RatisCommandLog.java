@@ -9,12 +9,10 @@ import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.Voter;
-import io.oncefs.master.log.VotersRefused;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
@@ -23,14 +21,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -65,18 +60,18 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private final RaftFaults faults;
   private final Submissions submissions;
   private final EntrySender entries;
-  private final ProvenReads provenReads;
-  private final ReadRounds reads;
+  private final LogReads reads;
   private final Succession succession;
   private final MasterStateMachine stateMachine;
   private final RaftServer server;
   private final RaftServer.Division division;
   private final LocalClient client;
   private final MajorityContact contact;
-  private final LeaderReads leaderReads;
+  private final Answers answers;
   private final StoredVote vote;
+  private final OwnElection election;
   private final Intake intake;
-  private final VoterChanges changes = new VoterChanges();
+  private final VoterChanges changes;
 
   private RatisCommandLog(
       RatisConfig config,
@@ -97,10 +92,10 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     this.submissions =
         new Submissions(
             TOGETHER_BYTES_MAX, config.sizes().pendingCommands(), config.sizes().pendingBytes());
-    this.provenReads =
+    ProvenReads provenReads =
         new ProvenReads(
             new LeadershipProof(others, host.clock(), loops.answers(), config.timing().request()));
-    this.reads = new ReadRounds(this::readRound);
+    Ballots ballots = new Ballots();
     this.succession =
         new Succession(others, host.clock(), loops.calls(), config.timing().electionMax());
     this.stateMachine =
@@ -114,21 +109,22 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             provenReads.proof(),
             faults);
     RaftGroupId group = RaftGroupId.valueOf(uuid(storage.identity().group()));
-    RaftPeerId self = peer(config.self()).getId();
+    List<RaftPeer> voters =
+        storage.firstVoters(config.quorum()).stream().map(Member::peer).toList();
     this.server =
         RaftServer.newBuilder()
-            .setServerId(self)
-            .setGroup(RaftGroup.valueOf(group, peers(storage.firstVoters(config.quorum()))))
+            .setServerId(config.self().peer().getId())
+            .setGroup(RaftGroup.valueOf(group, voters))
             .setStateMachine(stateMachine)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
-            .setParameters(ProvenFactory.parameters(transportParts()))
+            .setParameters(ProvenFactory.parameters(transportParts(provenReads, ballots)))
             .build();
     this.division = server.getDivision(group);
     this.vote = new StoredVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
     this.intake = new Intake(division, vote, snapshots, faults, config.timing().request());
-    DivisionReign reign = new DivisionReign(division, tables);
-    provenReads.use(division, reign);
+    this.election = new OwnElection(division, ballots, vote, faults);
+    this.answers = new Answers(config.self().id(), division, loops.answers());
     this.contact = new MajorityContact(division, config.timing().electionMax());
     ClientId ourselves = ClientId.valueOf(uuid(host.entropy().nextId()));
     this.client =
@@ -142,17 +138,19 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             loops.answers(),
             host.clock(),
             faults::fatal);
-    this.leaderReads =
-        new LeaderReads(
-            reign,
-            provenReads::whenProven,
-            () -> provenReads.readyIndex(() -> typed(client.read(), RatisCommandLog::nothing)));
+    this.reads = new LogReads(new DivisionReign(division, tables), client, provenReads, answers);
+    this.changes = new VoterChanges(division, client, answers);
   }
 
-  /** Intake and vote need the server that is built with these. */
-  private ProvenFactory.Parts transportParts() {
+  /** Intake and election need the server that is built with these. */
+  private ProvenFactory.Parts transportParts(ProvenReads provenReads, Ballots ballots) {
     return new ProvenFactory.Parts(
-        provenReads, () -> intake, () -> vote.keepOwn(), succession::suspect);
+        provenReads,
+        () -> intake,
+        ballots,
+        () -> election.requireWon(),
+        this::resign,
+        succession::suspect);
   }
 
   /**
@@ -183,7 +181,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       log = new RatisCommandLog(config, storage, tables, applier, snapshots, loops, others, host);
       log.server.start();
       log.succession.use(new DivisionSeat(log.division, log.intake, log.room));
-      log.vote.watch();
+      log.watchDisk();
       return log;
     } catch (IOException | RuntimeException e) {
       if (log == null) {
@@ -200,12 +198,21 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     return new UUID(id.high(), id.low());
   }
 
-  private static List<RaftPeer> peers(List<Member> members) {
-    return members.stream().map(RatisCommandLog::peer).toList();
+  private void watchDisk() {
+    vote.watch();
+    new StuckDisk(division, loops.answers(), config.timing().stuckDisk(), this::resign).watch();
   }
 
-  private static RaftPeer peer(Member member) {
-    return RaftPeer.newBuilder().setId(member.id().value()).setAddress(member.address()).build();
+  private void resign(String why) {
+    LOG.warn("this master gives up the lead: {}", why);
+    var unused =
+        stepDown()
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    LOG.warn("giving up the lead has failed: {}", failure.getMessage());
+                  }
+                });
   }
 
   @Override
@@ -218,7 +225,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       return CompletableFuture.failedFuture(closed());
     }
     if (!division.getInfo().isLeader()) {
-      return CompletableFuture.failedFuture(notLeader());
+      return CompletableFuture.failedFuture(answers.notLeader());
     }
     if (contact.isLost()) {
       return CompletableFuture.failedFuture(
@@ -232,97 +239,38 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     return answer;
   }
 
-  private NotLeader notLeader() {
-    return Outcomes.notLeader(config.self().id(), division.getInfo().getLeaderId());
-  }
-
   private static LogUnavailable closed() {
     return new LogUnavailable("the log is closed", null);
   }
 
   @Override
   public CompletableFuture<Void> linearize() {
-    return faults.isRunning() ? reads.join() : CompletableFuture.failedFuture(closed());
+    return faults.isRunning() ? reads.linearize() : CompletableFuture.failedFuture(closed());
   }
 
   @Override
   public @Nullable Reigning reigning() {
-    return faults.isRunning() ? leaderReads.reigning() : null;
-  }
-
-  /**
-   * Ratis gives a read index and waits for it, or this node leads, proves it and knows the index.
-   */
-  private CompletableFuture<Void> readRound() {
-    if (division.getInfo().isLeader()) {
-      // The thread that brings the proof holds no lock: no need to hand over to another.
-      return typed(leaderReads.read(), Runnable::run);
-    }
-    NotLeader refusal = notLeader();
-    return refusal.leader() == null
-        ? CompletableFuture.failedFuture(refusal)
-        : typed(client.read(), RatisCommandLog::nothing);
-  }
-
-  private static @Nullable Void nothing(RaftClientReply reply) {
-    return null;
-  }
-
-  private <T extends @Nullable Object> CompletableFuture<T> typed(
-      CompletableFuture<RaftClientReply> replied, Function<RaftClientReply, T> result) {
-    return typed(replied.thenApply(result), loops.answers());
-  }
-
-  private <T extends @Nullable Object> CompletableFuture<T> typed(
-      CompletableFuture<T> replied, Executor executor) {
-    CompletableFuture<T> typed = new CompletableFuture<>();
-    var unused =
-        replied.whenCompleteAsync(
-            (reply, failure) -> {
-              if (failure == null) {
-                typed.complete(reply);
-              } else {
-                typed.completeExceptionally(Outcomes.ofRefusal(config.self().id(), failure));
-              }
-            },
-            executor);
-    return typed;
+    return faults.isRunning() ? reads.reigning() : null;
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership(NodeId target) {
-    return typed(client.transfer(target), RatisCommandLog::nothing);
+    return answers.done(client.transfer(target));
   }
 
   @Override
   public CompletableFuture<Void> stepDown() {
-    return typed(client.transfer(null), RatisCommandLog::nothing);
+    return answers.done(client.transfer(null));
   }
 
   @Override
   public CompletableFuture<Long> triggerSnapshot() {
-    return typed(client.snapshot(), RaftClientReply::getLogIndex);
+    return answers.of(client.snapshot().thenApply(RaftClientReply::getLogIndex));
   }
 
   @Override
   public CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining) {
-    return changes.join(
-        new VoterChanges.Wish(leaving, joining), () -> beginChange(leaving, joining));
-  }
-
-  private CompletableFuture<Void> beginChange(Set<NodeId> leaving, List<Voter> joining) {
-    if (!division.getInfo().isLeader()) {
-      // Its idea of the voters may be old.
-      return CompletableFuture.failedFuture(notLeader());
-    }
-    VoterChange change = VoterChange.of(division.getRaftConf().getCurrentPeers(), leaving, joining);
-    VotersRefused refusal = change.refusal();
-    if (refusal != null) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    return change.changesNothing()
-        ? CompletableFuture.completedFuture(null)
-        : typed(client.change(change), RatisCommandLog::nothing);
+    return changes.join(leaving, joining);
   }
 
   @Override
@@ -350,6 +298,10 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   @Override
   public boolean hasRoom() {
     return room.isThere();
+  }
+
+  RaftServer.Division division() {
+    return division;
   }
 
   /** Whether this node's disk can take what an election stores. */
@@ -390,7 +342,6 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     submissions.abandonAll();
     client.end(closed());
     reads.end(closed());
-    provenReads.end(closed());
     loops.close();
   }
 }

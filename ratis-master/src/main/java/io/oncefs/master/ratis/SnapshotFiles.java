@@ -115,10 +115,15 @@ final class SnapshotFiles implements StateMachineStorage {
    */
   void arrivingAs(String requestId) throws IOException {
     for (Path each : children(group.resolve("tmp"))) {
-      if (!each.getFileName().toString().equals("snapshot-" + requestId)) {
+      if (!each.equals(arrivingIn(requestId))) {
         DurableFiles.deleteTree(each);
       }
     }
+  }
+
+  /** What takes the place of {@code sm} when it is complete. */
+  Path arrivingIn(String requestId) {
+    return group.resolve("tmp").resolve("snapshot-" + requestId);
   }
 
   /** Forces what has arrived from a leader, before Ratis gives it its name and purges the log. */

@@ -76,7 +76,7 @@ final class StatusReader {
 
   private List<Peer> peers(DivisionInfo info, RoleInfoProto role) {
     Map<RaftPeerId, Long> commits = commitIndices();
-    Map<RaftPeerId, Follower> followers = followers(info, role);
+    Map<RaftPeerId, FollowerIndices> followers = FollowerIndices.of(info, role);
     Map<RaftPeerId, Long> contacts = contacts(role);
     List<Peer> peers = new ArrayList<>();
     for (RaftPeerRole kind : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
@@ -97,13 +97,11 @@ final class StatusReader {
     return peers;
   }
 
-  private record Follower(long matchIndex, long nextIndex) {}
-
   private Peer peer(
       RaftPeer peer,
       RaftPeerRole kind,
       boolean leads,
-      @Nullable Follower follower,
+      @Nullable FollowerIndices follower,
       @Nullable Long commitIndex,
       @Nullable Long contactMs) {
     return new Peer(
@@ -111,8 +109,8 @@ final class StatusReader {
         peer.getAddress(),
         leads ? Role.LEADER : role(kind),
         kind == RaftPeerRole.FOLLOWER,
-        follower == null ? null : follower.matchIndex(),
-        follower == null ? null : follower.nextIndex(),
+        follower == null ? null : follower.match(),
+        follower == null ? null : follower.next(),
         commitIndex,
         contactMs,
         contactMs == null ? null : contactMs <= config.timing().electionMax().toMillis());
@@ -124,27 +122,6 @@ final class StatusReader {
       commits.put(RaftPeerId.valueOf(commit.getServer().getId()), commit.getCommitIndex());
     }
     return commits;
-  }
-
-  /**
-   * Ratis gives indices and followers in two lists of the same order; on a change in between they
-   * are left out.
-   */
-  private static Map<RaftPeerId, Follower> followers(DivisionInfo info, RoleInfoProto role) {
-    long[] matches = info.getFollowerMatchIndices();
-    long[] nexts = info.getFollowerNextIndices();
-    List<ServerRpcProto> listed = role.getLeaderInfo().getFollowerInfoList();
-    Map<RaftPeerId, Follower> followers = new HashMap<>();
-    if (matches != null
-        && nexts != null
-        && matches.length == listed.size()
-        && nexts.length == listed.size()) {
-      for (int i = 0; i < matches.length; i++) {
-        followers.put(
-            RaftPeerId.valueOf(listed.get(i).getId().getId()), new Follower(matches[i], nexts[i]));
-      }
-    }
-    return followers;
   }
 
   private static Map<RaftPeerId, Long> contacts(RoleInfoProto role) {

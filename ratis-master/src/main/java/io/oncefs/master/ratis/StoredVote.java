@@ -51,22 +51,14 @@ final class StoredVote {
   }
 
   /**
-   * The same for a node that begins to lead, under Ratis' lock. It ends unless it voted for itself:
-   * the thread of an election that was won in an earlier term can make it the leader of this one.
-   * That is seen here as long as it has not stood anew.
+   * The same for a node that begins to lead.
+   *
+   * @throws IOException also if it has not voted for itself
    */
-  void keepOwn() {
-    if (!Thread.holdsLock(division) || !division.getInfo().isLeader()) {
-      // A sender is begun anew, perhaps for a leadership that is over.
-      return;
-    }
-    try {
-      keep();
-      if (!division.getId().equals(stored().getVotedFor())) {
-        throw new IOException("it has not stood in this term: " + stored());
-      }
-    } catch (IOException notKept) {
-      faults.fatal("this master must not lead", notKept);
+  void keepOwn() throws IOException {
+    keep();
+    if (!division.getId().equals(stored().getVotedFor())) {
+      throw new IOException("it has not stood in this term: " + stored());
     }
   }
 

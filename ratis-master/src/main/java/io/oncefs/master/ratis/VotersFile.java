@@ -21,11 +21,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
  * that is missing or cannot be read, and goes on with those the cluster began with: replaced
  * masters would count again. It also goes on when it could not write the file, which then is empty
  * or says what was true before. So there is a copy, without which the node does not go on.
+ *
+ * @param enclosed those that came with the last snapshot from a leader, if any has
  */
-record VotersFile(Path file, Path copy) {
+record VotersFile(Path file, Path copy, Path enclosed) {
+  private static final String NAME = "voters";
+
   static VotersFile in(Path raftGroup) {
     return new VotersFile(
-        raftGroup.resolve("current").resolve("raft-meta.conf"), raftGroup.resolve("voters"));
+        raftGroup.resolve("current").resolve("raft-meta.conf"),
+        raftGroup.resolve(NAME),
+        raftGroup.resolve("sm").resolve(NAME));
+  }
+
+  /** Puts them into the directory in which a snapshot arrives: both take effect with one rename. */
+  static void enclose(Path arriving, LogEntryProto voters) throws IOException {
+    Files.write(Files.createDirectories(arriving).resolve(NAME), voters.toByteArray());
   }
 
   /** Begins with one master as the only voter, as of that position. */
@@ -37,15 +48,7 @@ record VotersFile(Path file, Path copy) {
 
   /** Begins with these voters as of that position. */
   void write(List<Member> voters, AppliedPosition position) throws IOException {
-    write(
-        voters.stream()
-            .map(
-                each ->
-                    RaftPeer.newBuilder()
-                        .setId(each.id().value())
-                        .setAddress(each.address())
-                        .build()),
-        position);
+    write(voters.stream().map(Member::peer), position);
   }
 
   private void write(Stream<RaftPeer> voters, AppliedPosition position) throws IOException {
@@ -63,9 +66,7 @@ record VotersFile(Path file, Path copy) {
         .build();
   }
 
-  /**
-   * Copies what Ratis has written, or should have; it says the same with each part of a snapshot.
-   */
+  /** Copies what Ratis has written, or should have. */
   void keep(long term, long index, RaftConfigurationProto configuration) throws IOException {
     LogEntryProto entry = entry(term, index, configuration);
     if (!read(copy).equals(Optional.of(entry))) {
@@ -73,16 +74,18 @@ record VotersFile(Path file, Path copy) {
     }
   }
 
-  /** Puts the copy in the place of a file that could not be written, before Ratis reads it. */
+  /** Puts later ones in the place of a file that was not written, before Ratis reads it. */
   void mend() throws IOException {
-    Optional<LogEntryProto> kept = read(copy);
-    long index = read(file).map(LogEntryProto::getIndex).orElse(-1L);
-    if (kept.isPresent() && kept.get().getIndex() > index) {
-      DurableFiles.write(file, kept.get().toByteArray());
+    for (Path each : List.of(copy, enclosed)) {
+      Optional<LogEntryProto> kept = read(each);
+      long index = read(file).map(LogEntryProto::getIndex).orElse(-1L);
+      if (kept.isPresent() && kept.get().getIndex() > index) {
+        DurableFiles.write(file, kept.get().toByteArray());
+      }
     }
   }
 
-  /** What one of the two says; empty if that is nothing. */
+  /** What one of them says; empty if that is nothing. */
   private static Optional<LogEntryProto> read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();

@@ -12,10 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,7 +24,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,14 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real follower, whose log may not be written for a while, and two leaders in turn. */
 @Timeout(60)
 class IntakeTest {
-  private static final String WRITER_BEGINS = "SegmentedRaftLogWorker.runWorker";
-  private static final RaftTiming PATIENT =
-      new RaftTiming(Duration.ofMinutes(2), Duration.ofMinutes(3), Duration.ofSeconds(30));
-
   private static final LogEntryProto FIRST = entry(1, 0);
   private static final LogEntryProto SECOND = entry(1, 1);
 
-  private final CompletableFuture<Boolean> diskGoesOn = new CompletableFuture<>();
+  private HeldLog disk;
   private TestQuorum quorum;
   private TestNode follower;
   private PlayedPeer leader;
@@ -50,12 +45,9 @@ class IntakeTest {
 
   @BeforeEach
   void oneEntryWaitsForTheDisk(@TempDir Path directory) throws IOException {
-    quorum = TestQuorum.formatted(3, directory, config -> config.withTiming(PATIENT));
+    quorum = TestQuorum.formatted(3, directory, config -> config.withTiming(TestQuorum.PATIENT));
     follower = quorum.nodes().get(0);
-    CodeInjectionForTesting.put(
-        WRITER_BEGINS,
-        (self, other, arguments) ->
-            String.valueOf(self).equals(follower.member.id().value()) && diskGoesOn.join());
+    disk = new HeldLog(follower);
     follower.start();
     leader = new PlayedPeer(quorum.nodes().get(1), follower);
     successor = new PlayedPeer(quorum.nodes().get(2), follower);
@@ -65,8 +57,7 @@ class IntakeTest {
 
   @AfterEach
   void stop() {
-    diskGoesOn.complete(true);
-    CodeInjectionForTesting.remove(WRITER_BEGINS);
+    disk.close();
     leader.close();
     successor.close();
     quorum.close();
@@ -76,7 +67,7 @@ class IntakeTest {
   void whoLacksAnEntryThatIsAcknowledgedGetsNoVote() throws Exception {
     var second = waiting(leader.send(1, FIRST, SECOND));
     var vote = waiting(successor.askForVote(2, FIRST, false));
-    diskGoesOn.complete(true);
+    disk.goOn();
     assertNotEquals(
         second.get().getResult() == AppendResult.SUCCESS, vote.get().getServerReply().getSuccess());
   }
@@ -85,7 +76,7 @@ class IntakeTest {
   void anEntryOfALaterLeaderIsNotTakenForTheOneThatWaitsInItsPlace() throws Exception {
     var unused = waiting(leader.send(1, FIRST, SECOND));
     var later = waiting(successor.send(2, FIRST, entry(2, 1)));
-    diskGoesOn.complete(true);
+    disk.goOn();
     assertAcknowledges(1, later);
     assertEquals(AppendResult.SUCCESS, successor.send(2, entry(2, 1)).get().getResult());
   }
@@ -93,14 +84,14 @@ class IntakeTest {
   @Test
   void anEntryThatIsSentAgainIsAcknowledgedOnlyOnceItIsSynced() throws Exception {
     var again = waiting(successor.send(2, null, FIRST));
-    diskGoesOn.complete(true);
+    disk.goOn();
     assertAcknowledges(0, again);
   }
 
   @Test
   void aSnapshotWaitsForTheEntriesBeforeItWhoseWritesItWouldDrop() throws Exception {
     var begun = waiting(leader.beginSnapshot(1, "a", voters(1, 0, members(3))));
-    diskGoesOn.complete(true);
+    disk.goOn();
     assertAcknowledges(0, first);
     assertEquals(InstallSnapshotResult.SUCCESS, begun.get().getResult());
   }
@@ -189,8 +180,41 @@ class IntakeTest {
     assertEquals(2, follower.status().voters());
   }
 
+  @Test
+  void partsOfTwoSnapshotsDoNotMakeOne() throws Exception {
+    storeBoth();
+    LogEntryProto voters = voters(1, 0, members(3));
+    var unused = leader.beginSnapshot(1, "new", voters).get();
+    unused = leader.beginSnapshot(1, "given up", voters).get();
+    assertThrows(ExecutionException.class, leader.endSnapshot(1, "new", voters)::get);
+    assertAcknowledges(2, leader.send(1, SECOND, entry(1, 2)));
+    assertEquals(List.of(), follower.faults);
+  }
+
+  @Test
+  void votersOfASnapshotThatNeverArrivesDoNotCount() throws Exception {
+    storeBoth();
+    var unused = leader.beginSnapshot(1, "a", voters(1, 50, members(2))).get();
+    assertEquals(3, follower.status().voters());
+  }
+
+  @Test
+  void votersOfASnapshotCountAfterACrashRightBehindIt(@TempDir Path scratch) throws Exception {
+    storeBoth();
+    assertAcknowledges(2, leader.commit(2, 1, SECOND, voters(1, 2, members(3))));
+    until(() -> follower.position().index() == 2);
+    VotersFile files = VotersFile.in(follower.raftGroup());
+    byte[] before = Files.readAllBytes(files.copy());
+    var unused = leader.sendSnapshot(1, entry(1, 10), voters(1, 5, members(2)), scratch).get();
+    follower.kill();
+    Files.write(files.file(), before);
+    Files.write(files.copy(), before);
+    follower.start();
+    assertEquals(2, follower.status().voters());
+  }
+
   private void storeBoth() throws Exception {
-    diskGoesOn.complete(true);
+    disk.goOn();
     assertAcknowledges(1, leader.send(1, FIRST, SECOND));
   }
 

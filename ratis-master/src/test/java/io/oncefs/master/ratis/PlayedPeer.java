@@ -32,7 +32,6 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -77,12 +76,7 @@ final class PlayedPeer implements AutoCloseable {
   static LogEntryProto voters(long term, long index, List<Member> members) {
     RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
     for (Member each : members) {
-      voters.addPeers(
-          RaftPeer.newBuilder()
-              .setId(each.id().value())
-              .setAddress(each.address())
-              .build()
-              .getRaftPeerProto());
+      voters.addPeers(each.peer().getRaftPeerProto());
     }
     return entry(term, index).toBuilder().setConfigurationEntry(voters).build();
   }
@@ -127,6 +121,12 @@ final class PlayedPeer implements AutoCloseable {
   CompletableFuture<InstallSnapshotReplyProto> beginSnapshot(
       long term, String id, LogEntryProto voters) {
     return install(term, part(id, entry(term, 100)), voters);
+  }
+
+  /** The second part, which is the last. */
+  CompletableFuture<InstallSnapshotReplyProto> endSnapshot(
+      long term, String id, LogEntryProto voters) {
+    return install(term, part(id, entry(term, 100)).setRequestIndex(1).setDone(true), voters);
   }
 
   /** All of a snapshot of tables without rows, in one part. */

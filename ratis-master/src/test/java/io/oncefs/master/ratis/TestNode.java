@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +162,10 @@ final class TestNode implements AutoCloseable {
       throw new IllegalStateException(member + " is not running");
     }
     return log;
+  }
+
+  RaftServer.Division division() {
+    return log().division();
   }
 
   TableStore tables() {

@@ -35,8 +35,12 @@ final class TestQuorum implements AutoCloseable {
   static final PeerCalls NOBODY =
       (node, address, answer, silence) -> silence.accept(Silence.NO_ANSWER);
 
-  private static final RaftTiming TIMING =
+  static final RaftTiming TIMING =
       new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(2));
+
+  /** For a node that is not to stand while a test runs. */
+  static final RaftTiming PATIENT =
+      new RaftTiming(Duration.ofMinutes(2), Duration.ofMinutes(3), Duration.ofSeconds(30));
 
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 

@@ -59,7 +59,12 @@ final class Syncs {
             "stuck-disk",
             "the syncs of the tail's primary return after 8 s; its processor and network are well",
             STUCK,
-            Stage::primary));
+            Stage::primary),
+        slow(
+            "stuck-disk-leader",
+            "the syncs of the leading master return after 8 s; its processor and network are well",
+            STUCK,
+            Stage::leader));
   }
 
   /** What a failed sync had to make durable is gone after the power cut, so it must not count. */

@@ -1,0 +1,165 @@
+package io.oncefs.master.ratis;
+
+import static io.oncefs.master.ratis.TestQuorum.until;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.master.log.LogStatus.Role;
+import io.oncefs.master.log.Voter;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/** Real quorums in which Ratis as it is would stop for good, or have a leader nobody elected. */
+@Timeout(60)
+class LeadingTest {
+  private static final String SENDS = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
+
+  @TempDir private Path directory;
+
+  @AfterEach
+  void removeFaults() {
+    CodeInjectionForTesting.remove(SENDS);
+  }
+
+  private TestQuorum of(int size) throws Exception {
+    return TestQuorum.start(size, directory, UnaryOperator.identity());
+  }
+
+  @Test
+  void followersCountAgainAfterTheirSendersHaveFailed() throws Exception {
+    try (TestQuorum quorum = of(3)) {
+      quorum.submit("before");
+      Set<Object> failed = ConcurrentHashMap.newKeySet();
+      CodeInjectionForTesting.put(
+          SENDS,
+          (self, other, sent) -> {
+            if (sent[0] instanceof AppendEntriesRequestProto request
+                && failed.size() < 2
+                && failed.add(request.getServerRequest().getReplyId())) {
+              throw new IllegalStateException("an entry was purged just now");
+            }
+            return false;
+          });
+      until(() -> failed.size() == 2);
+      // What is submitted while a leader resigns is of unknown outcome.
+      await().ignoreExceptions().untilAsserted(() -> quorum.submit("after"));
+    }
+  }
+
+  @Test
+  void aLeaderWhoseDiskIsStuckResignsOnceTheOthersCanDoWithoutIt() throws Exception {
+    AtomicBoolean first = new AtomicBoolean(true);
+    try (TestQuorum quorum =
+            TestQuorum.formatted(
+                3,
+                directory,
+                config -> first.getAndSet(false) ? config : config.withTiming(TestQuorum.PATIENT));
+        HeldLog disk = new HeldLog(quorum.nodes().get(0))) {
+      TestNode stuck = quorum.nodes().get(0);
+      quorum.nodes().get(1).start();
+      stuck.start();
+      until(() -> stuck.status().role() == Role.LEADER);
+      long term = stuck.status().term();
+      await()
+          .during(TestQuorum.TIMING.stuckDisk().multipliedBy(2))
+          .until(() -> stuck.status().role() == Role.LEADER && stuck.status().term() == term);
+
+      quorum.nodes().get(2).start();
+      until(() -> stuck.status().term() > term);
+      disk.goOn();
+      quorum.submit("after");
+      quorum.untilAllHold(List.of("after"));
+    }
+  }
+
+  @Test
+  void aSecondVoterThatEndsWhileItIsLetInVotesWhenItIsBack() throws Exception {
+    try (TestQuorum quorum = of(2)) {
+      quorum.submit("before");
+      TestNode first = quorum.leader();
+      TestNode former = quorum.followers().get(0);
+      first.log().changeVoters(Set.of(former.member.id()), List.of()).get();
+      former.kill();
+      TestNode second = former.successor(directory.resolve("new"));
+      quorum.put(second, former);
+      second.start();
+      long term = first.status().term();
+      AtomicBoolean letIn = new AtomicBoolean();
+      CodeInjectionForTesting.put(
+          SENDS,
+          (self, other, sent) -> {
+            if (first.status().voters() == 2 && !letIn.getAndSet(true)) {
+              second.kill();
+            }
+            return false;
+          });
+      var unused =
+          first
+              .log()
+              .changeVoters(
+                  Set.of(), List.of(new Voter(second.member.id(), second.member.address())));
+      until(() -> !second.isRunning());
+      // It elects itself once more, and logs that there are two.
+      until(
+          () ->
+              first.status().term() > term
+                  && first.status().role() != Role.LEADER
+                  && first.division().getRaftConf().getPreviousPeers().isEmpty());
+      second.start();
+      quorum.submit("after");
+      quorum.untilAllHold(List.of("before", "after"));
+    }
+  }
+
+  @Test
+  void whoWonAnEarlierTermDoesNotLeadALaterOne() throws Exception {
+    try (TestQuorum quorum = of(3)) {
+      TestNode late = quorum.followers().get(0);
+      quorum.submit("before");
+      quorum.untilAllHold(List.of("before"));
+      RaftServer.Division division = late.division();
+      synchronized (division) {
+        call(division, "changeToCandidate", true);
+        until(() -> hasWonAndWaits(late));
+        quorum.killAll(quorum.others(late).toList()).get();
+        long term = division.getInfo().getCurrentTerm();
+        call(division, "changeToFollowerAndPersistMetadata", term + 1, false, "a later term");
+        call(division, "changeToCandidate", true);
+      }
+      until(() -> !late.faults.isEmpty());
+      assertTrue(late.faults.get(0).contains("no majority has voted"), late.faults::toString);
+    }
+  }
+
+  private static boolean hasWonAndWaits(TestNode node) {
+    return Thread.getAllStackTraces().entrySet().stream()
+        .filter(each -> each.getKey().getName().startsWith(node.member.id().value()))
+        .flatMap(each -> Arrays.stream(each.getValue()))
+        .anyMatch(frame -> frame.getMethodName().equals("changeToLeader"));
+  }
+
+  /** What a request or a timeout would do, but on the thread that keeps the winner waiting. */
+  private static void call(RaftServer.Division division, String name, Object... arguments) {
+    Method method =
+        Arrays.stream(division.getClass().getDeclaredMethods())
+            .filter(each -> each.getName().equals(name))
+            .findFirst()
+            .orElseThrow();
+    ReflectionSupport.invokeMethod(method, division, arguments);
+  }
+}

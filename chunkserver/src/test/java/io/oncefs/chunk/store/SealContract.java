@@ -145,6 +145,13 @@ interface SealContract extends StoreRig {
   }
 
   @Test
+  default void aDropOfWhatIsNotThereTakesNothingThatComesBehindIt() throws Exception {
+    ChunkScript made = new ChunkScript(1);
+    commit(new Change.Drop(made.chunk()), made.create(), made.append(4));
+    nowAndAfterRestarts(made::assertHeldBy);
+  }
+
+  @Test
   default void replicasAreVisitedInOrder() throws Exception {
     List<StoredReplica> expected = new ArrayList<>();
     for (long chunk : new long[] {1, 2, 255, 256, 65_536, 1L << 33, Long.MAX_VALUE - 20}) {

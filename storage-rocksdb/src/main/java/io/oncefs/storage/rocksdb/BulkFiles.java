@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
@@ -33,6 +34,7 @@ final class BulkFiles implements AutoCloseable {
   private final Path directory;
   private final boolean direct;
   private final OpenFiles open = new OpenFiles();
+  private final Stagings stagings = new Stagings();
   private final PageCache pageCache = new PageCache();
   private final AtomicLong bytes = new AtomicLong();
 
@@ -93,8 +95,12 @@ final class BulkFiles implements AutoCloseable {
 
   /** Where the next unit begins in the chunk's file. */
   long end(ChunkId chunk) throws IOException {
-    Path file = path(chunk);
-    return Files.exists(file) ? wholeBlocks(Files.size(file)) : 0;
+    try {
+      return wholeBlocks(Files.size(path(chunk)));
+    } catch (NoSuchFileException none) {
+      // Only this: a file that cannot be looked at is not an empty one.
+      return 0;
+    }
   }
 
   static long wholeBlocks(long count) {
@@ -102,12 +108,15 @@ final class BulkFiles implements AutoCloseable {
   }
 
   /** Writes the parts of each chunk back to back from its file's {@link #end} on, durably. */
-  void write(Bulk bulk, Scratch scratch) throws IOException {
+  void write(Bulk bulk) throws IOException {
+    if (bulk.chunks().isEmpty()) {
+      return;
+    }
     try (BulkWrites writes = begin()) {
       for (ChunkId chunk : bulk.chunks()) {
         List<ByteBuffer> payloads =
             bulk.partsOf(chunk).stream().map(each -> each.payload().buffer()).toList();
-        bytes.addAndGet(writes.append(path(chunk), payloads, scratch.staging()));
+        bytes.addAndGet(writes.append(path(chunk), payloads));
       }
       writes.sync();
     }
@@ -115,14 +124,13 @@ final class BulkFiles implements AutoCloseable {
 
   /** To write to files of several chunks. */
   BulkWrites begin() {
-    return new BulkWrites(directory, direct);
+    return new BulkWrites(directory, direct, stagings);
   }
 
   /** Appends payload of the chunk to its file, which is not durable yet. */
-  Extent append(BulkWrites writes, ChunkId chunk, KeptChunk.Run run, Scratch scratch)
-      throws IOException {
+  Extent append(BulkWrites writes, ChunkId chunk, KeptChunk.Run run) throws IOException {
     Extent extent = Extent.ofPieces(end(chunk), run.checks());
-    bytes.addAndGet(writes.append(path(chunk), run.blocks(), scratch.staging()));
+    bytes.addAndGet(writes.append(path(chunk), run.blocks()));
     return extent;
   }
 

@@ -16,9 +16,13 @@ final class BulkWrites implements AutoCloseable {
   private final Path directory;
   private final boolean direct;
   private final List<FileChannel> written = new ArrayList<>();
+  private final Stagings stagings;
+  private final ByteBuffer staging;
   private boolean anyNew;
 
-  BulkWrites(Path directory, boolean direct) {
+  BulkWrites(Path directory, boolean direct, Stagings stagings) {
+    this.stagings = stagings;
+    this.staging = stagings.take();
     this.directory = directory;
     this.direct = direct;
   }
@@ -29,7 +33,7 @@ final class BulkWrites implements AutoCloseable {
    * @param payloads each from 0 to its limit
    * @return by how many bytes the file grew
    */
-  long append(Path path, List<ByteBuffer> payloads, ByteBuffer staging) throws IOException {
+  long append(Path path, List<ByteBuffer> payloads) throws IOException {
     if (!Files.exists(path)) {
       Files.createFile(path);
       anyNew = true;
@@ -74,6 +78,7 @@ final class BulkWrites implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    stagings.giveBack(staging);
     for (FileChannel each : written) {
       each.close();
     }

@@ -122,7 +122,8 @@ final class Commits implements AutoCloseable {
       rest.keep();
       database.write(batch);
       tendTables();
-    } catch (RocksDBException | IOException failed) {
+    } catch (RocksDBException | IOException | RuntimeException | Error failed) {
+      // Whatever it was: the next one, who waits for this lock, must not write behind it.
       failure = failed;
       throw failed;
     }

@@ -6,6 +6,7 @@ import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreFailed;
 import io.oncefs.chunk.store.StoreFull;
 import io.oncefs.chunk.store.StoredReplica;
+import io.oncefs.chunk.store.UnitPlan;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
@@ -104,7 +105,7 @@ final class Gatherer {
   }
 
   /** The unit is durable, and readers find what it took along. */
-  void committed(WriteUnit unit, Bulk bulk) {
+  void committed(WriteUnit unit, UnitPlan plan, Bulk bulk) {
     bulk.chunks().forEach(kept::drop);
     for (Change each : unit.changes()) {
       if (each instanceof Change.Seal seal) {
@@ -112,7 +113,7 @@ final class Gatherer {
         if (there != null) {
           there.cut(seal.at().length());
         }
-      } else if (each instanceof Change.Drop drop) {
+      } else if (each instanceof Change.Drop drop && plan.erases(drop)) {
         kept.drop(drop.chunk());
       }
     }
@@ -176,7 +177,6 @@ final class Gatherer {
   /** Takes the first few, and gives back those that have more. */
   private void gatherSome(Queue<ChunkId> due) throws RocksDBException, IOException {
     Map<ChunkId, Run> runs = new LinkedHashMap<>();
-    Scratch scratch = scratches.take();
     turns.writeLock().lock();
     try (BulkWrites writes = files.begin()) {
       RowBatch batch = database.newBatch();
@@ -190,7 +190,7 @@ final class Gatherer {
             due.clear();
             break;
           }
-          move(chunk, run, writes, batch, scratch);
+          move(chunk, run, writes, batch);
           runs.put(chunk, run);
         }
       }
@@ -201,7 +201,6 @@ final class Gatherer {
       }
     } finally {
       turns.writeLock().unlock();
-      scratches.giveBack(scratch);
     }
     // Some may have been sealed meanwhile, and their extents kept.
     runs.keySet().forEach(keptExtents::changed);
@@ -280,9 +279,8 @@ final class Gatherer {
   }
 
   /** An extent takes the place of the rows, once the batch is committed. */
-  private void move(ChunkId chunk, Run run, BulkWrites writes, RowBatch batch, Scratch scratch)
-      throws IOException {
-    Extent extent = files.append(writes, chunk, run, scratch);
+  private void move(ChunkId chunk, Run run, BulkWrites writes, RowBatch batch) throws IOException {
+    Extent extent = files.append(writes, chunk, run);
     byte[] place = Keys.place(chunk, run.offset());
     batch.put(Family.BULK, place, extent.row(place));
     byte[] first = Keys.place(chunk, run.rowsFrom());

@@ -71,6 +71,8 @@ final class Journal implements AutoCloseable {
       journal.bytes.addAndGet(each.size());
       journal.setAside(each);
     }
+    // A killed process may have made a file, and not synced its name.
+    StoreProperties.sync(directory);
     journal.next(0);
     return journal;
   }
@@ -125,7 +127,7 @@ final class Journal implements AutoCloseable {
     long size = Math.max(segmentBytes, Segment.RECORDS_AT + Segment.recordBytes(content));
     Segment segment = size == segmentBytes ? free.pollFirst() : null;
     if (segment == null) {
-      segment = Segment.create(directory.resolve(++names + SUFFIX), size);
+      segment = Segment.create(directory.resolve(++names + SUFFIX), size, staging);
       bytes.addAndGet(size);
       StoreProperties.sync(directory);
     }

@@ -155,10 +155,10 @@ final class RocksChunkStore implements ChunkStore {
       } else {
         space.ensureReserved();
       }
-      files.write(bulk, scratch);
+      files.write(bulk);
       opened.commits().commit(batch, encoder.logged(), () -> encoder.keep(kept));
       cutFiles(unit, plan);
-      gatherer.committed(unit, bulk);
+      gatherer.committed(unit, plan, bulk);
       statistics.committed(bytes + bulkBytes);
     } catch (StoreFull | StoreFailed nothingWritten) {
       throw nothingWritten;

@@ -78,13 +78,17 @@ final class Segment implements AutoCloseable {
     this.slot = slot;
   }
 
-  /** Makes the file, all zeros, durably but for its name; leaves none if there is no room. */
-  static Segment create(Path path, long size) throws IOException {
+  /**
+   * Makes the file, all zeros, durably but for its name; leaves none if there is no room.
+   *
+   * @param staging to work in
+   */
+  static Segment create(Path path, long size, ByteBuffer staging) throws IOException {
     FileChannel file =
         FileChannel.open(
             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
-      fillWithZeros(file, size);
+      fillWithZeros(file, size, staging);
       return new Segment(path, file, size, Head.NONE, 0);
     } catch (IOException failed) {
       file.close();
@@ -93,8 +97,9 @@ final class Segment implements AutoCloseable {
     }
   }
 
-  private static void fillWithZeros(FileChannel file, long size) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
+  private static void fillWithZeros(FileChannel file, long size, ByteBuffer staging)
+      throws IOException {
+    ByteBuffer zeros = staging.clear().put(new byte[ZEROS_BYTES]);
     for (long at = 0; at < size; at += ZEROS_BYTES) {
       zeros.clear().limit((int) Math.min(ZEROS_BYTES, size - at));
       writeAll(file, zeros, at);
@@ -102,9 +107,13 @@ final class Segment implements AutoCloseable {
     file.force(true);
   }
 
-  /** Opens one that is there, in the life it was in. */
+  /**
+   * Opens one that is there, in the life it was in. What a killed process left of it in the page
+   * cache is synced before anything rests on it.
+   */
   static Segment open(Path path) throws IOException {
     FileChannel file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    file.force(false);
     Head first = readHead(file, 0);
     Head second = readHead(file, BLOCK_BYTES);
     return second.isAfter(first)

@@ -62,6 +62,21 @@ class CommitsTest {
     }
   }
 
+  @Test
+  void nothingIsCommittedBehindABatchThatFoundNoMemory() throws Exception {
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
+      RowBatch batch = opened.database().newBatch();
+      Commits.Rest starved =
+          () -> {
+            throw new OutOfMemoryError("Cannot reserve 4096 bytes of direct buffer memory");
+          };
+      assertThrows(
+          OutOfMemoryError.class,
+          () -> opened.commits().commit(batch, Slice.of(new byte[1]), starved));
+      assertThrows(StoreFailed.class, () -> put(opened, 0));
+    }
+  }
+
   /** Nothing else would tell them: every write comes behind their wait. */
   @Test
   void whoWaitsForTablesHearsThatNoneCanBeWritten() throws Exception {

@@ -293,7 +293,7 @@ class FullDiskTest {
     try (SmallDisk disk = SmallDisk.mount(temporary, 32)) {
       disk.fillBut(4 * MIB);
       Path file = disk.path().resolve("1" + Journal.SUFFIX);
-      assertThrows(IOException.class, () -> Segment.create(file, 8 * MIB));
+      assertThrows(IOException.class, () -> Segment.create(file, 8 * MIB, DirectFile.newStaging()));
       assertFalse(Files.exists(file));
     }
   }

@@ -185,7 +185,7 @@ final class MasterStateMachine extends BaseStateMachine {
     try {
       if (tables.applied().isBehind(arrived.position())) {
         snapshots.requireOurs(arrived);
-        tables.restore(arrived.directory());
+        arrived.restoreTo(tables);
       }
       handedIn = tables.applied().index();
     } catch (TableStoreException | StorageRefused e) {

@@ -89,7 +89,7 @@ final class Recovery {
   private void restore(SnapshotFiles.Snapshot snapshot) throws IOException {
     snapshots.requireOurs(snapshot);
     try {
-      tables.restore(snapshot.directory());
+      snapshot.restoreTo(tables);
     } catch (TableStoreException e) {
       throw new StorageRefused(
           Reason.SNAPSHOT_DAMAGED,

@@ -4,6 +4,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
+import io.oncefs.master.tables.TableStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,18 @@ final class SnapshotFiles implements StateMachineStorage {
       return Files.exists(owner)
           ? Optional.of(Files.readString(owner, StandardCharsets.US_ASCII).strip())
           : Optional.empty();
+    }
+
+    /**
+     * Has the tables hold what it does.
+     *
+     * @throws TableStoreException if it is damaged, or ends elsewhere than its name says
+     */
+    void restoreTo(TableStore tables) {
+      tables.restore(directory);
+      if (!tables.applied().equals(position)) {
+        throw new TableStoreException(directory + " ends at " + tables.applied(), null);
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package io.oncefs.master.tables;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The storage below the tables failed; what it holds is known again only after it has been
  * reopened.
@@ -7,7 +9,7 @@ package io.oncefs.master.tables;
 public final class TableStoreException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
-  public TableStoreException(String message, Throwable cause) {
+  public TableStoreException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 }

@@ -132,6 +132,16 @@ class RecoveryTest {
     assertRefused(Reason.SNAPSHOT_DAMAGED);
   }
 
+  @Test
+  void aSnapshotThatEndsBeforeItsNameIsRefused() throws Exception {
+    DurableFiles.deleteTree(tables());
+    Path snapshot = files(raft().resolve("sm"), "snapshot-*").get(0);
+    long last = LogRange.in(raft().resolve("current")).orElseThrow().last();
+    Files.move(snapshot, snapshot.resolveSibling("snapshot-1-" + (last + 1)));
+    assertRefused(Reason.SNAPSHOT_DAMAGED);
+    assertRefused(Reason.SNAPSHOT_DAMAGED);
+  }
+
   private static void flipABit(Path file) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     if (bytes.length > 0) {

@@ -1,7 +1,6 @@
 package io.oncefs.master.tables.rocksdb;
 
 import io.oncefs.master.tables.ByteCursor;
-import io.oncefs.master.tables.TableStoreException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
@@ -61,7 +60,7 @@ final class RocksCursor implements ByteCursor {
     try {
       iterator.status();
     } catch (RocksDBException e) {
-      throw new TableStoreException("cannot read the tables", e);
+      throw database.unreadable(e);
     }
     return false;
   }

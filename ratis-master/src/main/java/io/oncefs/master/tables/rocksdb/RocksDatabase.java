@@ -1,9 +1,9 @@
 package io.oncefs.master.tables.rocksdb;
 
-import io.oncefs.common.LogHeaders;
 import io.oncefs.master.tables.AppliedPosition;
-import java.io.IOException;
+import io.oncefs.master.tables.TableStoreException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
@@ -12,7 +12,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -40,18 +39,39 @@ final class RocksDatabase {
     open(directory, new RocksSettings(memory).createIfMissing()).release();
   }
 
-  /** Opens a database that exists, if {@link LogHeaders} finds nothing wrong with it. */
+  /** Opens a database that exists, unless it is found {@link Damage damaged} or lacks entries. */
   static RocksDatabase open(Path directory, RocksMemory memory) throws RocksDBException {
+    Damage.requireNone(directory);
+    RocksDatabase opened = open(directory, new RocksSettings(memory));
     try {
-      String damage = LogHeaders.damage(directory);
-      if (damage != null) {
-        throw new RocksDBException(
-            damage, new Status(Status.Code.Corruption, Status.SubCode.None, damage));
-      }
-    } catch (IOException unreadable) {
-      throw new RocksDBException(directory + " cannot be read: " + unreadable);
+      opened.requireAllSteps();
+      return opened;
+    } catch (RocksDBException e) {
+      opened.release();
+      throw e;
     }
-    return open(directory, new RocksSettings(memory));
+  }
+
+  private void requireAllSteps() throws RocksDBException {
+    AppliedPosition position = StoredPosition.decode(database.get(StoredPosition.KEY));
+    byte[] all = StoredSteps.between(AppliedPosition.NOTHING, position);
+    byte[] found = database.get(StoredSteps.KEY);
+    if (found == null) {
+      // New, or of a version that did not count.
+      database.put(writing, StoredSteps.KEY, all);
+    } else if (!Arrays.equals(all, found)) {
+      throw Damage.of("entries before " + position + " are missing");
+    }
+  }
+
+  /** Reads every block of a database that nobody has open. */
+  static void verify(Path directory, RocksMemory memory) throws RocksDBException {
+    RocksDatabase opened = open(directory, memory);
+    try {
+      opened.database.verifyChecksum();
+    } finally {
+      opened.release();
+    }
   }
 
   private static RocksDatabase open(Path directory, RocksSettings settings)
@@ -104,11 +124,29 @@ final class RocksDatabase {
   }
 
   byte @Nullable [] get(byte[] key, ReadOptions at) {
-    return Rocks.read(() -> database.get(at, key));
+    try {
+      return database.get(at, key);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
   }
 
   byte @Nullable [] get(WriteBatchWithIndex pending, byte[] key) {
-    return Rocks.read(() -> pending.getFromBatchAndDB(database, reading, key));
+    try {
+      return pending.getFromBatchAndDB(database, reading, key);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  TableStoreException unreadable(RocksDBException cause) {
+    return failure("cannot read the tables", cause);
+  }
+
+  /** If it is damage, the next start knows of it. */
+  synchronized TableStoreException failure(String what, RocksDBException cause) {
+    Damage.note(directory, cause);
+    return new TableStoreException(what, cause);
   }
 
   RocksIterator iterator(ReadOptions at) {

@@ -60,6 +60,7 @@ final class RocksSettings implements AutoCloseable {
         // open.
         .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
         .setParanoidChecks(true)
+        .setMergeOperatorName(StoredSteps.SUM)
         .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
         .setStatsDumpPeriodSec(0)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +28,7 @@ final class RocksStore implements ByteStore {
   private final RocksMemory memory;
   private volatile RocksDatabase current;
   private volatile AppliedPosition applied;
+  private boolean closed;
 
   private RocksStore(Generations generations, RocksMemory memory, RocksDatabase current) {
     this.generations = generations;
@@ -72,20 +72,13 @@ final class RocksStore implements ByteStore {
     try {
       return RocksDatabase.open(generation, memory);
     } catch (RocksDBException e) {
-      if (!isDamage(e)) {
+      if (!Damage.prevented(e)) {
         throw e;
       }
       Path aside = generations.setAside(generation);
       LOG.error("the tables are damaged ({}); moved to {}", e.getMessage(), aside);
       return createEmpty(generations, memory);
     }
-  }
-
-  private static boolean isDamage(RocksDBException e) {
-    Status status = e.getStatus();
-    return status != null
-        && (status.getCode() == Status.Code.Corruption
-            || status.getCode() == Status.Code.InvalidArgument);
   }
 
   private static RocksDatabase createEmpty(Generations generations, RocksMemory memory)
@@ -102,7 +95,7 @@ final class RocksStore implements ByteStore {
 
   @Override
   public ByteWrite begin() {
-    return new RocksWrite(current, position -> applied = position);
+    return new RocksWrite(current, applied, position -> applied = position);
   }
 
   @Override
@@ -116,7 +109,9 @@ final class RocksStore implements ByteStore {
       current.checkpoint(directory);
       DurableFiles.forceTree(directory);
       DurableFiles.forceParent(directory);
-    } catch (IOException | RocksDBException e) {
+    } catch (RocksDBException e) {
+      throw current.failure("cannot write the checkpoint " + directory, e);
+    } catch (IOException e) {
       throw new TableStoreException("cannot write the checkpoint " + directory, e);
     }
   }
@@ -127,8 +122,8 @@ final class RocksStore implements ByteStore {
       Path prepared = generations.prepare();
       Files.createDirectory(prepared);
       CheckpointCopy.copy(checkpoint, prepared);
-      // Opened once before it counts: a damaged checkpoint leaves the tables as they are.
-      RocksDatabase.open(prepared, memory).release();
+      // Before it counts: a damaged one leaves the tables as they are, and is not handed on.
+      RocksDatabase.verify(prepared, memory);
       RocksDatabase next = RocksDatabase.open(generations.publish(prepared), memory);
       replaceBy(next);
     } catch (IOException | RocksDBException e) {
@@ -154,6 +149,9 @@ final class RocksStore implements ByteStore {
 
   @Override
   public synchronized void close() {
-    current.release();
+    if (!closed) {
+      closed = true;
+      current.release();
+    }
   }
 }

@@ -14,10 +14,12 @@ final class RocksWrite implements ByteWrite {
   private static final boolean OVERWRITE_KEYS = true;
 
   private final RocksDatabase database;
+  private final AppliedPosition from;
   private final Consumer<AppliedPosition> committed;
   private final WriteBatchWithIndex batch = new WriteBatchWithIndex(OVERWRITE_KEYS);
 
-  RocksWrite(RocksDatabase database, Consumer<AppliedPosition> committed) {
+  RocksWrite(RocksDatabase database, AppliedPosition from, Consumer<AppliedPosition> committed) {
+    this.from = from;
     this.database = database.retained();
     this.committed = committed;
   }
@@ -60,9 +62,10 @@ final class RocksWrite implements ByteWrite {
   public void commit(AppliedPosition position) {
     put(StoredPosition.KEY, StoredPosition.encode(position));
     try {
+      batch.merge(StoredSteps.KEY, StoredSteps.between(from, position));
       database.write(batch);
     } catch (RocksDBException e) {
-      throw new TableStoreException("cannot write the entry at " + position, e);
+      throw database.failure("cannot write the entry at " + position, e);
     }
     committed.accept(position);
   }

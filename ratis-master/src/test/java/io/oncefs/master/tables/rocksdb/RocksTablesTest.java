@@ -132,6 +132,51 @@ class RocksTablesTest extends TableStoreContract {
     assertTrue(names(tables()).contains("generation-1.damaged"));
   }
 
+  /** As a power cut can leave it while the earlier one is being written to a table. */
+  @Test
+  void aLogThatLacksItsEndBeforeALaterOneIsDamage() throws IOException {
+    putNumbers(500);
+    Path image = directory.resolve("image");
+    copy(tables(), image);
+    store.checkpoint(directory.resolve("checkpoint"));
+    apply(() -> files.put(500L, "x"));
+    Path earlier = largest(image, ".log");
+    truncate(earlier, Files.size(earlier) / 2);
+    Path later = largest(tables(), ".log");
+    Files.copy(later, earlier.resolveSibling(later.getFileName()));
+    try (TableStore crashed = RocksTables.open(image, RocksMemory.small())) {
+      assertEquals(AppliedPosition.NOTHING, crashed.applied());
+    }
+  }
+
+  @Test
+  void aBadBlockIsNeitherOpenedAgainNorRestored() throws IOException {
+    putNumbers(5_000);
+    Path checkpoint = directory.resolve("checkpoint");
+    store.checkpoint(checkpoint);
+    store.close();
+    Path shared = largest(checkpoint, ".sst");
+    byte[] bytes = Files.readAllBytes(shared);
+    bytes[bytes.length / 3] ^= 1;
+    Files.write(shared, bytes);
+    use(create());
+    assertThrows(TableStoreException.class, this::committed);
+    reopen();
+    assertEquals(AppliedPosition.NOTHING, store.applied());
+    assertThrows(TableStoreException.class, () -> store.restore(checkpoint));
+  }
+
+  @Test
+  void closingTwiceTakesNothingFromAReader() {
+    putNumbers(10);
+    try (var view = store.view()) {
+      store.close();
+      store.close();
+      assertEquals(numbers(10), rows(view.rows(FILES).scan(null, null)));
+    }
+    assertThrows(IllegalStateException.class, store::view);
+  }
+
   /** Without the look before opening, RocksDB drops all of the log, or never returns. */
   @ParameterizedTest
   @ValueSource(strings = {".log", "MANIFEST-"})

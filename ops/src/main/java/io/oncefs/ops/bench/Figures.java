@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param cpuSeconds by process
  * @param flushes of the machine's disks for each operation, or for each MiB
  * @param restCores what others on this machine used meanwhile: a disturbed run shows here
+ * @param stolenCores what the host of this virtual machine kept from it meanwhile; likewise
  * @param notes what else was seen
  */
 public record Figures(
@@ -28,6 +29,7 @@ public record Figures(
     Map<String, Double> cpuSeconds,
     double flushes,
     double restCores,
+    double stolenCores,
     Map<String, Object> notes,
     Map<String, String> machine) {
   static final String PER_SECOND = "/s";
@@ -123,6 +125,7 @@ public record Figures(
         cpu,
         (after.flushes() - before.flushes()) / flushUnits,
         Math.max(0, (after.busySeconds() - before.busySeconds() - used) / seconds),
+        (after.stolenSeconds() - before.stolenSeconds()) / seconds,
         Map.of(),
         thisMachine());
   }
@@ -138,6 +141,7 @@ public record Figures(
         cpuSeconds,
         flushes,
         restCores,
+        stolenCores,
         seen,
         machine);
   }
@@ -154,6 +158,7 @@ public record Figures(
         cpuSeconds,
         flushes,
         restCores,
+        stolenCores,
         notes,
         machine);
   }

@@ -14,9 +14,15 @@ import java.util.Map;
  *
  * @param cpuSeconds of each process, by name; NaN for one that is gone
  * @param busySeconds of all processors together, whoever used them
+ * @param stolenSeconds for which the host of a virtual machine kept them waiting
  * @param flushes that the disks have completed, whoever asked for them
  */
-record Sample(long nanos, Map<String, Double> cpuSeconds, double busySeconds, double flushes) {
+record Sample(
+    long nanos,
+    Map<String, Double> cpuSeconds,
+    double busySeconds,
+    double stolenSeconds,
+    double flushes) {
   /** USER_HZ of Linux: what {@code /proc} counts in. */
   private static final double TICKS_PER_SECOND = 100;
 
@@ -26,6 +32,8 @@ record Sample(long nanos, Map<String, Double> cpuSeconds, double busySeconds, do
   /** User, nice, system, irq and softirq of the line for all processors. */
   private static final int[] BUSY = {1, 2, 3, 6, 7};
 
+  private static final int STEAL = 8;
+
   private static final int DISK_NAME = 2;
   private static final int DISK_FLUSHES = 18;
 
@@ -33,7 +41,7 @@ record Sample(long nanos, Map<String, Double> cpuSeconds, double busySeconds, do
   static Sample take(Clock clock, Map<String, Long> pids) {
     Map<String, Double> cpu = new LinkedHashMap<>();
     pids.forEach((name, pid) -> cpu.put(name, processor(pid)));
-    return new Sample(clock.nanos(), cpu, busy(), diskFlushes());
+    return new Sample(clock.nanos(), cpu, allProcessors(BUSY), allProcessors(STEAL), diskFlushes());
   }
 
   /** CPU seconds of each process between two readings; 0 for one that was gone in between. */
@@ -60,11 +68,11 @@ record Sample(long nanos, Map<String, Double> cpuSeconds, double busySeconds, do
     return Double.NaN;
   }
 
-  private static double busy() {
+  private static double allProcessors(int... columns) {
     for (String line : lines("/proc/stat")) {
       List<String> fields = List.of(line.trim().split("\\s+", -1));
       double ticks = 0;
-      for (int each : BUSY) {
+      for (int each : columns) {
         ticks += number(fields, each);
       }
       return ticks / TICKS_PER_SECOND;

@@ -20,6 +20,7 @@ class RatiosTest {
         Map.of(),
         0,
         0,
+        0,
         Map.of(),
         Map.of());
   }

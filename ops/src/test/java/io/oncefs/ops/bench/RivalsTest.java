@@ -86,7 +86,7 @@ class RivalsTest {
   }
 
   private static Figures figures(String key, double value, String unit) {
-    return new Figures(key, value, unit, 1, Map.of(), 0, Map.of(), 0, 0, Map.of(), Map.of());
+    return new Figures(key, value, unit, 1, Map.of(), 0, Map.of(), 0, 0, 0, Map.of(), Map.of());
   }
 
   private Optional<Rival> best(String key, String unit, boolean durable) {

@@ -5,25 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.spi.FilterReply;
-import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.ManualClock;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class RepeatedWarningsTest {
-  private long nanos;
-  private final RepeatedWarnings filter =
-      new RepeatedWarnings(
-          new Clock() {
-            @Override
-            public long nanos() {
-              return nanos;
-            }
-
-            @Override
-            public long wallMillis() {
-              return 0;
-            }
-          });
+  private final ManualClock clock = new ManualClock();
+  private final RepeatedWarnings filter = new RepeatedWarnings(clock);
   private final LoggerContext loggers = new LoggerContext();
 
   private int passed(String logger, Level level) {
@@ -42,7 +30,7 @@ class RepeatedWarningsTest {
     assertEquals(4, passed("org.apache.ratis.grpc.Appender", Level.WARN));
     assertEquals(4, passed("org.apache.ratis.grpc.Other", Level.WARN));
     assertEquals(0, passed("org.apache.ratis.grpc.Appender", Level.WARN));
-    nanos += TimeUnit.MINUTES.toNanos(1);
+    clock.advance(TimeUnit.MINUTES.toNanos(1));
     assertEquals(4, passed("org.apache.ratis.grpc.Appender", Level.WARN));
   }
 

@@ -91,7 +91,16 @@ final class Report {
   private Grid alone() {
     Grid grid =
         Grid.of(
-            "work", "value", "unit", "p50Us", "p99Us", "p999Us", "cpuPerUnit", "flushes", "rest");
+            "work",
+            "value",
+            "unit",
+            "p50Us",
+            "p99Us",
+            "p999Us",
+            "cpuPerUnit",
+            "flushes",
+            "rest",
+            "stolen");
     for (Figures each : all) {
       grid.row(
           each.key(),
@@ -102,7 +111,8 @@ final class Report {
           micros(each, "p999"),
           rounded(each.cpu()),
           rounded(each.flushes()),
-          rounded(each.restCores()));
+          rounded(each.restCores()),
+          rounded(each.stolenCores()));
     }
     return grid;
   }

@@ -16,7 +16,7 @@ class StrikesTest {
   private static Failover.Result result(double millis, Anomaly... anomalies) {
     Map<String, Object> notes = Map.of(Failover.METADATA_MILLIS, 7L);
     return new Failover.Result(
-        new Figures("k", millis, "ms", 1, Map.of(), 0, Map.of(), 0, 0, notes, Map.of()),
+        new Figures("k", millis, "ms", 1, Map.of(), 0, Map.of(), 0, 0, 0, notes, Map.of()),
         List.of(anomalies));
   }
 

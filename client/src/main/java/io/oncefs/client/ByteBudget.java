@@ -1,6 +1,8 @@
 package io.oncefs.client;
 
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Back-pressure: at most so many bytes are unacknowledged. One record larger than the budget may go
- * alone. It may be a part of a larger one, which then has to have room too. For any thread.
+ * alone. It may be a part of a larger one, which then has to have room too. Nobody passes one who
+ * waits, or a large record would wait for ever among small ones. For any thread.
  */
 final class ByteBudget {
   /** What a record costs beside its bytes. */
@@ -23,6 +26,7 @@ final class ByteBudget {
   /** Only who has to wait takes the lock, and who gives back while somebody waits. */
   private final ReentrantLock lock = new ReentrantLock();
 
+  private final Queue<Thread> line = new ArrayDeque<>();
   private final Condition freed = lock.newCondition();
   private final AtomicInteger waiting = new AtomicInteger();
 
@@ -38,7 +42,7 @@ final class ByteBudget {
 
   /** Takes the bytes if they are free; never waits. */
   boolean tryTake(int bytes) {
-    if (!tryOwn(bytes)) {
+    if (!tryAtOnce(bytes)) {
       return false;
     }
     boolean taken = whole == null || whole.tryTake(bytes);
@@ -46,6 +50,10 @@ final class ByteBudget {
       giveOwn(bytes);
     }
     return taken;
+  }
+
+  private boolean tryAtOnce(int bytes) {
+    return waiting.get() == 0 && tryOwn(bytes);
   }
 
   private boolean tryOwn(int bytes) {
@@ -62,7 +70,7 @@ final class ByteBudget {
 
   /** Takes the bytes, waiting for them at most so long; false if it took too long. */
   boolean take(int bytes, long waitNanos) throws InterruptedException {
-    long left = tryOwn(bytes) ? waitNanos : awaitOwn(bytes, waitNanos);
+    long left = tryAtOnce(bytes) ? waitNanos : awaitOwn(bytes, waitNanos);
     if (left < 0 || whole == null) {
       return left >= 0;
     }
@@ -81,9 +89,11 @@ final class ByteBudget {
   private long awaitOwn(int bytes, long waitNanos) throws InterruptedException {
     lock.lockInterruptibly();
     waiting.incrementAndGet();
+    Thread self = Thread.currentThread();
+    line.add(self);
     try {
       long left = waitNanos;
-      while (!tryOwn(bytes)) {
+      while (line.peek() != self || !tryOwn(bytes)) {
         if (left <= 0) {
           return -1;
         }
@@ -91,7 +101,9 @@ final class ByteBudget {
       }
       return Math.max(0, left);
     } finally {
+      line.remove(self);
       waiting.decrementAndGet();
+      freed.signalAll();
       lock.unlock();
     }
   }

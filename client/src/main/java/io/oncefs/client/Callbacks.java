@@ -4,9 +4,9 @@ import io.oncefs.client.session.OperationFailed;
 import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +26,7 @@ final class Callbacks {
   private final FaultHandler faults;
 
   /** One for each future that is to complete beside a callback; done when it has. */
-  private final Queue<CompletableFuture<Boolean>> toldBeside = new ConcurrentLinkedQueue<>();
+  private final Map<Runnable, CompletableFuture<Boolean>> toldBeside = new ConcurrentHashMap<>();
 
   /**
    * @param besideThreads complete what must not wait for {@code threads}, which may all wait for it
@@ -108,12 +108,12 @@ final class Callbacks {
       return;
     }
     CompletableFuture<Boolean> told = new CompletableFuture<>();
-    toldBeside.add(told);
+    toldBeside.put(completion, told);
     beside.add(
         () -> {
           completion.run();
           told.complete(true);
-          toldBeside.removeIf(CompletableFuture::isDone);
+          toldBeside.remove(completion);
         });
   }
 
@@ -125,7 +125,7 @@ final class Callbacks {
     if (Callback.isRunning()) {
       return CompletableFuture.completedFuture(null);
     }
-    List<CompletableFuture<Boolean>> all = new ArrayList<>(toldBeside);
+    List<CompletableFuture<Boolean>> all = new ArrayList<>(toldBeside.values());
     CompletableFuture<Boolean> last = new CompletableFuture<>();
     all.add(last);
     turns.add(() -> last.complete(true));

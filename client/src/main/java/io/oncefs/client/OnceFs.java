@@ -282,6 +282,7 @@ public final class OnceFs implements AutoCloseable {
         LOG.warn("a part of the client did not close", failed);
       }
     }
-    appenders.close();
+    // Not before: without threads of their own callbacks would run on the loop, and wait for it.
+    var unused = ended.whenComplete((done, failed) -> appenders.close());
   }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Completes futures one after the other, in the order they come. */
 final class Turns {
+  /** Then other appenders that wait for a thread come first. */
+  private static final int IN_A_ROW_MAX = 1 << 10;
+
   private final Executor threads;
   private final FaultHandler faults;
   private final Queue<Runnable> ready = new ConcurrentLinkedQueue<>();
@@ -28,20 +31,39 @@ final class Turns {
 
   void add(Runnable completion) {
     ready.add(completion);
-    if (running.compareAndSet(false, true)) {
-      try {
-        threads.execute(this::runAll);
-      } catch (RejectedExecutionException closed) {
-        runAll();
-      }
+    if (running.compareAndSet(false, true) && !passOn()) {
+      runSome();
     }
   }
 
+  /** False if the threads take nothing more. */
+  private boolean passOn() {
+    try {
+      threads.execute(this::runSome);
+    } catch (RejectedExecutionException closed) {
+      return false;
+    } catch (OutOfMemoryError noThread) {
+      // The client ends, which adds more: they may find one.
+      running.set(false);
+      faults.fatal("there is no thread to complete a future", noThread);
+    }
+    return true;
+  }
+
   /** One thread at a time. Whoever adds something while this ends sees that it has, or is seen. */
-  private void runAll() {
+  private void runSome() {
+    int inARow = 0;
     do {
-      for (Runnable each = ready.poll(); each != null; each = ready.poll()) {
-        run(each);
+      Runnable next;
+      while (inARow < IN_A_ROW_MAX && (next = ready.poll()) != null) {
+        run(next);
+        inARow++;
+      }
+      if (inARow == IN_A_ROW_MAX) {
+        inARow = 0;
+        if (passOn()) {
+          return;
+        }
       }
       running.set(false);
     } while (!ready.isEmpty() && running.compareAndSet(false, true));

@@ -82,6 +82,23 @@ class AppendFuturesTest {
     assertEquals("a", client.content());
   }
 
+  /** On the client's loop, a callback that asks the client anything would wait for itself. */
+  @Test
+  void aCloseThatIsInterruptedLeavesCallbacksTheirThreads() throws Exception {
+    Appender log = fs.appender(LOG).open();
+    Appender other = fs.appender(LOG).open();
+    calls.hold();
+    for (int i = 0; i < 20_000; i++) {
+      var unused = log.appendAsync(bytes("a"));
+    }
+    CompletableFuture<String> thread =
+        other.appendAsync(bytes("b")).handle((result, failed) -> Thread.currentThread().getName());
+    Thread.currentThread().interrupt();
+    fs.close();
+    assertTrue(Thread.interrupted());
+    assertTrue(thread.get().startsWith("oncefs-callbacks"), thread.get());
+  }
+
   @Test
   void whatBlocksOnAFutureHoldsUpNobodyWhoAppendsWithoutAny() throws Exception {
     CountDownLatch never = new CountDownLatch(1);

@@ -1,8 +1,10 @@
 package io.oncefs.client;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class ByteBudgetTest {
@@ -13,6 +15,21 @@ class ByteBudgetTest {
     assertFalse(budget.tryTake(0));
     budget.give(1_000);
     assertTrue(budget.tryTake(0));
+  }
+
+  @Test
+  void smallRecordsDoNotPassALargeOneThatWaits() throws Exception {
+    ByteBudget budget = new ByteBudget(2_000);
+    assertTrue(budget.tryTake(1_000));
+    FutureTask<Boolean> large = new FutureTask<>(() -> budget.take(1_500, Long.MAX_VALUE));
+    Thread waiter = new Thread(large);
+    waiter.start();
+    await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+    assertFalse(budget.tryTake(10));
+    assertFalse(budget.take(10, 1_000_000));
+    budget.give(1_000);
+    assertTrue(large.get());
+    assertTrue(budget.tryTake(10));
   }
 
   @Test

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** When an application hears of its futures, and how many it may have that it does not hear of. */
 class CallbacksTest {
@@ -58,6 +61,49 @@ class CallbacksTest {
       assertTrue(each);
     }
     assertFalse(callbacks.tryTake(), "it counts all the same");
+  }
+
+  /** If each looked at all that are untold, it would take an hour. */
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aCallbackMayAskForVeryMany() {
+    List<CompletableFuture<String>> asked = new ArrayList<>();
+    CompletableFuture<Void> unused =
+        follow().thenRun(() -> IntStream.range(0, 400_000).forEach(i -> asked.add(follow())));
+    threads.remove().run();
+    while (!besideThreads.isEmpty()) {
+      besideThreads.remove().run();
+    }
+    assertTrue(asked.stream().allMatch(CompletableFuture::isDone));
+  }
+
+  @Test
+  void aBusyAppenderLetsOthersHaveItsThread() {
+    List<CompletableFuture<String>> many = Stream.generate(this::follow).limit(5_000).toList();
+    threads.remove().run();
+    assertFalse(many.get(4_999).isDone());
+    while (!threads.isEmpty()) {
+      threads.remove().run();
+    }
+    assertTrue(many.get(4_999).isDone());
+  }
+
+  @Test
+  void aThreadThatCannotBeStartedIsAFaultAndTheNextOneTellsAll() {
+    List<String> heard = new ArrayList<>();
+    Turns turns =
+        new Turns(
+            task -> {
+              if (heard.isEmpty()) {
+                throw new OutOfMemoryError("unable to create native thread");
+              }
+              task.run();
+            },
+            (what, cause) -> heard.add("fault"),
+            null);
+    turns.add(() -> heard.add("1"));
+    turns.add(() -> heard.add("2"));
+    assertEquals(List.of("fault", "1", "2"), heard);
   }
 
   /** It may wait for them, and nobody else completes what is behind it. */

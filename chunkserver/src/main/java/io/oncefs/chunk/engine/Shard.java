@@ -156,7 +156,7 @@ public final class Shard implements Committer.Outcome {
     int heard = 0;
     while (heard < DRAIN_EVENTS_MAX
         && !draft.isLarge()
-        && !(mayBeBorrowed && isForOwnThread(inbox.peek()))
+        && (!mayBeBorrowed || isForAnyThread(inbox.peek()))
         && (event = inbox.poll()) != null) {
       hear(event, now);
       heard++;
@@ -179,9 +179,9 @@ public final class Shard implements Committer.Outcome {
     }
   }
 
-  private boolean isForOwnThread(@Nullable ShardEvent event) {
-    return event != null
-        && (event.lengthy() || (!event.onlyIfHeld() && !cells.holds(event.chunk())));
+  /** False if there is none: what comes right now has not been looked at. */
+  private boolean isForAnyThread(@Nullable ShardEvent event) {
+    return event != null && !event.lengthy() && (event.onlyIfHeld() || cells.holds(event.chunk()));
   }
 
   private void hear(ShardEvent event, long now) {

@@ -122,7 +122,10 @@ public final class Appender implements AutoCloseable {
     return follow(checked(sequence), takeForFuture(copy(bytes)));
   }
 
-  /** Like {@link #appendAsync(byte[])}, but never blocks: empty if too much is unacknowledged. */
+  /**
+   * Like {@link #appendAsync(byte[])}, but never blocks: empty if too much is unacknowledged, or
+   * others wait for room.
+   */
   public Optional<CompletableFuture<AppendResult>> tryAppend(byte[] bytes) throws OnceFsException {
     Slice copy = copy(bytes);
     if (!callbacks.tryTake()) {

@@ -1,6 +1,7 @@
 package io.oncefs.master.ratis;
 
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends a leader's log to one follower: at its {@link FollowerPace}, and a snapshot only while it
- * answers.
+ * answers. If it fails, the leader resigns.
  *
  * <p>Ratis begins a snapshot also for a follower that is down, and does not notice that the call
  * has failed: it waits for room to send more, eight request timeouts long. A master that came back
@@ -26,24 +27,29 @@ import org.slf4j.LoggerFactory;
 final class AttentiveAppender extends GrpcLogAppender {
   private static final Logger LOG = LoggerFactory.getLogger(AttentiveAppender.class);
 
+  /**
+   * What a sender asks of its node.
+   *
+   * @param resign ends the leadership; is told why
+   * @param maySendSnapshot may take seconds
+   */
+  record Node(Consumer<String> resign, BooleanSupplier maySendSnapshot) {}
+
   private final FollowerPace pace;
-  private final Consumer<String> resign;
+  private final Node node;
 
   /** Known to the one thread that sends. */
   private boolean lacksSnapshot;
 
-  /**
-   * @param resign ends the leadership; is told why
-   */
   AttentiveAppender(
       RaftServer.Division server,
       LeaderState leader,
       FollowerInfo follower,
       FollowerPace pace,
-      Consumer<String> resign) {
+      Node node) {
     super(server, leader, follower);
     this.pace = pace;
-    this.resign = resign;
+    this.node = node;
   }
 
   @Override
@@ -59,10 +65,10 @@ final class AttentiveAppender extends GrpcLogAppender {
   public void run() {
     try {
       super.run();
-    } catch (IOException | RuntimeException failed) {
+    } catch (IOException | RuntimeException | Error failed) {
       if (isRunning()) {
         LOG.warn("{} has failed", this, failed);
-        resign.accept("it can send nothing more to " + getFollowerId());
+        node.resign().accept("it can send nothing more to " + getFollowerId());
       } else {
         LOG.debug("{} was stopped", this, failed);
       }
@@ -94,7 +100,7 @@ final class AttentiveAppender extends GrpcLogAppender {
   public @Nullable SnapshotInfo shouldInstallSnapshot() {
     SnapshotInfo snapshot = super.shouldInstallSnapshot();
     lacksSnapshot = snapshot != null;
-    return isSilent() ? null : snapshot;
+    return lacksSnapshot && !isSilent() && node.maySendSnapshot().getAsBoolean() ? snapshot : null;
   }
 
   @Override

@@ -24,7 +24,7 @@ final class MajorityContact {
 
   /** True for a leader only, and not before it had time to hear anything. */
   boolean isLost() {
-    RoleInfoProto role = division.getInfo().getRoleInfoProto();
+    RoleInfoProto role = Roles.of(division.getInfo());
     if (!role.hasLeaderInfo() || role.getRoleElapsedTimeMs() <= silenceMaxMs) {
       return false;
     }

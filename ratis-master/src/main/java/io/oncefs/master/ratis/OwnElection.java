@@ -1,6 +1,7 @@
 package io.oncefs.master.ratis;
 
 import java.io.IOException;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -12,13 +13,14 @@ record OwnElection(
     RaftServer.Division division, Ballots ballots, StoredVote vote, RaftFaults faults) {
   /** Before a leader sends anything; its own vote outlasts a power cut then. */
   void requireWon() {
-    if (!Thread.holdsLock(division) || !division.getInfo().isLeader()) {
-      // A sender for one that joins, perhaps of a leadership that is over.
+    DivisionInfo info = division.getInfo();
+    if (!Thread.holdsLock(division) || !info.isLeader() || info.isLeaderReady()) {
+      // A sender that comes later, for one that joins: the voters may be others by now.
       return;
     }
     try {
       vote.keepOwn();
-      long term = division.getInfo().getCurrentTerm();
+      long term = info.getCurrentTerm();
       if (!ballots.elect(division.getId(), term, Electorate.of(division.getRaftConf()))) {
         throw new IOException("no majority has voted for it in term " + term);
       }

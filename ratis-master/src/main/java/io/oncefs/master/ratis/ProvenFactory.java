@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -39,7 +38,6 @@ final class ProvenFactory extends GrpcFactory {
    *
    * @param intake there by the time the server starts
    * @param beforeLeading runs before a leader sends a follower anything
-   * @param resign has a leader step down; is told why
    * @param connectionEnded told of each connection to the log that ends, on a network thread
    */
   record Parts(
@@ -47,7 +45,7 @@ final class ProvenFactory extends GrpcFactory {
       Supplier<Intake> intake,
       Ballots ballots,
       Runnable beforeLeading,
-      Consumer<String> resign,
+      AttentiveAppender.Node node,
       Runnable connectionEnded) {}
 
   /** How Ratis finds the factory: by the name of this class. */
@@ -103,7 +101,7 @@ final class ProvenFactory extends GrpcFactory {
       RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     parts.beforeLeading().run();
     return new AttentiveAppender(
-        server, leader, follower, new FollowerPace(resting, REST), parts.resign());
+        server, leader, follower, new FollowerPace(resting, REST), parts.node());
   }
 
   private static CompletableFuture<ReadIndexReplyProto> readIndex(

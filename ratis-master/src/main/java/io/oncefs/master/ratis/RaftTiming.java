@@ -20,7 +20,7 @@ public record RaftTiming(Duration electionMin, Duration electionMax, Duration re
     Checks.argument(request.toMillis() >= 100, "request timeout %s", request);
   }
 
-  /** For how long a leader's disk may hold up the others: an election would not end it sooner. */
+  /** For how long a leader's disk may hold up the others: about what replacing it takes. */
   Duration stuckDisk() {
     return electionMax.multipliedBy(2);
   }

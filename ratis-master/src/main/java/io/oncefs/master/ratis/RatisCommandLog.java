@@ -14,6 +14,7 @@ import io.oncefs.master.log.Reigning;
 import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.tables.TableStore;
+import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,7 +119,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setStateMachine(stateMachine)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
-            .setParameters(ProvenFactory.parameters(transportParts(provenReads, ballots)))
+            .setParameters(
+                ProvenFactory.parameters(transportParts(provenReads, ballots, host.clock())))
             .build();
     this.division = server.getDivision(group);
     this.vote = new StoredVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
@@ -143,13 +145,15 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   /** Intake and election need the server that is built with these. */
-  private ProvenFactory.Parts transportParts(ProvenReads provenReads, Ballots ballots) {
+  private ProvenFactory.Parts transportParts(
+      ProvenReads provenReads, Ballots ballots, Clock clock) {
+    SoundTables sound = new SoundTables(tables, clock, faults);
     return new ProvenFactory.Parts(
         provenReads,
         () -> intake,
         ballots,
         () -> election.requireWon(),
-        this::resign,
+        new AttentiveAppender.Node(this::resign, sound::check),
         succession::suspect);
   }
 

@@ -36,7 +36,7 @@ final class StatusReader {
 
   LogStatus read(long appliedIndex, long snapshotIndex, boolean hasRoom, boolean failed) {
     DivisionInfo info = division.getInfo();
-    RoleInfoProto role = info.getRoleInfoProto();
+    RoleInfoProto role = Roles.of(info);
     List<Peer> peers = peers(info, role);
     RaftPeerId leader = info.getLeaderId();
     int voters = division.getRaftConf().getCurrentPeers().size();

@@ -36,10 +36,13 @@ final class StoredVote {
   /**
    * Returns when term and vote, as they were when it was called, outlast a power cut.
    *
-   * @throws IOException also if Ratis has gone on to a term that it has not stored
+   * @throws IOException also if Ratis stands in a term that it has not stored
    */
   void keep() throws IOException {
     long term = division.getInfo().getCurrentTerm();
+    if (stored().getTerm() < term) {
+      storeAgain();
+    }
     RaftStorageMetadata stored = stored();
     if (stored.getTerm() < term) {
       throw notStored(term, stored.getTerm());
@@ -47,6 +50,19 @@ final class StoredVote {
     if (!stored.equals(kept)) {
       file.forceName();
       kept = stored;
+    }
+  }
+
+  /**
+   * Ratis tries once, and fails also on a sound disk if the node's own election is writing that
+   * file just then. Whom it may have voted for is not known here, so the vote counts as spent.
+   */
+  private void storeAgain() throws IOException {
+    synchronized (division) {
+      long term = division.getInfo().getCurrentTerm();
+      if (division.getInfo().isFollower() && stored().getTerm() < term) {
+        division.getRaftLog().persistMetadata(RaftStorageMetadata.valueOf(term, division.getId()));
+      }
     }
   }
 

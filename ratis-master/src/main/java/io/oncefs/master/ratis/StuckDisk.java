@@ -58,7 +58,7 @@ final class StuckDisk {
       return false;
     }
     Set<RaftPeerId> further =
-        FollowerIndices.of(info, info.getRoleInfoProto()).entrySet().stream()
+        FollowerIndices.of(info, Roles.of(info)).entrySet().stream()
             .filter(each -> each.getValue().match() > synced)
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());

@@ -98,11 +98,12 @@ record VotersFile(Path file, Path copy, Path enclosed) {
     }
   }
 
-  /** Whether this master was among them, as the file, its copy or the log says. */
+  /** Whether this master was among them, as any of these or the log says. */
   boolean everNamed(NodeId master, Path log) throws IOException {
     List<LogEntryProto> changes = new ArrayList<>();
     read(file).ifPresent(changes::add);
     read(copy).ifPresent(changes::add);
+    read(enclosed).ifPresent(changes::add);
     LogRange.read(
         log,
         entry -> {

@@ -18,6 +18,8 @@ public interface ByteStore extends AutoCloseable {
 
   void checkpoint(Path directory);
 
+  void verify();
+
   void restore(Path checkpoint);
 
   @Override

@@ -41,6 +41,11 @@ public final class CachedStore implements ByteStore {
   }
 
   @Override
+  public void verify() {
+    engine.verify();
+  }
+
+  @Override
   public void restore(Path checkpoint) {
     cache.replaceAll(() -> engine.restore(checkpoint));
   }

@@ -48,6 +48,13 @@ public interface TableStore extends AutoCloseable {
   void checkpoint(Path directory);
 
   /**
+   * Reads all that is in files, which checkpoints share; by any thread.
+   *
+   * @throws TableStoreException if some of it is damaged
+   */
+  void verify();
+
+  /**
    * Replaces everything by what a checkpoint holds, at once; the checkpoint stays as it is. Called
    * by the applying thread between entries. Views opened before keep showing what they showed.
    */

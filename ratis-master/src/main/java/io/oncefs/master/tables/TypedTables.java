@@ -80,6 +80,11 @@ public final class TypedTables implements TableStore {
   }
 
   @Override
+  public void verify() {
+    bytes.verify();
+  }
+
+  @Override
   public void restore(Path checkpoint) {
     requireIdle();
     bytes.restore(checkpoint);

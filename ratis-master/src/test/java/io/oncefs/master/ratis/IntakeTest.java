@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -178,6 +179,21 @@ class IntakeTest {
     assertEquals(InstallSnapshotResult.SUCCESS, installed.get().getResult());
     assertAcknowledges(11, successor.send(3, entry(2, 10), entry(2, 11)));
     assertEquals(2, follower.status().voters());
+  }
+
+  @Test
+  void aTermThatCouldNotBeStoredAtFirstIsStoredWithTheNextEntry() throws Exception {
+    storeBoth();
+    Path current = follower.raftGroup().resolve("current");
+    Files.createDirectories(current.resolve("raft-meta.tmp").resolve("in the way"));
+    assertThrows(ExecutionException.class, successor.askForVote(2, SECOND, false)::get);
+    DurableFiles.deleteTree(current.resolve("raft-meta.tmp"));
+    assertAcknowledges(2, successor.send(2, SECOND, entry(2, 2)));
+    follower.kill();
+    follower.start();
+    try (PlayedPeer rival = new PlayedPeer(quorum.nodes().get(1), follower)) {
+      assertFalse(rival.askForVote(2, entry(2, 2), false).get().getServerReply().getSuccess());
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.oncefs.master.ratis;
 
 import static io.oncefs.master.ratis.TestQuorum.until;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.master.log.LogStatus.Role;
@@ -123,6 +124,26 @@ class LeadingTest {
       second.start();
       quorum.submit("after");
       quorum.untilAllHold(List.of("before", "after"));
+    }
+  }
+
+  @Test
+  void whoWasElectedGoesOnLeadingWhenItsVotersAreReplaced() throws Exception {
+    try (TestQuorum quorum = of(3)) {
+      TestNode leader = quorum.leader();
+      List<TestNode> former = quorum.followers();
+      for (TestNode each : former) {
+        leader.log().changeVoters(Set.of(each.member.id()), List.of()).get();
+        each.kill();
+      }
+      for (TestNode each : former) {
+        TestNode next = each.successor(directory.resolve("after-" + each.member.id()));
+        quorum.put(next, each);
+        next.start();
+        Voter joining = new Voter(next.member.id(), next.member.address());
+        leader.log().changeVoters(Set.of(), List.of(joining)).get();
+      }
+      assertEquals(List.of(), leader.faults);
     }
   }
 

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,6 +198,32 @@ class ReplacementTest {
       quorum.untilAllHold(commands);
       assertEquals(List.of(), absent.faults);
       assertEquals(quorum.leader().commands(), absent.commands());
+    }
+  }
+
+  @Test
+  void aLeaderWhoseTablesHaveABadBlockEndsInsteadOfHandingThemOn() throws Exception {
+    SnapshotPolicy onDemand = new SnapshotPolicy(1_000_000, 10);
+    try (TestQuorum quorum =
+        TestQuorum.start(3, directory, config -> purging(config).withSnapshots(onDemand))) {
+      TestNode absent = quorum.followers().get(0);
+      absent.kill();
+      submit(quorum, 100);
+      TestNode leader = quorum.leader();
+      leader.log().triggerSnapshot().get();
+      until(() -> leader.division().getRaftLog().getStartIndex() > 10);
+      try (Stream<Path> files = Files.walk(leader.directory().resolve("tables"))) {
+        for (Path each : files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+          byte[] bytes = Files.readAllBytes(each);
+          bytes[20] ^= 1;
+          Files.write(each, bytes);
+        }
+      }
+      absent.start();
+      until(() -> !leader.faults.isEmpty());
+      leader.kill();
+      quorum.untilAllHold(commands);
+      assertEquals(List.of(), absent.faults);
     }
   }
 

@@ -79,6 +79,11 @@ final class MemoryStore implements ByteStore {
   }
 
   @Override
+  public void verify() {
+    // It has no files.
+  }
+
+  @Override
   public void restore(Path checkpoint) {
     Rows restored = new Rows();
     AppliedPosition position;

@@ -64,13 +64,12 @@ final class RocksDatabase {
     }
   }
 
-  /** Reads every block of a database that nobody has open. */
-  static void verify(Path directory, RocksMemory memory) throws RocksDBException {
-    RocksDatabase opened = open(directory, memory);
+  /** Reads every block of its table files. */
+  void verifyAndRelease() throws RocksDBException {
     try {
-      opened.database.verifyChecksum();
+      database.verifyChecksum();
     } finally {
-      opened.release();
+      release();
     }
   }
 

@@ -99,8 +99,12 @@ final class RocksStore implements ByteStore {
   }
 
   @Override
-  public synchronized ByteView view() {
-    return new RocksView(current.retained());
+  public ByteView view() {
+    return new RocksView(retained());
+  }
+
+  private synchronized RocksDatabase retained() {
+    return current.retained();
   }
 
   @Override
@@ -117,13 +121,23 @@ final class RocksStore implements ByteStore {
   }
 
   @Override
+  public void verify() {
+    RocksDatabase database = retained();
+    try {
+      database.verifyAndRelease();
+    } catch (RocksDBException e) {
+      throw database.unreadable(e);
+    }
+  }
+
+  @Override
   public void restore(Path checkpoint) {
     try {
       Path prepared = generations.prepare();
       Files.createDirectory(prepared);
       CheckpointCopy.copy(checkpoint, prepared);
-      // Before it counts: a damaged one leaves the tables as they are, and is not handed on.
-      RocksDatabase.verify(prepared, memory);
+      // Before it counts: a damaged one leaves the tables as they are.
+      RocksDatabase.open(prepared, memory).verifyAndRelease();
       RocksDatabase next = RocksDatabase.open(generations.publish(prepared), memory);
       replaceBy(next);
     } catch (IOException | RocksDBException e) {

@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * The steps from one position to the next, as a row that RocksDB adds up: key {@code 00 "steps"}.
- * The last position says nothing of what is before it. RocksDB takes the end of any of its logs,
- * and of its manifest, for one that a crash has torn, also if later files go on from there: then
- * the steps do not reach the position.
+ * Their sum is the position, unless entries in the middle are missing. RocksDB itself would not
+ * tell: it takes a cut in any of its logs, or in its manifest, for the end that a crash has torn,
+ * also if later files go on.
  */
 final class StoredSteps {
   static final byte[] KEY = "\0steps".getBytes(StandardCharsets.US_ASCII);

@@ -12,7 +12,6 @@ import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
-import io.oncefs.protocol.ChunkRequest.CloseWriter;
 import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.runtime.Timer;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * complete on the loop, with {@link io.oncefs.client.session.OperationFailed} if not well.
  */
 public final class AppendSession {
-  private static final long CLOSE_TIMEOUT_NANOS = 1_000_000_000L;
-
   private final ClientContext context;
   private final FileTail tails;
   private final WriterId writer;
@@ -170,14 +167,7 @@ public final class AppendSession {
     step();
     flushes.end(each -> leftOpen(each, failure));
     if (clean && tail != null && !writer.isNamed() && session.lastRecorded() > 0) {
-      CompletableFuture<Void> goodbye = new CompletableFuture<>();
-      context.call(
-          tail.primary(),
-          new CloseWriter(tail.chunk(), writer, session.epoch()),
-          CLOSE_TIMEOUT_NANOS,
-          reply -> goodbye.complete(null),
-          (noAnswer, detail) -> goodbye.complete(null));
-      return goodbye;
+      return Goodbye.say(context, tail, writer, session.epoch());
     }
     return turnReturned;
   }
@@ -363,7 +353,7 @@ public final class AppendSession {
       context.call(
           effect.to(),
           effect.turn(),
-          CLOSE_TIMEOUT_NANOS,
+          Goodbye.PATIENCE_NANOS,
           reply -> returned.complete(null),
           (noAnswer, detail) -> returned.complete(null));
     }

@@ -68,33 +68,41 @@ final class ChunkRecords {
     }
   }
 
+  /**
+   * A primary that has left a turn to a writer may not know of that one's last append, and tells no
+   * length until it does. One that was restarted may not know all that was committed, and refuses
+   * to. So it is asked for the length before, and after.
+   */
   private void askPrimary(ChunkInfo chunk) {
-    context.when(
-        OpenChunkAsk.ask(context, chunk, question, FoundRecords.class, deadlineNanos),
-        found -> {
-          if (found.reply() == null) {
-            ask(found.chunk());
-          } else {
-            confirm(found, found.reply().sealed());
-          }
-        },
-        this::fail);
+    afterLength(
+        chunk,
+        () ->
+            context.when(
+                OpenChunkAsk.ask(context, chunk, question, FoundRecords.class, deadlineNanos),
+                this::onPrimarys,
+                this::fail));
   }
 
-  /** A restarted primary may not know all that was committed, and refuses this. */
-  private void confirm(Answered<FoundRecords> found, boolean sealed) {
-    if (sealed) {
+  private void onPrimarys(Answered<FoundRecords> found) {
+    if (found.reply() == null) {
+      ask(found.chunk());
+    } else if (found.reply().sealed()) {
       answer.complete(found);
-      return;
+    } else {
+      afterLength(found.chunk(), () -> answer.complete(found));
     }
-    CommittedLength stillPrimary = new CommittedLength(question.chunk());
+  }
+
+  /** If the chunk is sealed instead, its replicas are asked. */
+  private void afterLength(ChunkInfo chunk, Runnable next) {
+    CommittedLength length = new CommittedLength(question.chunk());
     context.when(
-        OpenChunkAsk.ask(context, found.chunk(), stillPrimary, CommittedTo.class, deadlineNanos),
-        confirmed -> {
-          if (confirmed.reply() == null) {
-            ask(confirmed.chunk());
+        OpenChunkAsk.ask(context, chunk, length, CommittedTo.class, deadlineNanos),
+        told -> {
+          if (told.reply() == null) {
+            ask(told.chunk());
           } else {
-            answer.complete(found);
+            next.run();
           }
         },
         this::fail);

@@ -519,6 +519,38 @@ class AppendSessionTest {
   }
 
   @Test
+  void whatWasAcknowledgedInATurnIsFoundAlsoBehindAnotherSearch() {
+    AppendSession appender = world.named("w");
+    world.await(numbered(appender, 10));
+    world.await(numbered(appender, 20));
+    world.cluster.moveOn();
+    world.await(numbered(appender, 30));
+    world.awaitFailure(Failure.Kind.OUT_OF_SEQUENCE, numbered(appender, 15));
+    Appended first = world.await(numbered(appender, 40));
+    world.cluster.tail().unheardSequence = 40;
+    var unused = numbered(appender, 15);
+    assertEquals(first.offset(), world.await(numbered(appender, 40)).offset());
+  }
+
+  private static CompletableFuture<Appended> numbered(AppendSession appender, long sequence) {
+    return appender.append(sequence, World.bytes("r" + sequence), AppendRecord.ANY_LENGTH);
+  }
+
+  @Test
+  void aGoodbyeFollowsTheTail() {
+    AppendSession closed = world.random();
+    AppendSession open = world.random();
+    world.await(closed.append(World.bytes("a")));
+    world.await(open.append(World.bytes("b")));
+    world.cluster.moveOn();
+    world.client.close(closed);
+    world.runMillis(100);
+    assertEquals(Set.of(closed.writer()), world.cluster.goodbyes);
+    world.await(world.client.end());
+    assertEquals(Set.of(closed.writer(), open.writer()), world.cluster.goodbyes);
+  }
+
+  @Test
   void closingLeavesWhatIsUnderWayUnknown() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));

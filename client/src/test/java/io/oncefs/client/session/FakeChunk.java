@@ -45,6 +45,9 @@ final class FakeChunk {
   /** Whether its primary refuses everything, as one that fenced itself or restarted does. */
   boolean refusing;
 
+  /** Acknowledged in a turn: the primary does not find it until it has told a length. */
+  long unheardSequence;
+
   FakeChunk(ChunkDescription description) {
     this.description = description;
   }

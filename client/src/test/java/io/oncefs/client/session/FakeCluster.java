@@ -262,6 +262,9 @@ public final class FakeCluster {
       return primary.open(chunk, open);
     }
     if (request instanceof ChunkRequest.CloseWriter close) {
+      if (chunk.sealedAt != null) {
+        return FakePrimary.refused(Code.NOT_TAIL, 0);
+      }
       goodbyes.add(close.writer());
       return new Done();
     }
@@ -270,6 +273,7 @@ public final class FakeCluster {
       return new Done();
     }
     if (request instanceof ChunkRequest.CommittedLength) {
+      chunk.unheardSequence = 0;
       return chunk.refusing
           ? FakePrimary.refused(Code.NOT_HERE, 0)
           : new CommittedTo(chunk.bytes.size());
@@ -292,6 +296,7 @@ public final class FakeCluster {
         chunk.records.getOrDefault(find.writer(), new TreeMap<>()).values().stream()
             .filter(each -> each.epoch().compareTo(find.latest()) <= 0)
             .map(FakeChunk.Recorded::result)
+            .filter(each -> each.sequence() != chunk.unheardSequence)
             .filter(each -> each.sequence() >= find.fromSequence())
             .filter(each -> each.sequence() <= find.toSequence())
             .toList();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -45,20 +46,25 @@ class LeadingTest {
   void followersCountAgainAfterTheirSendersHaveFailed() throws Exception {
     try (TestQuorum quorum = of(3)) {
       quorum.submit("before");
+      AtomicInteger due = new AtomicInteger();
       Set<Object> failed = ConcurrentHashMap.newKeySet();
       CodeInjectionForTesting.put(
           SENDS,
           (self, other, sent) -> {
             if (sent[0] instanceof AppendEntriesRequestProto request
-                && failed.size() < 2
+                && failed.size() < due.get()
                 && failed.add(request.getServerRequest().getReplyId())) {
               throw new IllegalStateException("an entry was purged just now");
             }
             return false;
           });
-      until(() -> failed.size() == 2);
-      // What is submitted while a leader resigns is of unknown outcome.
-      await().ignoreExceptions().untilAsserted(() -> quorum.submit("after"));
+      // One after the other: a leader that misses both at once steps down anyway.
+      while (due.incrementAndGet() <= 2) {
+        until(() -> failed.size() == due.get());
+        // What is submitted while a leader resigns is of unknown outcome.
+        await().ignoreExceptions().untilAsserted(() -> quorum.submit("after"));
+        until(() -> quorum.leader().status().votersResponsive() == 3);
+      }
     }
   }
 

@@ -76,6 +76,7 @@ public final class Failover {
     MetadataProbe metadata = new MetadataProbe(fs, clock, path + "-names").start();
     Duration longestChange;
     try (Appender appender = fs.appender(path).open()) {
+      begin();
       long sent = load(appender, 1, before);
       Thread striking = Threads.start("bench-strike", () -> strike(strike, metadata));
       load(appender, sent, after);
@@ -104,13 +105,16 @@ public final class Failover {
         anomalies);
   }
 
+  private synchronized void begin() {
+    lastNanos = clock.nanos();
+  }
+
   /** While appends go on. */
   private void strike(Strike strike, MetadataProbe metadata) {
     try {
       ServerProcess found = strike.victim().find();
       synchronized (this) {
         struck = true;
-        lastNanos = clock.nanos();
       }
       metadata.count();
       strike.harm().to(found);

@@ -70,7 +70,12 @@ public final class ManyServers {
     Sample after = processes.sample();
     int surveyed = crowd.surveyed();
     double millis = after.secondsSince(before) * 1e3 * servers / Math.max(1, surveyed);
-    return Figures.ofPause(key("census"), millis, before, after, Map.of("surveyed", surveyed));
+    return Figures.ofPause(
+        key("census"),
+        millis,
+        before,
+        after,
+        Map.of("surveyed", surveyed, "extrapolated", surveyed < servers));
   }
 
   /** Reports alone, and beside work of clients. */

@@ -24,6 +24,11 @@ import java.util.regex.Pattern;
 public final class Rivals {
   private static final Pattern THREADS = Pattern.compile("(\\d+) threads");
   private static final Pattern KIBIBYTES = Pattern.compile("(\\d+) KiB");
+  private static final Pattern FILES = Pattern.compile("(\\d+) files");
+
+  /** Peers and variants that acknowledge before all replicas have synced, or any. */
+  private static final Pattern NOT_ON_EVERY_DISK =
+      Pattern.compile("hflush|default|aq2|isr2|^ratis");
 
   /** One system's figure. */
   public record Rival(String name, double value, boolean durable) {}
@@ -52,7 +57,8 @@ public final class Rivals {
   /**
    * The best at this work.
    *
-   * @param durableOnly whether it must have been on disk when it was acknowledged
+   * @param durableOnly whether it must have been on the disk of every replica when it was
+   *     acknowledged
    */
   public Optional<Rival> best(Figures of, boolean durableOnly) {
     Comparator<Rival> ascending = Comparator.comparingDouble(Rival::value);
@@ -81,18 +87,15 @@ public final class Rivals {
       return;
     }
     String name = fields.getOrDefault("peer", "?") + " " + variant;
-    boolean durable = !variant.startsWith("hflush") && !variant.startsWith("default");
+    boolean durable = !NOT_ON_EVERY_DISK.matcher(name).find();
     switch (fields.getOrDefault("wl", "")) {
-      case "W1" -> {
-        if (work.contains(" one ")) {
-          String key = "append " + fields.get("size") + " x" + fields.get("outstanding");
-          add(key, new Rival(name, number(fields, "recs_s"), durable));
-        }
-      }
+      case "W1" -> add(appendKey(work, fields), new Rival(name, number(fields, "recs_s"), durable));
       case "W2" -> add("write", new Rival(name, number(fields, "MB_s"), durable));
       case "W3" -> addRead(work, name, fields);
       case "W4" -> add(metadataKey(work), new Rival(name, number(fields, "ops_s"), true));
-      case "W5" -> add(failoverKey(work), new Rival(name, number(fields, "gap_ms"), durable));
+      case "W5" ->
+          failoverKeys(work)
+              .forEach(key -> add(key, new Rival(name, number(fields, "gap_ms"), durable)));
       default -> {}
     }
   }
@@ -117,9 +120,21 @@ public final class Rivals {
     return verb.startsWith("stat") ? "stat" + threads : "list 1000" + threads;
   }
 
-  /** Whoever leads, of a log or of a part of it, is held against the leading master. */
-  private static String failoverKey(String work) {
-    return work.contains("leader") ? "failover leader" : "failover replica";
+  /** Empty for work that is no workload here. */
+  private static String appendKey(String work, Map<String, String> fields) {
+    String key = "append " + fields.get("size") + " x" + fields.get("outstanding");
+    if (work.contains(" one ")) {
+      return key;
+    }
+    return FILES.matcher(work).find() ? key + " files " + found(FILES, work) : "";
+  }
+
+  /** Who leads a partition does a primary's work; a server among equals is held against both. */
+  private static List<String> failoverKeys(String work) {
+    if (work.contains("leader")) {
+      return List.of(work.contains("partition") ? "failover primary" : "failover leader");
+    }
+    return List.of("failover replica", "failover primary");
   }
 
   private static String found(Pattern pattern, String text) {

@@ -102,6 +102,7 @@ class RivalsTest {
 
   @Test
   void eachKindOfWorkIsFound() {
+    assertTrue(best("append 1024 x16 files 16", Figures.PER_SECOND, true).isPresent());
     assertEquals(132, best("write", Figures.MEGABYTES, true).orElseThrow().value());
     assertEquals(466, best("read cold", Figures.MEGABYTES, true).orElseThrow().value());
     assertEquals(
@@ -112,8 +113,14 @@ class RivalsTest {
 
   @Test
   void aShorterPauseIsBetter() {
-    assertEquals(59.3, best("failover replica", Figures.MILLIS, true).orElseThrow().value());
-    assertEquals(372, best("failover leader", Figures.MILLIS, true).orElseThrow().value());
+    assertEquals(59.3, best("failover replica", Figures.MILLIS, false).orElseThrow().value());
+    assertEquals(372, best("failover leader", Figures.MILLIS, false).orElseThrow().value());
+  }
+
+  @Test
+  void whoWaitsForTwoOfThreeIsNotDurable() {
+    assertEquals(183, best("failover primary", Figures.MILLIS, true).orElseThrow().value());
+    assertTrue(best("failover leader", Figures.MILLIS, true).isEmpty());
   }
 
   @Test

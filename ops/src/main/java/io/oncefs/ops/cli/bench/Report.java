@@ -47,7 +47,9 @@ final class Report {
   @Option(
       names = "--vs",
       paramLabel = "FILE",
-      description = "Compare with these results: of the peers' harness, or an earlier --results.")
+      description =
+          "Have the table compare with these results: of the peers' harness, or an earlier"
+              + " --results.")
   void versus(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw refusal("--vs is a file that can be read, not " + file);

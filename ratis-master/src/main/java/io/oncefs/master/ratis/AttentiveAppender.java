@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends a leader's log to one follower: at its {@link FollowerPace}, and a snapshot only while it
- * answers. If it fails, the leader resigns.
+ * answers.
  *
  * <p>Ratis begins a snapshot also for a follower that is down, and does not notice that the call
  * has failed: it waits for room to send more, eight request timeouts long. A master that came back
@@ -58,20 +58,19 @@ final class AttentiveAppender extends GrpcLogAppender {
   }
 
   /**
-   * Ratis replaces a sender that fails, and goes on counting what the former was told: its follower
-   * would never be part of a majority again. A new leadership counts anew.
+   * Ratis replaces a voter's sender that fails. That of one who joins it only takes away, and then
+   * finds that nobody lags: it would be let in as it is, and be sent nothing.
    */
   @Override
-  public void run() {
+  public void run() throws IOException {
     try {
       super.run();
     } catch (IOException | RuntimeException | Error failed) {
-      if (isRunning()) {
-        LOG.warn("{} has failed", this, failed);
-        node.resign().accept("it can send nothing more to " + getFollowerId());
-      } else {
-        LOG.debug("{} was stopped", this, failed);
+      if (!isRunning() || getServer().getRaftConf().getPeer(getFollowerId()) != null) {
+        throw failed;
       }
+      LOG.warn("{} has failed", this, failed);
+      node.resign().accept("it can send nothing more to " + getFollowerId() + ", who is joining");
     }
   }
 

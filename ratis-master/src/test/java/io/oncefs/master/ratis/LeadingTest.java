@@ -1,20 +1,22 @@
 package io.oncefs.master.ratis;
 
+import static io.oncefs.master.ratis.TestQuorum.failureOf;
 import static io.oncefs.master.ratis.TestQuorum.until;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.master.log.LogStatus.Role;
+import io.oncefs.master.log.NodeId;
+import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -26,7 +28,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Real quorums in which Ratis as it is would stop for good, or have a leader nobody elected. */
+/**
+ * Real quorums in which Ratis as it is would stop for good, or have a leader or a voter that is
+ * none.
+ */
 @Timeout(60)
 class LeadingTest {
   private static final String SENDS = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
@@ -43,28 +48,34 @@ class LeadingTest {
   }
 
   @Test
-  void followersCountAgainAfterTheirSendersHaveFailed() throws Exception {
+  void whoseSenderHasFailedIsNotLetInAsItIs() throws Exception {
     try (TestQuorum quorum = of(3)) {
       quorum.submit("before");
-      AtomicInteger due = new AtomicInteger();
-      Set<Object> failed = ConcurrentHashMap.newKeySet();
+      TestNode lost = quorum.followers().get(0);
+      lost.kill();
+      TestNode joiner = lost.successor(directory.resolve("new"));
+      quorum.put(joiner, lost);
+      joiner.start();
+      AtomicBoolean failed = new AtomicBoolean();
       CodeInjectionForTesting.put(
           SENDS,
           (self, other, sent) -> {
             if (sent[0] instanceof AppendEntriesRequestProto request
-                && failed.size() < due.get()
-                && failed.add(request.getServerRequest().getReplyId())) {
+                && request
+                    .getServerRequest()
+                    .getReplyId()
+                    .equals(joiner.member.peer().getId().toByteString())
+                && !failed.getAndSet(true)) {
               throw new IllegalStateException("an entry was purged just now");
             }
             return false;
           });
-      // One after the other: a leader that misses both at once steps down anyway.
-      while (due.incrementAndGet() <= 2) {
-        until(() -> failed.size() == due.get());
-        // What is submitted while a leader resigns is of unknown outcome.
-        await().ignoreExceptions().untilAsserted(() -> quorum.submit("after"));
-        until(() -> quorum.leader().status().votersResponsive() == 3);
-      }
+      Set<NodeId> leaving = Set.of(lost.member.id());
+      List<Voter> joining = List.of(new Voter(joiner.member.id(), joiner.member.address()));
+      assertInstanceOf(
+          NotLeader.class, failureOf(quorum.leader().log().changeVoters(leaving, joining)));
+      quorum.leader().log().changeVoters(leaving, joining).get();
+      quorum.untilAllHold(List.of("before"));
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Tells a file that nothing more comes of a random-id writer, which it then forgets after an hour
  * instead of a week. Others may have filled the chunk that the writer knows: the goodbye follows
- * the tail, but opens and seals nothing, and is given up after a second.
+ * the tail, but asks the masters for no change, and is given up after a second.
  */
 final class Goodbye {
   static final long PATIENCE_NANOS = 1_000_000_000L;

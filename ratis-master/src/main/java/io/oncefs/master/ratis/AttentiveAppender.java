@@ -31,7 +31,7 @@ final class AttentiveAppender extends GrpcLogAppender {
    * What a sender asks of its node.
    *
    * @param resign ends the leadership; is told why
-   * @param maySendSnapshot may take seconds
+   * @param maySendSnapshot is asked again and again until it does
    */
   record Node(Consumer<String> resign, BooleanSupplier maySendSnapshot) {}
 
@@ -58,19 +58,19 @@ final class AttentiveAppender extends GrpcLogAppender {
   }
 
   /**
-   * Ratis replaces a voter's sender that fails. That of one who joins it only takes away, and then
-   * finds that nobody lags: it would be let in as it is, and be sent nothing.
+   * Ratis does not get over a sender that fails. It would let in one who joins as it is, and send
+   * it nothing; and it would take a voter for one who joins. A new leadership begins anew.
    */
   @Override
   public void run() throws IOException {
     try {
       super.run();
     } catch (IOException | RuntimeException | Error failed) {
-      if (!isRunning() || getServer().getRaftConf().getPeer(getFollowerId()) != null) {
+      if (!isRunning()) {
         throw failed;
       }
       LOG.warn("{} has failed", this, failed);
-      node.resign().accept("it can send nothing more to " + getFollowerId() + ", who is joining");
+      node.resign().accept("it can send nothing more to " + getFollowerId());
     }
   }
 

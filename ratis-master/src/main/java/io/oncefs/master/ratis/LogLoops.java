@@ -11,15 +11,21 @@ import io.oncefs.runtime.Host;
  * @param answers completes what callers wait for: Ratis' threads hold locks that a caller's next
  *     call may need
  * @param closing closes Ratis, which may make its caller wait without a bound
+ * @param checks reads all tables, which takes seconds
  * @param leadership tells listeners, who may take their time
  */
 record LogLoops(
-    EventLoop calls, EventLoop answers, EventLoop closing, LeadershipEvents leadership) {
+    EventLoop calls,
+    EventLoop answers,
+    EventLoop closing,
+    EventLoop checks,
+    LeadershipEvents leadership) {
   static LogLoops of(Host host, NodeId self) {
     return new LogLoops(
         host.newLoop("log-calls-" + self),
         host.newLoop("log-answers-" + self),
         host.newLoop("log-closing-" + self),
+        host.newLoop("log-checks-" + self),
         new LeadershipEvents(host.newLoop("leadership-" + self)));
   }
 
@@ -28,6 +34,7 @@ record LogLoops(
     calls.close();
     answers.execute(answers::close);
     closing.close();
+    checks.close();
     leadership.close();
   }
 }

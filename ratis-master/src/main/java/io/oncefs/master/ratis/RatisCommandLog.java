@@ -147,13 +147,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   /** Intake and election need the server that is built with these. */
   private ProvenFactory.Parts transportParts(
       ProvenReads provenReads, Ballots ballots, Clock clock) {
-    SoundTables sound = new SoundTables(tables, clock, faults);
+    SoundTables sound = new SoundTables(tables::verify, loops.checks(), clock, faults::fatal);
     return new ProvenFactory.Parts(
         provenReads,
         () -> intake,
         ballots,
         () -> election.requireWon(),
-        new AttentiveAppender.Node(this::resign, sound::check),
+        new AttentiveAppender.Node(this::resign, sound::areSound),
         succession::suspect);
   }
 

@@ -1,41 +1,70 @@
 package io.oncefs.master.ratis;
 
-import io.oncefs.master.tables.TableStore;
-import io.oncefs.master.tables.TableStoreException;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.FaultHandler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the tables before a snapshot is sent, which shares their files. Who gets one has given up
  * its log by the time it finds a bad block; so would each master that replaces it.
  */
 final class SoundTables {
-  /** A check takes seconds, in which a follower hears nothing: not again for each attempt. */
+  /** A check takes seconds: not again for each attempt. */
   private static final long GOOD_FOR_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final TableStore tables;
-  private final Clock clock;
-  private final RaftFaults faults;
-  private long goodUntil;
+  /** Then the sender has a heartbeat to send. */
+  private static final long WAIT_MILLIS = 50;
 
-  SoundTables(TableStore tables, Clock clock, RaftFaults faults) {
-    this.tables = tables;
+  private final Runnable verify;
+  private final Executor thread;
+  private final Clock clock;
+  private final FaultHandler faults;
+
+  /** When the last one ended well. */
+  private @Nullable CompletableFuture<Long> check;
+
+  /**
+   * @param verify throws if they cannot be read
+   * @param thread has nothing else to do
+   */
+  SoundTables(Runnable verify, Executor thread, Clock clock, FaultHandler faults) {
+    this.verify = verify;
+    this.thread = thread;
     this.clock = clock;
     this.faults = faults;
-    this.goodUntil = clock.nanos();
   }
 
-  /** If they are not, the node ends. */
-  synchronized boolean check() {
+  /** Whether that is known, after a moment at most. If they are found not to be, the node ends. */
+  boolean areSound() {
     try {
-      if (clock.nanos() - goodUntil >= 0) {
-        tables.verify();
-        goodUntil = clock.nanos() + GOOD_FOR_NANOS;
-      }
+      current().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
       return true;
-    } catch (TableStoreException damaged) {
-      faults.fatal("no snapshot of these tables may be sent", damaged);
+    } catch (ExecutionException unreadable) {
+      faults.fatal("no snapshot of these tables may be sent", unreadable);
+      return false;
+    } catch (TimeoutException underWay) {
+      return false;
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
       return false;
     }
+  }
+
+  private synchronized CompletableFuture<Long> current() {
+    if (check == null || isTooOld(check)) {
+      check = CompletableFuture.runAsync(verify, thread).thenApply(done -> clock.nanos());
+    }
+    return check;
+  }
+
+  private boolean isTooOld(CompletableFuture<Long> last) {
+    return last.isDone()
+        && !last.isCompletedExceptionally()
+        && clock.nanos() - last.join() >= GOOD_FOR_NANOS;
   }
 }

@@ -13,11 +13,12 @@ import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.UnaryOperator;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -36,15 +37,21 @@ import org.junit.platform.commons.support.ReflectionSupport;
 class LeadingTest {
   private static final String SENDS = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 
+  /** A busy machine is not to bring elections of its own. */
+  private static final RaftTiming CALM =
+      new RaftTiming(Duration.ofMillis(900), Duration.ofMillis(1_500), Duration.ofSeconds(3));
+
   @TempDir private Path directory;
+  private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
   @AfterEach
   void removeFaults() {
+    over.complete(true);
     CodeInjectionForTesting.remove(SENDS);
   }
 
   private TestQuorum of(int size) throws Exception {
-    return TestQuorum.start(size, directory, UnaryOperator.identity());
+    return TestQuorum.start(size, directory, config -> config.withTiming(CALM));
   }
 
   @Test
@@ -86,7 +93,7 @@ class LeadingTest {
             TestQuorum.formatted(
                 3,
                 directory,
-                config -> first.getAndSet(false) ? config : config.withTiming(TestQuorum.PATIENT));
+                config -> config.withTiming(first.getAndSet(false) ? CALM : TestQuorum.PATIENT));
         HeldLog disk = new HeldLog(quorum.nodes().get(0))) {
       TestNode stuck = quorum.nodes().get(0);
       quorum.nodes().get(1).start();
@@ -94,7 +101,7 @@ class LeadingTest {
       until(() -> stuck.status().role() == Role.LEADER);
       long term = stuck.status().term();
       await()
-          .during(TestQuorum.TIMING.stuckDisk().multipliedBy(2))
+          .during(CALM.stuckDisk().plusSeconds(1))
           .until(() -> stuck.status().role() == Role.LEADER && stuck.status().term() == term);
 
       quorum.nodes().get(2).start();
@@ -175,11 +182,14 @@ class LeadingTest {
         call(division, "changeToCandidate", true);
         until(() -> hasWonAndWaits(late));
         quorum.killAll(quorum.others(late).toList()).get();
+        // The later election is still under way when the winner of the earlier one goes on.
+        CodeInjectionForTesting.put(SENDS, (self, other, sent) -> over.join());
         long term = division.getInfo().getCurrentTerm();
         call(division, "changeToFollowerAndPersistMetadata", term + 1, false, "a later term");
         call(division, "changeToCandidate", true);
       }
       until(() -> !late.faults.isEmpty());
+      over.complete(true);
       assertTrue(late.faults.get(0).contains("no majority has voted"), late.faults::toString);
     }
   }

@@ -35,7 +35,7 @@ final class TestQuorum implements AutoCloseable {
   static final PeerCalls NOBODY =
       (node, address, answer, silence) -> silence.accept(Silence.NO_ANSWER);
 
-  static final RaftTiming TIMING =
+  private static final RaftTiming TIMING =
       new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(2));
 
   /** For a node that is not to stand while a test runs. */

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,6 +34,13 @@ final class Footprint {
   private static final int DEPTH_MAX = 16;
 
   private static final Footprint TEXT = new Footprint(0, TEXT_BYTES);
+
+  /** Of a number in a list, which can be one byte: the list is copied as it grows. */
+  private static final int NUMBER_BYTES = 20;
+
+  private static final Footprint NUMBER = new Footprint(NUMBER_BYTES, 0);
+  private static final Footprint PACKED = new Footprint(0, NUMBER_BYTES);
+  private static final int VARINT = 0;
   private static final int LENGTH_DELIMITED = 2;
   private static final int TYPE_BITS = 3;
 
@@ -58,17 +66,22 @@ final class Footprint {
       known.put(type, footprint);
       for (FieldDescriptor field : type.getFields()) {
         switch (field.getJavaType()) {
-          case MESSAGE -> footprint.put(field, of(field.getMessageType(), known));
-          case STRING -> footprint.put(field, TEXT);
-          default -> {}
+          case MESSAGE -> footprint.put(field, LENGTH_DELIMITED, of(field.getMessageType(), known));
+          case STRING -> footprint.put(field, LENGTH_DELIMITED, TEXT);
+          default -> {
+            if (field.isPackable()) {
+              footprint.put(field, LENGTH_DELIMITED, PACKED);
+              footprint.put(field, VARINT, NUMBER);
+            }
+          }
         }
       }
     }
     return footprint;
   }
 
-  private void put(FieldDescriptor field, Footprint footprint) {
-    int tag = field.getNumber() << TYPE_BITS | LENGTH_DELIMITED;
+  private void put(FieldDescriptor field, int wireType, Footprint footprint) {
+    int tag = field.getNumber() << TYPE_BITS | wireType;
     if (tag >= fields.length) {
       fields = Arrays.copyOf(fields, tag + 1);
     }
@@ -99,7 +112,8 @@ final class Footprint {
     long sum = 0;
     for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
       Footprint field = tag > 0 && tag < fields.length ? fields[tag] : null;
-      if (field == null) {
+      if (field == null || WireFormat.getTagWireType(tag) == VARINT) {
+        sum += field == null ? 0 : field.bytes;
         message.skipField(tag);
         continue;
       }

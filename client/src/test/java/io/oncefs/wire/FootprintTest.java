@@ -10,10 +10,14 @@ import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.oncefs.wire.proto.AppendRequest;
 import io.oncefs.wire.proto.ChunkCall;
+import io.oncefs.wire.proto.ExpungeRequest;
 import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.StatRequest;
 import java.io.IOException;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages that would take many times their bytes once they are read. */
 class FootprintTest {
@@ -53,6 +57,25 @@ class FootprintTest {
     Field append =
         Field.newBuilder().addLengthDelimited(empties(AppendRequest.RECORDS_FIELD_NUMBER)).build();
     assertNotRead(with(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void millionsOfSmallNumbersAreNotRead(boolean packed) {
+    int number = ExpungeRequest.DELETIONS_FIELD_NUMBER;
+    // Each is the tag of such a number as well as a number.
+    byte[] numbers = new byte[8 * MANY];
+    Arrays.fill(numbers, (byte) (number << 3));
+    ByteString all = ByteString.copyFrom(numbers);
+    ByteString expunge = packed ? field(number, all) : all;
+    byte[] call = field(MasterCall.EXPUNGE_FIELD_NUMBER, expunge).toByteArray();
+    assertThrows(
+        MalformedMessage.class, () -> Footprint.of(MasterCall.getDescriptor()).check(call));
+  }
+
+  private static ByteString field(int number, ByteString bytes) {
+    Field field = Field.newBuilder().addLengthDelimited(bytes).build();
+    return UnknownFieldSet.newBuilder().addField(number, field).build().toByteString();
   }
 
   @Test

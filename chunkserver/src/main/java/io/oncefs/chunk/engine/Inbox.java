@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What waits for a shard, from any thread and without locks. Requests count against bounds until
- * they are answered: those of clients, those of other primaries, and questions, each against their
- * own. What brings trouble to an end (fences, seals, votes, timers) is always taken.
+ * they are answered: those of clients, of turns, of other primaries, and questions, each against
+ * their own. What brings trouble to an end (fences, seals, votes, timers) is always taken.
  */
 final class Inbox {
   private static final int REQUEST_BYTES = 256;
@@ -32,6 +32,7 @@ final class Inbox {
   private final Queue<ShardEvent> events = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
   private final QueueBounds clients;
+  private final QueueBounds turns;
   private final QueueBounds primaries;
 
   /** Who only asks: how long a chunk is, who writes to it. */
@@ -48,6 +49,7 @@ final class Inbox {
    */
   Inbox(EngineSettings settings, Clock clock, EngineMeter meter, Runnable wake, Runnable attend) {
     this.clients = new QueueBounds(settings.queueBytes(), settings.queueRequests());
+    this.turns = new QueueBounds(settings.queueBytes(), settings.queueRequests());
     this.primaries = new QueueBounds(settings.queueBytes() * 2, settings.queueRequests() * 2);
     this.others = new QueueBounds(settings.queueBytes(), settings.queueRequests());
     this.clock = clock;
@@ -60,7 +62,7 @@ final class Inbox {
   void request(ChunkRequest request, Consumer<ChunkReply> answer) {
     Consumer<ChunkReply> counted = answer;
     if (request.lane() == ChunkRequest.Lane.APPEND) {
-      counted = bounded(clients, request, clock.nanos(), answer);
+      counted = bounded(isOfTurn(request) ? turns : clients, request, clock.nanos(), answer);
     } else if (request.lane() == ChunkRequest.Lane.REPLICATE) {
       counted = bounded(primaries, request, 0, answer);
     } else if (!(request instanceof Fence || request instanceof Sealed)) {
@@ -97,9 +99,7 @@ final class Inbox {
   private @Nullable Consumer<ChunkReply> bounded(
       QueueBounds bounds, ChunkRequest request, long sinceNanos, Consumer<ChunkReply> answer) {
     long bytes = bytesOf(request);
-    if (isOfTurn(request)) {
-      bounds.takeAnyway(bytes);
-    } else if (!bounds.take(bytes)) {
+    if (!bounds.take(bytes)) {
       return null;
     }
     boolean appends = request instanceof Append;
@@ -165,10 +165,10 @@ final class Inbox {
   }
 
   long waitingBytes() {
-    return clients.bytes() + primaries.bytes();
+    return clients.bytes() + turns.bytes() + primaries.bytes();
   }
 
   int waitingRequests() {
-    return clients.requests() + primaries.requests();
+    return clients.requests() + turns.requests() + primaries.requests();
   }
 }

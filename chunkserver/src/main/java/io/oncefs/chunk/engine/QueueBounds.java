@@ -29,12 +29,6 @@ final class QueueBounds {
     return true;
   }
 
-  /** Takes it whether there is room or not. */
-  void takeAnyway(long size) {
-    requests.incrementAndGet();
-    bytes.addAndGet(size);
-  }
-
   void give(long size) {
     bytes.addAndGet(-size);
     requests.decrementAndGet();

@@ -47,13 +47,27 @@ class InboxTest {
     assertEquals(List.of(), answers);
   }
 
-  @Test
-  void whatAWriterDoesWhoseTurnItIsIsAlwaysTaken() {
+  private static Append append() {
     Slice bytes = Slice.of(new byte[1]);
     AppendRecord record = new AppendRecord(1, bytes, bytes.crc32c(), AppendRecord.ANY_LENGTH);
     WriterId writer = WriterId.random(new Id128(1, 1));
-    Append append =
-        new Append(new ChunkId(1), writer, new WriterEpoch(0), 0, List.of(record), 0, true, null);
+    return new Append(
+        new ChunkId(1), writer, new WriterEpoch(0), 0, List.of(record), 0, true, null);
+  }
+
+  @Test
+  void whatClaimsToBeOfATurnIsBoundedToo() {
+    for (int i = 0; i <= MAX; i++) {
+      inbox.request(append().preparedTo(Position.ZERO), answers::add);
+    }
+    assertEquals(1, answers.size());
+    inbox.request(append(), answers::add);
+    assertEquals(1, answers.size(), "other appends have their own room");
+  }
+
+  @Test
+  void whatAWriterDoesWhoseTurnItIsIsNotCrowdedOutByOtherAppends() {
+    Append append = append();
     for (int i = 1; i <= MAX; i++) {
       inbox.request(append, answers::add);
     }

@@ -29,7 +29,7 @@ final class Views {
   /** A shard's word; readers that wait for the chunk look again. */
   void publish(ReplicaView view) {
     ReplicaView before = live.put(view.chunk(), view);
-    if (!waiting.isEmpty() && (before == null || hasNews(before, view))) {
+    if (before == null || hasNews(before, view)) {
       List<Runnable> woken = waiting.remove(view.chunk());
       if (woken != null) {
         woken.forEach(Runnable::run);

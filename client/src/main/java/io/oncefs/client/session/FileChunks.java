@@ -5,8 +5,10 @@ import io.oncefs.common.FileId;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.ListChunks;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class FileChunks {
   private static final int PAGE = 64;
   private static final int CHUNKS_MAX = 4_096;
+  private static final long DOUBT_NANOS = 5_000_000_000L;
 
   /**
    * Masters that are restored leave out 2^32 ids or more, and those before them may have given some
@@ -38,6 +41,8 @@ final class FileChunks {
   private final ClientContext context;
   private final FileId file;
   private final ConcurrentNavigableMap<Long, Place> byStart = new ConcurrentSkipListMap<>();
+  private final Map<ChunkInfo, CompletableFuture<Boolean>> looks = new HashMap<>();
+  private long lookedNanos;
 
   /** The highest id of a chunk of the file that was heard of; 0 before the first. */
   private volatile long newest;
@@ -45,6 +50,7 @@ final class FileChunks {
   FileChunks(ClientContext context, FileId file) {
     this.context = context;
     this.file = file;
+    this.lookedNanos = context.now() - DOUBT_NANOS;
   }
 
   /**
@@ -104,8 +110,42 @@ final class FileChunks {
         .thenApply(chunks -> chunks.stream().reduce((earlier, later) -> later));
   }
 
-  /** Forgets the chunk: its replicas could not serve. */
-  void forget(ChunkInfo chunk) {
+  /** A replica could not serve: it may have been replaced. Asks now and then; nobody waits. */
+  void doubt(ChunkInfo chunk) {
+    if (!chunk.isOpen() && context.now() - lookedNanos >= DOUBT_NANOS) {
+      CompletableFuture<Boolean> unused = lookAgain(chunk);
+    }
+  }
+
+  /**
+   * Asks where a chunk is now; done when that is known, or was given up. It is kept meanwhile, and
+   * if no master answers: its replicas may.
+   */
+  CompletableFuture<Boolean> lookAgain(ChunkInfo chunk) {
+    CompletableFuture<Boolean> underWay = looks.get(chunk);
+    if (underWay != null) {
+      return underWay.copy();
+    }
+    CompletableFuture<Boolean> look = new CompletableFuture<>();
+    looks.put(chunk, look);
+    lookedNanos = context.now();
+    ListChunks question = new ListChunks(file, chunk.description().start(), PAGE, true);
+    context.when(
+        context.masters().askAside(question, MasterReply.Chunks.class, context.deadline()),
+        answer -> looked(chunk, answer.chunks().contains(chunk), answer.chunks()),
+        failure -> looked(chunk, failure.kind() == Failure.Kind.UNAVAILABLE, List.of()));
+    return look.copy();
+  }
+
+  private void looked(ChunkInfo chunk, boolean stays, List<ChunkInfo> named) {
+    if (!stays) {
+      forget(chunk);
+    }
+    learn(named, 0);
+    Objects.requireNonNull(looks.remove(chunk)).complete(true);
+  }
+
+  private void forget(ChunkInfo chunk) {
     Place known = byStart.get(chunk.description().start());
     if (known != null && known.chunk().equals(chunk)) {
       byStart.remove(known.start());

@@ -13,7 +13,6 @@ import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest.Read;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +21,8 @@ import org.jspecify.annotations.Nullable;
  * known to be committed is read ahead as any reader would; at the end the primary of the open chunk
  * is asked to answer as soon as it has committed more, so the masters are not asked for each
  * append. They are asked which chunk is the tail when a primary has nothing more to say, and beside
- * that every few seconds: a primary that was cut off does not know that the file went on without
- * it. While no master leads, one that was not is listened to all the same. Masters that are
- * restored may not know all that was given; then there is no next byte, and every call fails.
+ * that every few seconds ({@link FollowedTail}). Masters that are restored may not know all that
+ * was given; then there is no next byte, and every call fails.
  *
  * <pre>
  * BEHIND  --all that is known was given-->  AT_END
@@ -42,7 +40,6 @@ public final class FileFollowing {
    */
   static final int AT_END_BYTES = 64 << 10;
 
-  private static final long TAIL_KNOWN_NANOS = 3_000_000_000L;
   private static final long PAUSE_FIRST_NANOS = 5_000_000L;
   private static final long PAUSE_CAP_NANOS = 250_000_000L;
 
@@ -56,6 +53,7 @@ public final class FileFollowing {
   private final RestoreCheck restores;
   private final long readAheadBytes;
   private final Backoff pauses;
+  private final FollowedTail tail;
   private FileReading reading;
 
   private @Nullable CompletableFuture<List<Slice>> waiting;
@@ -66,9 +64,6 @@ public final class FileFollowing {
   private long proven;
 
   private @Nullable ReadAhead behind;
-  private @Nullable ChunkInfo tail;
-  private long tailSeenNanos;
-  private boolean checkingTail;
 
   /** The last chunk whose primary said that it ended. */
   private @Nullable ChunkId over;
@@ -86,6 +81,7 @@ public final class FileFollowing {
     this.chunks = chunks;
     this.reading = reading;
     this.restores = new RestoreCheck(context, chunks);
+    this.tail = new FollowedTail(context, chunks.file());
     this.position = from;
     this.readAheadBytes = readAheadBytes;
     this.pauses = new Backoff(PAUSE_FIRST_NANOS, PAUSE_CAP_NANOS, context.seed());
@@ -135,6 +131,7 @@ public final class FileFollowing {
     if (next.isDone()) {
       return;
     }
+    ChunkInfo open = tail.chunk();
     if (restores.isDue()) {
       context.when(
           restores.check(position),
@@ -142,11 +139,11 @@ public final class FileFollowing {
           failure -> context.fail(next, failure));
     } else if (position < proven) {
       catchUp(next);
-    } else if (tail == null) {
+    } else if (open == null) {
       findTail(next);
     } else {
-      checkTail(tail);
-      awaitMore(tail, next);
+      tail.check();
+      awaitMore(open, false, next);
     }
   }
 
@@ -155,33 +152,8 @@ public final class FileFollowing {
     reading = reading.afresh();
     leaveBehind();
     proven = position;
-    tail = null;
+    tail.forget();
     advance(next);
-  }
-
-  /** Asks, every few seconds, whether the file has gone on elsewhere; nobody waits for it. */
-  private void checkTail(ChunkInfo chunk) {
-    if (checkingTail || context.now() - tailSeenNanos <= TAIL_KNOWN_NANOS) {
-      return;
-    }
-    checkingTail = true;
-    context.when(
-        context.lastChunkAside(file(), context.deadline()),
-        last -> {
-          checkingTail = false;
-          tailSeenNanos = context.now();
-          if (chunk.equals(tail) && !last.equals(Optional.of(chunk))) {
-            tail = null;
-          }
-        },
-        failure -> {
-          checkingTail = false;
-          tailSeenNanos = context.now();
-          if (failure.kind() == Failure.Kind.NOT_FOUND) {
-            // Who waits is told so when the tail is looked for.
-            tail = null;
-          }
-        });
   }
 
   private void catchUp(CompletableFuture<List<Slice>> next) {
@@ -227,7 +199,7 @@ public final class FileFollowing {
     context.when(
         context.lastChunk(file(), context.deadline()),
         last -> {
-          tail = null;
+          tail.forget();
           last.ifPresentOrElse(chunk -> lookAt(chunk, next), () -> pauseInVain(next));
         },
         failure -> {
@@ -244,7 +216,7 @@ public final class FileFollowing {
    * until it is sealed, which masters do in their own time.
    */
   private void readToTheEnd(Failure deleted, CompletableFuture<List<Slice>> next) {
-    tail = null;
+    tail.forget();
     context.when(
         chunks.last(context.deadline()),
         found -> {
@@ -273,8 +245,7 @@ public final class FileFollowing {
     } else {
       chunks.hear(List.of(last));
       looksInVain = 0;
-      tail = last;
-      tailSeenNanos = context.now();
+      tail.is(last);
       proven = Math.max(proven, last.description().start());
       advance(next);
     }
@@ -311,7 +282,10 @@ public final class FileFollowing {
     }
   }
 
-  private void awaitMore(ChunkInfo chunk, CompletableFuture<List<Slice>> next) {
+  /**
+   * @param again whether the last question ended with its connection
+   */
+  private void awaitMore(ChunkInfo chunk, boolean again, CompletableFuture<List<Slice>> next) {
     long within = position - chunk.description().start();
     ChunkId id = chunk.description().chunk();
     long asked = context.now();
@@ -320,7 +294,13 @@ public final class FileFollowing {
         new Read(id, within, AT_END_BYTES, 0, WAIT_MILLIS),
         WAIT_MILLIS * 1_000_000L + context.settings().writer().silenceNanos(),
         reply -> onReply(chunk, asked, reply, next),
-        (failure, detail) -> measure(next));
+        (failure, detail) -> {
+          if (Trouble.of(failure) == Trouble.BROKEN && !again) {
+            awaitMore(chunk, true, next);
+          } else {
+            measure(next);
+          }
+        });
   }
 
   private void onReply(
@@ -368,11 +348,19 @@ public final class FileFollowing {
 
   /** Finds out how long the file is without the answer that did not come. */
   private void measure(CompletableFuture<List<Slice>> next) {
-    tail = null;
     context.when(
         FileLength.of(context, chunks, context.deadline()),
-        length -> learn(length, next),
-        failure -> context.fail(next, failure));
+        length -> {
+          tail.forget();
+          learn(length, next);
+        },
+        failure -> {
+          // Without masters there is nobody to ask but the same primary.
+          if (failure.kind() != Failure.Kind.UNAVAILABLE) {
+            tail.forget();
+          }
+          context.fail(next, failure);
+        });
   }
 
   /** There is nobody to wait for but whoever appends next, and that may be never. */

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads one file. May be called from any thread. Futures complete on the loop or on a thread of the
@@ -23,6 +25,7 @@ public final class FileReading {
   private final ClientContext context;
   private final FileSource source;
   private final RestoreCheck restores;
+  private final LinkSpeed speed;
 
   /** The greatest length that was told; for the loop. */
   private long told;
@@ -31,6 +34,7 @@ public final class FileReading {
     this.context = source.context();
     this.source = source;
     this.restores = new RestoreCheck(context, source.chunks());
+    this.speed = new LinkSpeed(context.host().clock(), context.settings().readAttemptNanos());
   }
 
   /** One that knows nothing of the file yet. */
@@ -47,13 +51,9 @@ public final class FileReading {
     return context.piecesAhead();
   }
 
-  long now() {
-    return context.now();
-  }
-
-  /** An answer that takes no longer is far from being given up. */
-  long promptNanos() {
-    return context.settings().readAttemptNanos() / 4;
+  /** So many bytes of this reader would come well in time, if asked for together. */
+  int bytesInTime() {
+    return speed.bytesInTime();
   }
 
   /**
@@ -93,26 +93,57 @@ public final class FileReading {
         count,
         offset,
         provenLength);
+    return begun(
+        all -> {
+          if (count <= LinkSpeed.FIRST_BYTES) {
+            readOn(offset, count, provenLength, List.of(), all);
+          } else {
+            readInSteps(offset, count, provenLength, List.of(), all);
+          }
+        });
+  }
+
+  /** The same for at most {@link #PIECE_BYTES}, in one question. */
+  CompletableFuture<List<Slice>> piece(long offset, int count, long provenLength) {
+    return speed.timed(
+        count, () -> begun(all -> readOn(offset, count, provenLength, List.of(), all)));
+  }
+
+  /** What a read ends in; it is not begun if the client is closed. */
+  private CompletableFuture<List<Slice>> begun(Consumer<CompletableFuture<List<Slice>>> read) {
     CompletableFuture<List<Slice>> all = new CompletableFuture<>();
     context.work().add(all);
-    if (all.isDone()) {
-      return all;
-    }
-    if (count <= PIECE_BYTES) {
-      readOn(offset, count, provenLength, List.of(), all);
-    } else {
-      context.pass(inPieces(offset, count, provenLength), all);
+    if (!all.isDone()) {
+      read.accept(all);
     }
     return all;
+  }
+
+  /** As much at once as comes in time. */
+  private void readInSteps(
+      long offset,
+      int count,
+      long provenLength,
+      List<Slice> before,
+      CompletableFuture<List<Slice>> all) {
+    int step = Math.min(count, speed.bytesInTime());
+    context.when(
+        inPieces(offset, step, provenLength),
+        runs -> {
+          if (step == count) {
+            all.complete(joined(before, runs));
+          } else {
+            readInSteps(offset + step, count - step, provenLength, joined(before, runs), all);
+          }
+        },
+        failure -> context.fail(all, failure));
   }
 
   /** All pieces are asked for at once. */
   private CompletableFuture<List<Slice>> inPieces(long offset, int count, long provenLength) {
     List<CompletableFuture<List<Slice>>> pieces = new ArrayList<>();
     for (int done = 0; done < count; done += PIECE_BYTES) {
-      CompletableFuture<List<Slice>> piece = new CompletableFuture<>();
-      readOn(offset + done, Math.min(PIECE_BYTES, count - done), provenLength, List.of(), piece);
-      pieces.add(piece);
+      pieces.add(piece(offset + done, Math.min(PIECE_BYTES, count - done), provenLength));
     }
     return CompletableFuture.allOf(pieces.toArray(CompletableFuture<?>[]::new))
         .thenApply(
@@ -140,7 +171,7 @@ public final class FileReading {
             readOn(offset, count, provenLength, before, all);
             return;
           }
-          List<Slice> runs = before.isEmpty() ? List.of(run) : joined(before, run);
+          List<Slice> runs = joined(before, List.of(run));
           if (run.length() == count) {
             all.complete(runs);
           } else {
@@ -156,9 +187,7 @@ public final class FileReading {
         });
   }
 
-  private static List<Slice> joined(List<Slice> before, Slice run) {
-    List<Slice> runs = new ArrayList<>(before);
-    runs.add(run);
-    return runs;
+  private static List<Slice> joined(List<Slice> before, List<Slice> more) {
+    return before.isEmpty() ? more : Stream.concat(before.stream(), more.stream()).toList();
   }
 }

@@ -7,28 +7,21 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Reads a file from front to back with several pieces on their way at once, across chunks; over a
- * slow link with fewer, so that the last of them is not given up as late. Who reads only the
- * beginning gets a small piece, and no other is asked for. All of a client share the room for what
- * comes ahead: who finds none gets one piece after the other. For one thread; any may end it.
+ * slow link with fewer and smaller ones, so that the last of them is not given up as late. Who
+ * reads only the beginning gets a small piece, and no other is asked for. All of a client share the
+ * room for what comes ahead: who finds none gets one piece after the other. For one thread; any may
+ * end it.
  */
 public final class ReadAhead {
-  private static final int FIRST_PIECE_BYTES = 64 << 10;
-
   private final FileReading file;
   private final long end;
   private final int pieces;
   private final Deque<CompletableFuture<List<Slice>>> coming = new ArrayDeque<>();
-  private final AtomicInteger onTheWay = new AtomicInteger();
-
-  /** So many would come well in time, as the last one that came did. */
-  private volatile int inTime;
-
   private long askedTo;
-  private int pieceBytes = FIRST_PIECE_BYTES;
+  private int pieceBytes = LinkSpeed.FIRST_BYTES;
 
   /** How many are to be on their way besides the one that is waited for. */
   private int window;
@@ -44,7 +37,6 @@ public final class ReadAhead {
     this.file = file;
     this.end = end;
     this.pieces = (int) Math.max(1, bytes / FileReading.PIECE_BYTES);
-    this.inTime = pieces;
     this.askedTo = from;
   }
 
@@ -67,7 +59,7 @@ public final class ReadAhead {
     } else if (!ended) {
       file.piecesAhead().release();
     }
-    askAhead(Math.min(window, inTime));
+    askAhead(Math.min(window, Math.max(1, file.bytesInTime() / FileReading.PIECE_BYTES)));
     window = Math.min(pieces, Math.max(1, window * 2));
     return piece;
   }
@@ -91,18 +83,9 @@ public final class ReadAhead {
 
   private CompletableFuture<List<Slice>> ask() {
     long from = askedTo;
-    int count = (int) Math.min(pieceBytes, end - from);
+    int count = (int) Math.min(Math.min(pieceBytes, file.bytesInTime()), end - from);
     askedTo += count;
     pieceBytes = Math.min(FileReading.PIECE_BYTES, pieceBytes * 2);
-    int together = onTheWay.incrementAndGet();
-    long asked = file.now();
-    return file.read(from, count, end)
-        .whenComplete(
-            (runs, failed) -> {
-              onTheWay.decrementAndGet();
-              long took = Math.max(1, file.now() - asked);
-              long prompt = together * file.promptNanos() / took * count / FileReading.PIECE_BYTES;
-              inTime = (int) Math.max(1, Math.min(pieces, prompt));
-            });
+    return file.piece(from, count, end);
   }
 }

@@ -30,6 +30,9 @@ final class ReplicaRead {
   private static final long BACKOFF_CAP_NANOS = 1_000_000_000L;
   private static final int ROUNDS_IF_CORRUPT = 2;
 
+  /** What masters have to say where a chunk is now, before the same replicas are asked again. */
+  private static final long LOOK_NANOS = 1_000_000_000L;
+
   private final FileSource source;
   private final ClientContext context;
   private final long offset;
@@ -92,13 +95,24 @@ final class ReplicaRead {
             beginWith(found.get());
           } else {
             problems.add("the master knows no chunk at offset " + offset);
-            startOver();
+            startOver(this::locate);
           }
         },
         this::fail);
   }
 
+  private void relocate(Place was) {
+    CompletableFuture<Boolean> looked = source.chunks().lookAgain(was.chunk());
+    context.loop().after(LOOK_NANOS, () -> looked.complete(false));
+    context.when(looked, answered -> locate(), this::fail);
+  }
+
   private void beginWith(Place found) {
+    if (found.chunk().description().replicas().isEmpty()) {
+      problems.add("the masters know no replica of " + found.chunk().description().chunk());
+      context.loop().execute(() -> startOver(() -> relocate(found)));
+      return;
+    }
     place = found;
     replicas = source.inOrder(found.chunk().description().replicas(), offset, provenLength);
     asked = 0;
@@ -217,6 +231,7 @@ final class ReplicaRead {
 
     private void next(String problem) {
       unanswered--;
+      source.chunks().doubt(in.chunk());
       if (isOver()) {
         return;
       }
@@ -224,14 +239,13 @@ final class ReplicaRead {
       if (asked < replicas.size()) {
         askNext(in);
       } else if (unanswered == 0) {
-        source.chunks().forget(in.chunk());
-        startOver();
+        startOver(() -> relocate(in));
       }
     }
   }
 
   /** A replica that is away for a moment may have what another one has lost. */
-  private void startOver() {
+  private void startOver(Runnable then) {
     place = null;
     boolean hopeless = corrupt && !hope;
     corruptRounds += hopeless ? 1 : 0;
@@ -257,7 +271,7 @@ final class ReplicaRead {
       problems.clear();
       corrupt = false;
       hope = false;
-      context.loop().after(pause, this::locate);
+      context.loop().after(pause, then);
     }
   }
 

@@ -9,8 +9,10 @@ import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.RecordedResult;
+import io.oncefs.protocol.ReplicaLocation;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,9 @@ final class FakeChunk {
   /** The writer rows as of the chunk's end; each chunk has its own copy. */
   final Map<WriterId, FakeRow> rows = new HashMap<>();
 
+  /** Where the masters say that it is. */
+  List<ReplicaLocation> validOn;
+
   long lastEpoch;
   @Nullable Position sealedAt;
 
@@ -50,6 +55,7 @@ final class FakeChunk {
 
   FakeChunk(ChunkDescription description) {
     this.description = description;
+    this.validOn = description.replicas();
   }
 
   /** What its primary answers to appends, whatever they are. */
@@ -64,7 +70,15 @@ final class FakeChunk {
   }
 
   ChunkInfo info() {
-    return new ChunkInfo(description, sealForgotten ? null : sealedAt);
+    ChunkDescription placed =
+        new ChunkDescription(
+            id(),
+            description.file(),
+            description.start(),
+            description.capacity(),
+            validOn,
+            description.predecessor());
+    return new ChunkInfo(placed, sealForgotten ? null : sealedAt);
   }
 
   /** Whether its replicas know that it is sealed, and where. */

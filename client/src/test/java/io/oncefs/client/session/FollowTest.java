@@ -122,10 +122,7 @@ class FollowTest {
 
   @Test
   void whatIsAppendedWhileNoMasterLeadsIsHeardOf() {
-    append("a");
-    FileFollowing file = follow(0);
-    assertEquals("a", next(file));
-    world.network.down.addAll(FakeNetwork.MASTERS);
+    FileFollowing file = followedWithoutMasters();
     for (int i = 0; i < 60; i++) {
       CompletableFuture<List<Slice>> more = file.next();
       world.runMillis(1_000);
@@ -134,6 +131,42 @@ class FollowTest {
       assertTrue(more.isDone(), "not heard of after " + i + " s");
       assertEquals("b", text(world.await(more)));
     }
+  }
+
+  @Test
+  void aConnectionThatBreaksWhileNoMasterLeadsIsMadeAnew() {
+    FileFollowing file = followedWithoutMasters();
+    for (int i = 0; i < 3; i++) {
+      CompletableFuture<List<Slice>> more = file.next();
+      world.runMillis(100);
+      world.network.breakLanes(primary());
+      append("b");
+      world.runMillis(20);
+      assertTrue(more.isDone(), "not heard of");
+      assertEquals("b", text(world.await(more)));
+    }
+  }
+
+  @Test
+  void aPrimaryThatWasSilentWhileNoMasterLeadsIsAskedAgain() {
+    FileFollowing file = followedWithoutMasters();
+    world.network.silent.add(primary());
+    world.awaitFailure(Failure.Kind.UNAVAILABLE, file.next());
+    world.network.silent.clear();
+    append("b");
+    assertEquals("b", next(file));
+  }
+
+  private FileFollowing followedWithoutMasters() {
+    append("a");
+    FileFollowing file = follow(0);
+    assertEquals("a", next(file));
+    world.network.down.addAll(FakeNetwork.MASTERS);
+    return file;
+  }
+
+  private String primary() {
+    return world.cluster.tail().description.primary().address();
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.core.Failure;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.ReplicaLocation;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +61,20 @@ class ReadTest {
     byte[] content = world.cluster.content();
     world.network.nanosPerByte = 500;
     assertArrayEquals(content, readAll(16 << 20));
+  }
+
+  @Test
+  void overALinkTooSlowForWholePiecesSmallerOnesAreAskedFor() {
+    world.network.nanosPerByte = 10_000;
+    assertArrayEquals(world.cluster.content(), readAll(16 << 20));
+  }
+
+  @Test
+  void aLargeReadOverASlowLinkIsAskedForAsItCanCome() {
+    byte[] content = world.cluster.content();
+    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    world.network.nanosPerByte = 1_000;
+    assertArrayEquals(content, join(world.await(file.read(0, content.length, content.length))));
   }
 
   @Test
@@ -160,6 +176,50 @@ class ReadTest {
       world.await(file.read(i, 1, length));
     }
     assertTrue(world.cluster.reads - before <= 23, world.cluster.reads - before + " were asked");
+  }
+
+  @Test
+  void whereAChunkWasMovedToIsLearnedWhileOthersStillServeIt() {
+    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    long length = readOften(file, 1);
+    FakeChunk moved = world.cluster.chunks.get(0);
+    List<ReplicaLocation> before = moved.description.replicas();
+    moved.validOn = before.subList(2, 3);
+    before.subList(0, 2).forEach(each -> world.cluster.bare.add(each.address()));
+    for (int reader = 0; reader < 9; reader++) {
+      readOften(world.await(world.client.reader(FakeCluster.FILE)), 1);
+      world.runMillis(10_000);
+    }
+    int reads = world.cluster.reads;
+    for (int reader = 0; reader < 9; reader++) {
+      world.await(world.await(world.client.reader(FakeCluster.FILE)).read(0, 1, length));
+      world.runMillis(10_000);
+    }
+    assertEquals(reads + 9, world.cluster.reads);
+  }
+
+  @Test
+  void replicasThatWereAwayAreReadAgainWhileNoMasterLeads() {
+    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    long length = readOften(file, 1);
+    world.network.down.addAll(FakeNetwork.MASTERS);
+    List<String> servers =
+        IntStream.range(0, FakeCluster.SERVERS).mapToObj(FakeCluster::server).toList();
+    world.network.down.addAll(servers);
+    CompletableFuture<List<Slice>> read = file.read(5, 1, length);
+    world.runMillis(3_000);
+    world.network.down.removeAll(servers);
+    assertEquals(world.cluster.content()[5], join(world.await(read))[0]);
+  }
+
+  @Test
+  void aChunkOfWhichNoReplicaIsNamedIsUnavailableUntilOneIs() {
+    FakeChunk lost = world.cluster.chunks.get(0);
+    lost.validOn = List.of();
+    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    world.awaitFailure(Failure.Kind.UNAVAILABLE, file.read(0, 1, 1));
+    lost.validOn = lost.description.replicas();
+    assertEquals(world.cluster.content()[0], join(world.await(file.read(0, 1, 1)))[0]);
   }
 
   @Test

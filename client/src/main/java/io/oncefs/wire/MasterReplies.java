@@ -33,7 +33,6 @@ import io.oncefs.wire.proto.HeartbeatReply;
 import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.NotLeaderReply;
 import io.oncefs.wire.proto.NotedReply;
-import io.oncefs.wire.proto.PageReply;
 import io.oncefs.wire.proto.RegisteredReply;
 import io.oncefs.wire.proto.SealDecidedReply;
 import io.oncefs.wire.proto.SealOrderProto;
@@ -64,7 +63,7 @@ final class MasterReplies {
     } else if (reply instanceof Deleted deleted) {
       answer.setDeleted(DeletedReply.newBuilder().setEntries(deleted.entries()));
     } else if (reply instanceof Page page) {
-      answer.setPage(write(page));
+      answer.setListing(Listings.write(page));
     } else if (reply instanceof Chunks chunks) {
       answer.setChunks(write(chunks));
     } else if (reply instanceof Chunk chunk) {
@@ -111,7 +110,7 @@ final class MasterReplies {
       case STATUS -> read(answer.getStatus());
       case DELETED ->
           new Deleted(Bounds.notNegative("deleted.entries", answer.getDeleted().getEntries()));
-      case PAGE -> read(answer.getPage());
+      case LISTING -> Listings.read(answer.getListing());
       case CHUNKS -> read(answer.getChunks());
       case CHUNK -> new Chunk(Files.read(answer.getChunk()));
       case TAIL_PLANNED -> read(answer.getTailPlanned());
@@ -145,18 +144,6 @@ final class MasterReplies {
 
   private static TailPlanned read(TailPlannedReply planned) {
     return new TailPlanned(planned.hasNext() ? Values.read(planned.getNext()) : null);
-  }
-
-  private static PageReply write(Page page) {
-    PageReply.Builder message = PageReply.newBuilder().setComplete(page.complete());
-    page.entries().forEach(entry -> message.addEntries(Files.write(entry)));
-    return message.build();
-  }
-
-  private static Page read(PageReply page) {
-    return new Page(
-        Bounds.list(0, Limits.PAGE_MAX, "page.entries", page.getEntriesList(), Files::read),
-        page.getComplete());
   }
 
   private static ChunksReply write(Chunks chunks) {

@@ -18,6 +18,7 @@ import io.oncefs.wire.proto.BatchProto;
 import io.oncefs.wire.proto.ChunkAnswer;
 import io.oncefs.wire.proto.ChunkCall;
 import io.oncefs.wire.proto.FenceRequest;
+import io.oncefs.wire.proto.ListingReply;
 import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.ReadRequest;
@@ -138,6 +139,20 @@ class MalformedMessageTest {
     MalformedMessage path =
         assertThrows(MalformedMessage.class, () -> MasterRequests.read(longPath));
     assertContains("path", path);
+  }
+
+  @Test
+  void aListingWhoseColumnsDoNotFitIsMalformed() {
+    ListingReply good = Listings.write(new MasterReply.Page(List.of(SampleValues.STATUS), true));
+    for (ListingReply.Builder bad :
+        List.of(
+            good.toBuilder().addFiles(7),
+            good.toBuilder().clearChunks(),
+            good.toBuilder().setOptions(0, 1))) {
+      MasterAnswer answer = MasterAnswer.newBuilder().setListing(bad).build();
+      assertContains(
+          "listing", assertThrows(MalformedMessage.class, () -> MasterReplies.read(answer)));
+    }
   }
 
   @Test

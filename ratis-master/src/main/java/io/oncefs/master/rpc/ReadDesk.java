@@ -31,6 +31,7 @@ final class ReadDesk implements AutoCloseable {
   private final CommandLog log;
   private final Views views;
   private final Replies replies;
+  private final Reads reads;
   private final LoopGroup readers;
   private final ReadPace pace;
   private volatile boolean closed;
@@ -41,6 +42,7 @@ final class ReadDesk implements AutoCloseable {
     this.log = log;
     this.views = views;
     this.replies = replies;
+    this.reads = new Reads(settings.upkeep().trashMillis());
     this.readers = new LoopGroup(host, "master-reads-" + settings.node(), READERS);
     this.pace = new ReadPace(host.clock());
   }
@@ -76,8 +78,7 @@ final class ReadDesk implements AutoCloseable {
   }
 
   private void readNow(Look look, Consumer<MasterReply> answer) {
-    long keptMillis = settings.upkeep().trashMillis();
-    Runnable reading = () -> answer.accept(views.look(rows -> Reads.of(rows, look, keptMillis)));
+    Runnable reading = () -> answer.accept(views.look(rows -> reads.of(rows, look)));
     if (!isShort(look) || !pace.runs(SHORT_BYTES, () -> ran(reading))) {
       readers.execute(reading);
     }

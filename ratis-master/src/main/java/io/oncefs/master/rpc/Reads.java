@@ -6,6 +6,7 @@ import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.KnownChildren;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
 import io.oncefs.master.core.namespace.Walk;
@@ -29,12 +30,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the tables say to a reader. */
+/** What the tables say to a reader. For any thread. */
 final class Reads {
-  private Reads() {}
+  private final long keptMillis;
+  private final KnownChildren known = new KnownChildren();
 
-  /** {@code keptMillis}: how long the trash keeps what is deleted. */
-  static MasterReply of(RowSource rows, MasterRequest.Look look, long keptMillis) {
+  /**
+   * @param keptMillis how long the trash keeps what is deleted
+   */
+  Reads(long keptMillis) {
+    this.keptMillis = keptMillis;
+  }
+
+  MasterReply of(RowSource rows, MasterRequest.Look look) {
     if (look instanceof MasterRequest.Stat stat) {
       return stat(rows, stat);
     } else if (look instanceof MasterRequest.StatFile stat) {
@@ -46,7 +54,7 @@ final class Reads {
     } else if (look instanceof MasterRequest.DescribeChunk describe) {
       return describeChunk(rows, describe.chunk());
     } else if (look instanceof MasterRequest.ListTrash list) {
-      return listTrash(rows, list, keptMillis);
+      return listTrash(rows, list);
     }
     throw new InvariantBroken("a read of no known kind: " + look);
   }
@@ -72,7 +80,7 @@ final class Reads {
         : new MasterReply.Status(FileTree.status(path, row));
   }
 
-  private static MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
+  private MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
     String problem = FilePath.problemWith(request.path());
     if (problem == null && !request.startAfter().isEmpty()) {
       problem = FilePath.problemWith("/" + request.startAfter());
@@ -90,7 +98,7 @@ final class Reads {
       return new Failed(Code.NOT_A_DIRECTORY, request.path() + " is a file, not a directory");
     }
     int max = page(request.max());
-    List<FileRow> children = tree.children(directory.id(), request.startAfter(), max + 1);
+    List<FileRow> children = known.of(tree, directory, request.startAfter(), max + 1);
     String prefix = request.path().equals("/") ? "/" : request.path() + "/";
     List<FileStatus> entries =
         children.stream().limit(max).map(row -> FileTree.status(prefix + row.name(), row)).toList();
@@ -127,8 +135,7 @@ final class Reads {
     return row == null ? noSuchChunk(chunk) : new MasterReply.Chunk(index.info(row));
   }
 
-  private static MasterReply listTrash(
-      RowSource rows, MasterRequest.ListTrash request, long keptMillis) {
+  private MasterReply listTrash(RowSource rows, MasterRequest.ListTrash request) {
     TrashMark after = request.startAfter();
     String problem = after == null ? null : FilePath.problemWith(after.path());
     if (problem != null) {

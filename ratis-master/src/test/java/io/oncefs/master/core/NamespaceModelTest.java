@@ -8,6 +8,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.master.core.NaiveNamespace.Expected;
 import io.oncefs.master.core.NaiveNamespace.Thing;
 import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.KnownChildren;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
 import io.oncefs.master.core.rows.RowSource;
@@ -40,6 +41,7 @@ class NamespaceModelTest {
   private static final class Run {
     private final SplittableRandom random;
     private final Fixture state = new Fixture();
+    private final KnownChildren known = new KnownChildren();
     private final NaiveNamespace oracle = new NaiveNamespace();
     private final IdentityHashMap<Thing, FileId> ids = new IdentityHashMap<>();
 
@@ -51,6 +53,7 @@ class NamespaceModelTest {
       for (int i = 0; i < STEPS; i++) {
         state.pass(random.nextInt(3));
         step();
+        compareListings();
         if (i % 50 == 0) {
           compareTrees();
         }
@@ -120,8 +123,8 @@ class NamespaceModelTest {
     }
 
     private void same(Thing thing, FileId id) {
-      FileId known = ids.putIfAbsent(thing, id);
-      assertTrue(known == null || known.equals(id), "renames keep the id");
+      FileId before = ids.putIfAbsent(thing, id);
+      assertTrue(before == null || before.equals(id), "renames keep the id");
     }
 
     private void emptyTrash() {
@@ -167,6 +170,22 @@ class NamespaceModelTest {
                 .look(rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 1))
                 .isEmpty();
       }
+    }
+
+    private void compareListings() {
+      state.look(
+          rows -> {
+            FileTree tree = new FileTree(rows);
+            compareListings(tree, tree.existing(FileRow.ROOT));
+            return null;
+          });
+    }
+
+    private void compareListings(FileTree tree, FileRow directory) {
+      assertEquals(tree.children(directory.id(), "a", 1), known.of(tree, directory, "a", 1));
+      List<FileRow> children = tree.children(directory.id(), "", 9);
+      assertEquals(children, known.of(tree, directory, "", 9));
+      children.stream().filter(FileRow::directory).forEach(each -> compareListings(tree, each));
     }
 
     private void compareTrees() {

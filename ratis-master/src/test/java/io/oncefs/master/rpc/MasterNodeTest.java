@@ -109,6 +109,30 @@ class MasterNodeTest {
     assertTrue(second.complete());
   }
 
+  @Test
+  void whoListsAgainAndAgainSeesEveryChange() {
+    world.create("/d/a");
+    world.create("/e/b");
+    assertListed("/d/a");
+    world.ask(1, new MasterRequest.Rename(world.freshRequest(), "/e/b", "/d/b", false));
+    assertListed("/d/a", "/d/b");
+    world.ask(1, new MasterRequest.Delete(world.freshRequest(), "/d/a", false));
+    assertListed("/d/b");
+    world.ask(1, new MasterRequest.Undelete(world.freshRequest(), "/d/a", "/d/c"));
+    assertListed("/d/b", "/d/c");
+    world.ask(1, new MasterRequest.Rename(world.freshRequest(), "/d/c", "/d/b", true));
+    assertListed("/d/b");
+    world.ask(1, new MasterRequest.Rename(world.freshRequest(), "/d/b", "/e/b", false));
+    assertListed();
+    world.create("/d/e/f");
+    assertListed("/d/e");
+  }
+
+  private void assertListed(String... paths) {
+    assertEquals(List.of(paths), paths(list("", 10)));
+    assertEquals(List.of(paths), paths(list("", 10)));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"relative", "/a/../b", "/a\0b", "/a//b", "/\ud800"})
   void aMalformedPathIsRefusedBeforeAnythingIsLogged(String path) {

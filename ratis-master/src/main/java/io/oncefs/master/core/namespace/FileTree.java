@@ -100,11 +100,18 @@ public final class FileTree {
 
   /** At most {@code max} children of a directory, by ascending name. */
   public List<FileRow> children(FileId directory, String startAfter, int max) {
+    return allExisting(childIds(directory, startAfter, max));
+  }
+
+  List<FileId> childIds(FileId directory, String startAfter, int max) {
     ChildKey from =
         startAfter.isEmpty()
             ? ChildKey.first(directory)
             : new ChildKey(directory, startAfter).next();
-    List<FileId> ids = Scans.values(scan(from), max);
+    return Scans.values(scan(from), max);
+  }
+
+  List<FileRow> allExisting(List<FileId> ids) {
     List<FileRow> page = new ArrayList<>(ids.size());
     Iterator<@Nullable FileRow> rows = files.getAll(ids).iterator();
     for (FileId id : ids) {

@@ -126,7 +126,7 @@ public final class ChunkNode implements ChunkService {
             settings.heartbeatNanos());
     this.reclaiming = new Reclaiming(host, store);
     Copier copier = new Copier(control, host, calls, store, engine, settings.copies());
-    this.damage = new DamageReports(control, leader, store.store());
+    this.damage = new DamageReports(control, leader, store.store(), engine::request);
     this.scrub = new Scrub(host, store, settings.scrub(), damage::damaged);
     this.orders = new OrderDesk(control, leader, store, engine::drop, copier, reclaiming::dropped);
   }
@@ -304,6 +304,11 @@ public final class ChunkNode implements ChunkService {
     @Override
     public void damaged(ChunkId chunk) {
       damage.damaged(chunk);
+    }
+
+    @Override
+    public void whole(ChunkId chunk) {
+      damage.whole(chunk);
     }
 
     @Override

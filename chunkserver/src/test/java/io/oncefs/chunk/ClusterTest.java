@@ -85,6 +85,19 @@ class ClusterTest {
     }
   }
 
+  /** Whoever leads by then may not have heard of it, and nobody may ever read it again. */
+  @Test
+  void damageIsReportedEveryMinuteWhileItIsThere() {
+    cluster(3, BIG);
+    cluster.until("10 appends", writes(1, 10)::isDone);
+    cluster.afterEachEvent = () -> {};
+    TestCluster.Server server = cluster.primary();
+    server.disk.disk.damage(tail(), 0);
+    assertInstanceOf(Refused.class, cluster.ask(server, new Read(tail(), 0, 100, 0, 0)));
+    cluster.run(290 * TestCluster.SECOND);
+    assertEquals(5, cluster.master.damageReported.size());
+  }
+
   @Test
   void aFullChunkIsFollowedByOneThatKnowsAllWriters() {
     cluster(3, 500);

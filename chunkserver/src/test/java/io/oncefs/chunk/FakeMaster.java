@@ -23,6 +23,7 @@ import io.oncefs.protocol.MasterRequest.Heartbeat;
 import io.oncefs.protocol.MasterRequest.OpenTail;
 import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
+import io.oncefs.protocol.MasterRequest.ReportDamage;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterService;
 import io.oncefs.protocol.PlannedTail;
@@ -48,6 +49,7 @@ final class FakeMaster implements MasterService {
   private final Map<FileId, List<ChunkId>> files = new HashMap<>();
   private final Map<StoreId, Map<ChunkId, Position>> orders = new HashMap<>();
   final List<SealChunk> sealsAsked = new ArrayList<>();
+  final List<ReportDamage> damageReported = new ArrayList<>();
   long lastChunk;
   int replication = 3;
 
@@ -79,6 +81,9 @@ final class FakeMaster implements MasterService {
       answer.accept(openTail(open.file()));
     } else if (request instanceof SealChunk seal) {
       seal(seal, answer);
+    } else if (request instanceof ReportDamage report) {
+      damageReported.add(report);
+      answer.accept(new MasterReply.Noted());
     } else if (request instanceof PlanTail plan) {
       answer.accept(
           new MasterReply.TailPlanned(

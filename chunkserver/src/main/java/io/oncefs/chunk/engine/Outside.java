@@ -27,6 +27,9 @@ public interface Outside {
   /** A replica does not read well; from any thread, maybe again and again. */
   void damaged(ChunkId chunk);
 
+  /** All of a replica was read, and is what was decided; from any thread. */
+  void whole(ChunkId chunk);
+
   /** A chunk was logged whose primary is this server. */
   void openHere(ChunkDescription description);
 

@@ -142,7 +142,10 @@ final class Readers {
     }
     switch (outcome[0]) {
       case GOING_ON -> loop.execute(() -> verifyOn(loop, verification, answer));
-      case WHOLE -> answer.accept(new ChunkReply.Done());
+      case WHOLE -> {
+        outside.whole(verification.chunk());
+        answer.accept(new ChunkReply.Done());
+      }
       case ABSENT -> answer.accept(notHere(verification.chunk()));
       case DIFFERENT ->
           answer.accept(

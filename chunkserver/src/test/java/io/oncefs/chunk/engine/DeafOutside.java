@@ -29,6 +29,9 @@ public class DeafOutside implements Outside {
   public void damaged(ChunkId chunk) {}
 
   @Override
+  public void whole(ChunkId chunk) {}
+
+  @Override
   public void openHere(ChunkDescription description) {}
 
   @Override

@@ -205,4 +205,19 @@ class ReadersTest {
           }
         });
   }
+
+  @Test
+  void thatAReplicaWasReadWholeIsMadeKnown() {
+    List<ChunkId> whole = new ArrayList<>();
+    Outside outside =
+        new DeafOutside() {
+          @Override
+          public void whole(ChunkId which) {
+            whole.add(which);
+          }
+        };
+    Readers heard = new Readers(host, store, views, outside, EngineMeter.NONE, 1);
+    answer(to -> heard.verify(new Verify(chunk, script.position()), to));
+    assertEquals(List.of(chunk), whole);
+  }
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Whose replicas may be damaged though nobody here knows: an earlier leader was told, or there was
- * no room to note it. A server says so once more a minute later; until then none of its replicas is
- * known to be good. One that has started since knows no more what it said, and is not waited for.
+ * no room to note it. A server says so again every minute; until then none of its replicas is known
+ * to be good. One that has started since knows no more what it said, and is not waited for.
  */
 final class MissedReports {
   /** That minute, and some time to find the leader. */

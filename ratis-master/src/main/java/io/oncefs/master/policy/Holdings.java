@@ -16,7 +16,7 @@ import java.util.Set;
 /** What depends on each server, counted in one look through all chunks. */
 public final class Holdings {
   /** Chunks that are named of those that are nowhere else. */
-  private static final int NAMED_MAX = 10;
+  public static final int NAMED_MAX = 10;
 
   private final Map<StoreId, Long> depending = new HashMap<>();
   private final Map<StoreId, List<ChunkId>> nowhereElse = new HashMap<>();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What is to be settled, each thing once and a few at a time. What cannot be settled now stays, and
@@ -45,6 +46,10 @@ final class Agenda<T> {
 
   boolean contains(T each) {
     return waiting.contains(each) || underWay.contains(each) || resting.containsKey(each);
+  }
+
+  Stream<T> all() {
+    return Stream.of(waiting, underWay, resting.keySet()).flatMap(Set::stream);
   }
 
   /** Says whether it is on the agenda now: not if there is no room. */

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,6 +134,11 @@ final class Doubts {
     long now = clock.nanos();
     return liveness.isLive(store, now)
         && (speakAgainst(chunk, store) || missed.mayConcern(store, now));
+  }
+
+  /** Chunks of which something speaks against a replica; to be gone through at once. */
+  Stream<ChunkId> chunks() {
+    return Stream.concat(hopeless.stream(), agenda.all().map(Doubt::chunk)).distinct();
   }
 
   /** Chunks that have a damaged replica and no whole one that was found. */

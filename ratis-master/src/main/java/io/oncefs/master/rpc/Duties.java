@@ -2,6 +2,10 @@ package io.oncefs.master.rpc;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.policy.Holdings;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -17,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 final class Duties {
   private static final long MAINTENANCE_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
 
+  private final Views views;
   private final Liveness liveness;
   private final Leader leader;
   private final Clock clock;
 
-  Duties(Liveness liveness, Leader leader, Clock clock) {
+  Duties(Views views, Liveness liveness, Leader leader, Clock clock) {
+    this.views = views;
     this.liveness = liveness;
     this.leader = leader;
     this.clock = clock;
@@ -42,7 +48,7 @@ final class Duties {
   /**
    * A server that is forgotten never comes back, and what only it has is lost. So the last look
    * through all chunks counts only while every server it took for readable is still heard of: one
-   * that has died since may have had the other replica.
+   * that has died since may have had the other replica. And it says nothing of damage.
    */
   private @Nullable Failed refusalToForget(StoreId store) {
     long now = clock.nanos();
@@ -71,7 +77,33 @@ final class Duties {
       }
     }
     List<ChunkId> chunks = holdings.nowhereElse(store);
+    if (chunks.isEmpty()) {
+      chunks = views.look(rows -> doubtedElsewhere(rows, store, now));
+    }
     return chunks.isEmpty() ? null : new Failed(Code.INVALID, nowhereElse(store, chunks));
+  }
+
+  /** Some chunks of which it may have the only whole replica, by what is doubted now. */
+  private List<ChunkId> doubtedElsewhere(RowSource rows, StoreId store, long nowNanos) {
+    return leader
+        .doubts()
+        .chunks()
+        .filter(each -> isNeeded(rows, each, store, nowNanos))
+        .limit(Holdings.NAMED_MAX)
+        .toList();
+  }
+
+  /** Whether somebody can still read the chunk's file, and no live server is good for it. */
+  private boolean isNeeded(RowSource rows, ChunkId chunk, StoreId store, long nowNanos) {
+    ChunkRow row = new ChunkIndex(rows).row(chunk);
+    ChunkRow.Decision decision = row == null || row.isRemoved() ? null : row.decision();
+    return row != null
+        && decision != null
+        && row.isValid(store)
+        && rows.rows(NamespaceTables.DETACHED).get(row.file()) == null
+        && decision.valid().stream()
+            .filter(each -> liveness.isLive(each, nowNanos))
+            .allMatch(each -> leader.doubts().speakAgainst(chunk, each));
   }
 
   private static String nowhereElse(StoreId store, List<ChunkId> chunks) {

@@ -255,6 +255,10 @@ final class Leader implements SealWorld {
     return repairs.holdings();
   }
 
+  Doubts doubts() {
+    return doubts;
+  }
+
   private void unsettled(StoreId store) {
     census.unsettled(store);
   }

@@ -80,7 +80,7 @@ final class ServerDesk {
     this.leader = leader;
     this.replies = new Replies(settings);
     this.metrics = metrics;
-    this.duties = new Duties(liveness, leader, clock);
+    this.duties = new Duties(views, liveness, leader, clock);
     this.whereabouts = new Whereabouts(settings.leaseMillis());
   }
 

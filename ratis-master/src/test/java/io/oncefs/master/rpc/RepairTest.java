@@ -602,6 +602,31 @@ class RepairTest {
     assertInstanceOf(MasterReply.Noted.class, assign(lost, ServerDuty.FORGOTTEN, 0));
   }
 
+  @Test
+  void aServerIsNotForgottenWhileTheOtherReplicasAreBad() {
+    List<Integer> all = List.copyOf(valid());
+    world.servers.silence(store(all.get(0)));
+    world.pass(World.LEASE_MILLIS + 4_000);
+    all.stream().skip(1).forEach(each -> world.servers.damage(store(each)));
+    report(all.get(1));
+    MasterReply.Failed refused =
+        assertInstanceOf(MasterReply.Failed.class, assign(all.get(0), ServerDuty.FORGOTTEN, 0));
+    assertTrue(refused.message().contains(chunk.toString()), refused.message());
+  }
+
+  @Test
+  void aServerIsNotForgottenWhileAllOtherReplicasAreSaidToBeBad() {
+    List<Integer> all = List.copyOf(valid());
+    world.servers.silence(store(all.get(0)));
+    world.pass(World.LEASE_MILLIS + 4_000);
+    all.stream().skip(1).forEach(each -> world.servers.busy(store(each)));
+    all.stream().skip(1).forEach(this::report);
+    assertInstanceOf(MasterReply.Failed.class, assign(all.get(0), ServerDuty.FORGOTTEN, 0));
+    world.servers.free(store(all.get(1)));
+    world.pass(65_000);
+    assertInstanceOf(MasterReply.Noted.class, assign(all.get(0), ServerDuty.FORGOTTEN, 0));
+  }
+
   private void report(int server) {
     world.ask(
         world.leader(),

@@ -3,32 +3,23 @@ package io.oncefs.master.rpc;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
-import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.lead.Answer;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.lead.Proposer;
-import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.policy.Liveness;
-import io.oncefs.protocol.CallListener;
+import io.oncefs.master.rpc.Verifier.Verdict;
 import io.oncefs.protocol.ChunkCalls;
-import io.oncefs.protocol.ChunkReply;
-import io.oncefs.protocol.ChunkReply.Refused;
-import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Doubts {
   private static final Logger LOG = LoggerFactory.getLogger(Doubts.class);
-  private static final long VERIFY_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int KNOWN_MAX = 10_000;
   private static final int AT_ONCE = 4;
@@ -54,8 +44,7 @@ final class Doubts {
   private final Proposer proposer;
   private final Views views;
   private final Liveness liveness;
-  private final ChunkCalls calls;
-  private final EventLoop loop;
+  private final Verifier verifier;
   private final Clock clock;
   private final MasterMetrics metrics;
   private final Consumer<StoreId> turnedAway;
@@ -81,8 +70,7 @@ final class Doubts {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
-    this.calls = calls;
-    this.loop = loop;
+    this.verifier = new Verifier(views, liveness, calls, loop, clock);
     this.clock = clock;
     this.metrics = metrics;
     this.turnedAway = turnedAway;
@@ -164,38 +152,27 @@ final class Doubts {
   }
 
   void end() {
+    verifier.end();
     agenda.clear();
     hopeless.clear();
   }
 
   private void examine(Doubt doubt) {
-    verify(doubt, doubt.store(), verdict -> heard(doubt, verdict));
+    verifier.verify(doubt.chunk(), doubt.store(), verdict -> heard(doubt, verdict));
   }
 
   private void putOff(Doubt doubt) {
     agenda.putOff(doubt, clock.nanos());
   }
 
-  /** What a server found out about its own replica. */
-  private enum Verdict {
-    WHOLE,
-    BAD,
-    /** It is none of the valid replicas (any more): of no interest. */
-    NONE,
-    UNKNOWN
-  }
-
   private void heard(Doubt doubt, Verdict verdict) {
     if (verdict == Verdict.BAD) {
       LOG.warn("the replica of {} on {} is bad", doubt.chunk(), doubt.store());
       metrics.badReplica();
-      Deque<StoreId> others = new ArrayDeque<>();
-      ChunkRow row = row(doubt.chunk());
-      ChunkRow.Decision decision = row == null ? null : row.decision();
-      if (decision != null) {
-        decision.valid().stream().filter(each -> !each.equals(doubt.store())).forEach(others::add);
-      }
-      findWhole(doubt, others, /* allBad= */ true);
+      readOthers(doubt, found -> letGo(doubt, found));
+    } else if (verdict == Verdict.UNKNOWN && hopeless.contains(doubt.chunk())) {
+      // This one may never answer again.
+      readOthers(doubt, found -> putOff(doubt));
     } else if (verdict == Verdict.UNKNOWN) {
       putOff(doubt);
     } else {
@@ -206,39 +183,37 @@ final class Doubts {
     }
   }
 
-  /**
-   * @param allBad whether those that were asked so far are
-   */
-  private void findWhole(Doubt doubt, Deque<StoreId> others, boolean allBad) {
-    StoreId next = others.poll();
-    if (next == null && !allBad) {
+  /** The chunk is not hopeless if one of them is whole. */
+  private void readOthers(Doubt doubt, Consumer<Map<StoreId, Verdict>> then) {
+    verifier.findWhole(
+        doubt.chunk(),
+        doubt.store(),
+        found -> {
+          if (found.containsValue(Verdict.WHOLE)) {
+            hopeless.remove(doubt.chunk());
+          }
+          then.accept(found);
+        });
+  }
+
+  /** A bad replica goes if one of the others was whole. */
+  private void letGo(Doubt doubt, Map<StoreId, Verdict> others) {
+    if (others.containsValue(Verdict.WHOLE)) {
+      proposer.propose(
+          new Command.DismissReplica(doubt.chunk(), doubt.store(), 1),
+          answer -> dismissed(doubt, answer));
+    } else if (others.containsValue(Verdict.UNKNOWN)) {
       LOG.warn("{} keeps its replica of {} until others can be read", doubt.store(), doubt.chunk());
       hopeless.add(doubt.chunk());
       putOff(doubt);
-      return;
-    }
-    if (next == null) {
+    } else {
       LOG.error(
           "no other replica of {} could be seen to be whole: {} keeps its own",
           doubt.chunk(),
           doubt.store());
       hopeless.add(doubt.chunk());
       agenda.settled(doubt);
-      return;
     }
-    verify(
-        doubt,
-        next,
-        verdict -> {
-          if (verdict == Verdict.WHOLE) {
-            hopeless.remove(doubt.chunk());
-            proposer.propose(
-                new Command.DismissReplica(doubt.chunk(), doubt.store(), 1),
-                answer -> dismissed(doubt, answer));
-          } else {
-            findWhole(doubt, others, allBad && verdict != Verdict.UNKNOWN);
-          }
-        });
   }
 
   private void dismissed(Doubt doubt, Answer answer) {
@@ -254,56 +229,5 @@ final class Doubts {
     } else {
       agenda.settled(doubt);
     }
-  }
-
-  /**
-   * Has a store read its replica, unless that has yet to be cut to the decision. One that is silent
-   * is not asked: others would wait until it has not answered.
-   */
-  private void verify(Doubt doubt, StoreId store, Consumer<Verdict> then) {
-    ChunkRow row = row(doubt.chunk());
-    ChunkRow.Decision decision = row == null ? null : row.decision();
-    ReplicaLocation location = row == null ? null : location(row, store);
-    if (row == null || decision == null || location == null || !row.isValid(store)) {
-      loop.execute(() -> then.accept(Verdict.NONE));
-      return;
-    }
-    if (!liveness.isLive(store, clock.nanos())
-        || views.look(rows -> new ChunkIndex(rows).isUnconfirmed(store, doubt.chunk()))) {
-      loop.execute(() -> then.accept(Verdict.UNKNOWN));
-      return;
-    }
-    calls.call(
-        location.destination(),
-        new ChunkRequest.Verify(doubt.chunk(), decision.at()),
-        VERIFY_TIMEOUT_NANOS,
-        CallListener.of(
-            reply -> loop.execute(() -> then.accept(verdict(reply))),
-            (failure, detail) -> loop.execute(() -> then.accept(Verdict.UNKNOWN))));
-  }
-
-  private static Verdict verdict(ChunkReply reply) {
-    if (reply instanceof ChunkReply.Done) {
-      return Verdict.WHOLE;
-    }
-    return reply instanceof Refused refused
-            && (refused.code() == Refused.Code.CORRUPT
-                || refused.code() == Refused.Code.DIVERGED
-                || refused.code() == Refused.Code.NOT_HERE)
-        ? Verdict.BAD
-        : Verdict.UNKNOWN;
-  }
-
-  private @Nullable ChunkRow row(ChunkId chunk) {
-    return views.look(rows -> new ChunkIndex(rows).row(chunk));
-  }
-
-  private @Nullable ReplicaLocation location(ChunkRow row, StoreId store) {
-    for (Replica each : row.replicas()) {
-      if (each.store().equals(store)) {
-        return views.look(rows -> new Registry(rows).locate(each));
-      }
-    }
-    return null;
   }
 }

@@ -183,7 +183,10 @@ final class Doubts {
     }
   }
 
-  /** The chunk is not hopeless if one of them is whole. */
+  /**
+   * The chunk is not hopeless if one of them is whole. Only then are those that were bad doubted,
+   * too: else each would raise a doubt about the other without end.
+   */
   private void readOthers(Doubt doubt, Consumer<Map<StoreId, Verdict>> then) {
     verifier.findWhole(
         doubt.chunk(),
@@ -191,6 +194,9 @@ final class Doubts {
         found -> {
           if (found.containsValue(Verdict.WHOLE)) {
             hopeless.remove(doubt.chunk());
+            found.keySet().stream()
+                .filter(each -> found.get(each) == Verdict.BAD)
+                .forEach(each -> add(doubt.chunk(), each));
           }
           then.accept(found);
         });

@@ -77,4 +77,11 @@ class DoubtsTest {
     world.pass(2_000);
     assertEquals(0, damagedChunks());
   }
+
+  @Test
+  void anotherBadOneThatIsMetOnTheWayGoesToo() {
+    world.servers.damage(others.get(0));
+    report();
+    assertEquals(List.of(others.get(1)), valid());
+  }
 }

@@ -29,6 +29,7 @@ import io.oncefs.protocol.Destination;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,7 @@ final class Census {
   private final Map<StoreId, Survey> surveys = new HashMap<>();
 
   private final Strays strays = new Strays();
+  private long turns;
 
   Census(
       Proposer proposer,
@@ -97,6 +99,9 @@ final class Census {
   private static final class Survey {
     private final Generation generation;
     private long from = 1;
+
+    /** Of all turns that servers were given, the last one of this server. */
+    private long turn;
 
     /** Whether the server is being asked, or will be after a rest. */
     private boolean underWay;
@@ -150,13 +155,24 @@ final class Census {
       }
       if (survey != null && !survey.over && !survey.underWay) {
         underWay++;
+        survey.turn = ++turns;
         ask(server, survey);
       }
     }
   }
 
+  /** Who has waited longest comes first: others may be due again before all have had a turn. */
   private List<ServerRow> toAsk(RowSource rows) {
-    return new ChunkIndex(rows).isValidKnown() ? views.roster(rows).servers() : List.of();
+    return new ChunkIndex(rows).isValidKnown()
+        ? views.roster(rows).servers().stream()
+            .sorted(Comparator.comparingLong(this::lastTurn))
+            .toList()
+        : List.of();
+  }
+
+  private long lastTurn(ServerRow server) {
+    Survey survey = surveys.get(server.store());
+    return survey == null ? 0 : survey.turn;
   }
 
   private long gapNanos(Survey survey) {

@@ -4,10 +4,12 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.master.policy.ReplicaNeed.Copies;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chunks found in need of copies, remembered until there is room for them; not all that are, but
@@ -16,11 +18,18 @@ import java.util.TreeSet;
 final class Backlog {
   private static final int CHUNKS_MAX = 10_000;
 
+  /** After so many that have to wait a walk ends: the loop is held for a few milliseconds. */
+  private static final int PASSED_MAX = 250;
+
+  private static final Comparator<Need> ORDER =
+      Comparator.comparing(Need::copies, Copies.WORST_FIRST).thenComparing(Need::turn);
+
   private final Map<ChunkId, Need> needs = new HashMap<>();
-  private final NavigableSet<Need> worstFirst =
-      new TreeSet<>(
-          Comparator.comparing(Need::copies, Copies.WORST_FIRST).thenComparing(Need::turn));
+  private final NavigableSet<Need> worstFirst = new TreeSet<>(ORDER);
   private long turns;
+
+  /** Where the last offer ended, if there were more. */
+  private @Nullable Need reached;
 
   /**
    * What is remembered of a chunk.
@@ -49,7 +58,7 @@ final class Backlog {
     }
   }
 
-  void remove(ChunkId chunk) {
+  private void remove(ChunkId chunk) {
     Need known = needs.remove(chunk);
     if (known != null) {
       worstFirst.remove(known);
@@ -70,7 +79,31 @@ final class Backlog {
     return !worstFirst.isEmpty() && worstFirst.first().copies.left() > 0;
   }
 
-  List<ChunkId> worstFirst() {
-    return worstFirst.stream().map(Need::chunk).toList();
+  /**
+   * Offers chunks, the worst off first, and forgets those that are taken. If many have to wait it
+   * goes on where the last offer ended, for as many more: so they hide none behind them.
+   */
+  void offer(Predicate<ChunkId> taken, BooleanSupplier enough) {
+    Need next = walk(worstFirst.isEmpty() ? null : worstFirst.first(), taken, enough);
+    if (next != null && reached != null && ORDER.compare(reached, next) > 0) {
+      next = worstFirst.ceiling(reached);
+    }
+    reached = walk(next, taken, enough);
+  }
+
+  /** Returns the first one that it did not come to. */
+  private @Nullable Need walk(
+      @Nullable Need first, Predicate<ChunkId> taken, BooleanSupplier enough) {
+    Need next = first;
+    int passed = 0;
+    while (next != null && passed < PASSED_MAX && !enough.getAsBoolean()) {
+      if (taken.test(next.chunk)) {
+        remove(next.chunk);
+      } else {
+        passed++;
+      }
+      next = worstFirst.higher(next);
+    }
+    return next;
   }
 }

@@ -78,16 +78,8 @@ final class CopyPlanner {
         racks.add(view.rack(each.store()));
       }
     }
-    Target best = target(taken, racks, decision);
-    if (best == null || best.arriving() >= arrivingMax) {
-      // Most chunks end here while there are many: to ask each server about each would take long.
-      return best == null;
-    }
-    Set<StoreId> unable = unable(chunk);
     for (int i = 0; i < copies.missing(); i++) {
-      Set<StoreId> left = new HashSet<>(taken);
-      left.addAll(unable);
-      Target target = target(left, racks, decision);
+      Target target = able(chunk, taken, racks, decision);
       ServerRow server = target == null ? null : view.registered().get(target.store());
       if (target == null || server == null) {
         return target(taken, racks, decision) == null;
@@ -109,15 +101,23 @@ final class CopyPlanner {
         List.copyOf(targets.values()), taken, racks, decision.at().length(), arrivingMax);
   }
 
-  /** Servers that could not copy it lately, or have yet to drop what they have of it. */
-  private Set<StoreId> unable(ChunkId chunk) {
-    Set<StoreId> unable = new HashSet<>();
-    for (StoreId each : targets.keySet()) {
-      if (!view.mayTake(each, chunk)
-          || view.rows().rows(ChunkTables.GARBAGE).get(new Copy(each, chunk.value())) != null) {
-        unable.add(each);
-      }
+  /**
+   * The best of those that did not fail to copy it lately, and have nothing of it yet to drop. That
+   * takes a read, so it is looked up only for one that would get the order.
+   */
+  private @Nullable Target able(
+      ChunkId chunk, Set<StoreId> taken, Set<String> racks, ChunkRow.Decision decision) {
+    Set<StoreId> out = new HashSet<>(taken);
+    targets.keySet().stream().filter(each -> !view.mayTake(each, chunk)).forEach(out::add);
+    Target target = target(out, racks, decision);
+    while (target != null && target.arriving() < arrivingMax && isToDrop(target.store(), chunk)) {
+      out.add(target.store());
+      target = target(out, racks, decision);
     }
-    return unable;
+    return target;
+  }
+
+  private boolean isToDrop(StoreId store, ChunkId chunk) {
+    return view.rows().rows(ChunkTables.GARBAGE).get(new Copy(store, chunk.value())) != null;
   }
 }

@@ -307,14 +307,7 @@ public final class RepairRound {
 
   private void plan(View view, List<Command> commands) {
     CopyPlanner planner = new CopyPlanner(view, arrivingMax);
-    for (ChunkId each : backlog.worstFirst()) {
-      if (planner.isFull()) {
-        break;
-      }
-      if (planner.plan(each)) {
-        backlog.remove(each);
-      }
-    }
+    backlog.offer(planner::plan, planner::isFull);
     if (!planner.plans().isEmpty()) {
       commands.add(new Command.PlanCopies(planner.plans()));
     }

@@ -4,12 +4,14 @@ import static io.oncefs.master.core.Fixture.candidate;
 import static io.oncefs.master.core.Fixture.position;
 import static io.oncefs.master.core.Fixture.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.Fixture;
+import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.core.servers.Roster;
@@ -20,7 +22,11 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Target;
+import io.oncefs.master.tables.Rows;
+import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileOptions;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,6 +46,9 @@ class CopyPlannerTest {
   private final Map<StoreId, ServerState> states = new HashMap<>();
   private final Map<StoreId, Target> targets = new LinkedHashMap<>();
   private final Set<StoreId> paused = new HashSet<>();
+
+  /** The table of each read of the last call. */
+  private final List<TableSpec<?, ?>> reads = new ArrayList<>();
 
   private void server(int number, String rack, long freeBytes) {
     state.apply(
@@ -68,11 +77,22 @@ class CopyPlannerTest {
   }
 
   private List<CopyPlan> planned(int chunks) {
-    return state.look(rows -> round.look(view(rows), looked -> looked == chunks)).stream()
+    reads.clear();
+    return state.look(rows -> round.look(view(counted(rows)), looked -> looked == chunks)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())
         .toList();
+  }
+
+  private RowSource counted(RowSource rows) {
+    return new RowSource() {
+      @Override
+      public <K, V> Rows<K, V> rows(TableSpec<K, V> spec) {
+        reads.add(spec);
+        return rows.rows(spec);
+      }
+    };
   }
 
   private RepairRound.View view(RowSource rows) {
@@ -125,5 +145,55 @@ class CopyPlannerTest {
     assertEquals(List.of(), planned());
     paused.clear();
     assertEquals(List.of(new CopyPlan(chunk, candidate(3, 1))), planned(0));
+  }
+
+  /** So many chunks on the first two servers wait: the third is paused, all others are busy. */
+  private void waiting(int chunks, int servers) {
+    for (int i = 1; i <= servers; i++) {
+      server(i, "", CAPACITY);
+      if (i > 3) {
+        targets.put(store(i), new Target(store(i), "", CAPACITY, CAPACITY, ARRIVING_MAX));
+      }
+    }
+    paused.add(store(3));
+    for (int i = 0; i < chunks; i++) {
+      sealed("/waits" + i, 1, 2);
+    }
+  }
+
+  @Test
+  void onlyAServerThatIsChosenIsLookedUpForWhatItHasToDrop() {
+    waiting(50, 20);
+    assertEquals(List.of(), planned());
+    assertEquals(0, Collections.frequency(reads, ChunkTables.GARBAGE));
+  }
+
+  @Test
+  void oneCallDoesNotTryAllThatWait() {
+    waiting(2_000, 4);
+    planned(Integer.MAX_VALUE);
+    assertEquals(List.of(), planned(1));
+    int tried = Collections.frequency(reads, ChunkTables.CHUNKS);
+    assertTrue(tried < 600, "tried " + tried);
+  }
+
+  @Test
+  void thoseThatHaveToWaitHideNoneThatCanBeCopied() {
+    waiting(2_000, 4);
+    ChunkId last = sealed("/last", 1, 4);
+    List<CopyPlan> plans = new ArrayList<>(planned(Integer.MAX_VALUE));
+    for (int call = 0; call < 10; call++) {
+      plans.addAll(planned(1));
+    }
+    assertEquals(List.of(new CopyPlan(last, candidate(2, 1))), plans);
+  }
+
+  /** Were they left to wait, they would keep replicas from moving. */
+  @Test
+  void howeverManyNoServerCanTakeNoneOfThemWaits() {
+    waiting(2_000, 3);
+    targets.remove(store(3));
+    planned(Integer.MAX_VALUE);
+    assertEquals(0, round.summary().waiting());
   }
 }

@@ -7,8 +7,6 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
-import io.oncefs.master.core.rows.Counters;
-import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
@@ -41,11 +39,11 @@ public final class RepairRound {
   private final int arrivingMax;
   private final Backlog backlog = new Backlog();
   private final LossWalk losses = new LossWalk();
+  private final DutyWatch dutyWatch = new DutyWatch();
   private @Nullable ChunkId next;
   private boolean amiss;
   private Holdings countingHoldings = new Holdings();
   private @Nullable Holdings holdings;
-  private long serverChanges;
   private long moved;
   private RepairSummary counting = RepairSummary.NONE;
   private RepairSummary summary = RepairSummary.NONE;
@@ -224,8 +222,9 @@ public final class RepairRound {
       amiss = false;
       counting = RepairSummary.NONE;
       countingHoldings = new Holdings();
-      serverChanges = Counters.read(view.rows(), Counter.SERVER_CHANGES);
+      dutyWatch.begin(view);
     }
+    dutyWatch.look(view);
     countingHoldings.look(view.states());
     FileTree tree = new FileTree(view.rows());
     Set<String> racks = view.racks();
@@ -254,10 +253,10 @@ public final class RepairRound {
   /**
    * Servers that were to be emptied when the round began, and are: nothing new goes there since, so
    * what was looked at first has not changed. That is not so if one was in service for a moment
-   * meanwhile; so after any change of a server it is left to the next round.
+   * meanwhile; so after any change of a duty it is left to the next round.
    */
   private void emptied(View view, List<Command> commands) {
-    if (Counters.read(view.rows(), Counter.SERVER_CHANGES) != serverChanges) {
+    if (dutyWatch.mayHaveChanged()) {
       return;
     }
     for (StoreId each : view.leaving()) {

@@ -8,12 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.master.core.Fixture;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.servers.Registry;
+import io.oncefs.master.core.servers.Roster;
 import io.oncefs.master.model.Command;
+import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.protocol.ServerDuty;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +37,8 @@ class RepairRoundTest {
   private static RepairRound.View view(RowSource rows, ServerDuty duty) {
     return new RepairRound.View(
         rows,
-        Map.of(),
+        new Roster(new Registry(rows))
+            .servers().stream().collect(Collectors.toMap(ServerRow::store, each -> each)),
         Map.of(store(1), ServerState.GOOD, store(2), ServerState.LEAVING),
         Map.of(),
         new Transit(),
@@ -53,14 +58,37 @@ class RepairRoundTest {
     assertEquals(List.of(), round(ServerDuty.IN_SERVICE));
   }
 
-  /** It may have got a replica of what was looked at before. */
-  @Test
-  void whoWasInServiceDuringTheRoundIsNotSaidToBeEmptyAtItsEnd() {
+  private void aRoundIsUnderWayWhileTheSecondLeaves() {
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     state.openTail(state.create("/f"), null, candidate(1, 1), candidate(3, 1));
     assign(ServerDuty.LEAVING);
     state.look(rows -> round.look(view(rows, ServerDuty.LEAVING), looked -> true));
     assertFalse(round.isComplete());
+  }
+
+  @Test
+  void startsOfServersKeepNoneFromBeingSaidToBeEmpty() {
+    aRoundIsUnderWayWhileTheSecondLeaves();
+    state.register(3, 2);
+    state.register(4, 1);
+    assertEquals(
+        List.of(new Command.AssignDuty(store(2), ServerDuty.LEFT, 0)), round(ServerDuty.LEAVING));
+  }
+
+  @Test
+  void startsOfServersHideNoChangeOfADuty() {
+    aRoundIsUnderWayWhileTheSecondLeaves();
+    state.register(1, 2);
+    assign(ServerDuty.IN_SERVICE);
+    state.register(3, 2);
+    assign(ServerDuty.LEAVING);
+    assertEquals(List.of(), round(ServerDuty.LEAVING));
+  }
+
+  /** It may have got a replica of what was looked at before. */
+  @Test
+  void whoWasInServiceDuringTheRoundIsNotSaidToBeEmptyAtItsEnd() {
+    aRoundIsUnderWayWhileTheSecondLeaves();
     assign(ServerDuty.IN_SERVICE);
     assign(ServerDuty.LEAVING);
     assertEquals(List.of(), round(ServerDuty.LEAVING));

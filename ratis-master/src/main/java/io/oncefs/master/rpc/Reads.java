@@ -6,7 +6,6 @@ import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.namespace.KnownChildren;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
 import io.oncefs.master.core.namespace.Walk;

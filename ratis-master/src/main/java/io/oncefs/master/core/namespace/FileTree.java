@@ -103,7 +103,8 @@ public final class FileTree {
     return allExisting(childIds(directory, startAfter, max));
   }
 
-  List<FileId> childIds(FileId directory, String startAfter, int max) {
+  /** The same as ids. */
+  public List<FileId> childIds(FileId directory, String startAfter, int max) {
     ChildKey from =
         startAfter.isEmpty()
             ? ChildKey.first(directory)
@@ -111,7 +112,8 @@ public final class FileTree {
     return Scans.values(scan(from), max);
   }
 
-  List<FileRow> allExisting(List<FileId> ids) {
+  /** Rows that others refer to, in this order. */
+  public List<FileRow> allExisting(List<FileId> ids) {
     List<FileRow> page = new ArrayList<>(ids.size());
     Iterator<@Nullable FileRow> rows = files.getAll(ids).iterator();
     for (FileId id : ids) {

@@ -1,8 +1,9 @@
-package io.oncefs.master.core.namespace;
+package io.oncefs.master.rpc;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.oncefs.common.FileId;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.model.FileRow;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.oncefs.wire;
 
+import com.google.protobuf.ByteString;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
@@ -19,6 +20,7 @@ import io.oncefs.wire.proto.OutcomeKindProto;
 import io.oncefs.wire.proto.RefusalCodeProto;
 import io.oncefs.wire.proto.RefusedReply;
 import io.oncefs.wire.proto.ReturnTurnRequest;
+import java.util.List;
 
 /** Appends and their outcomes, from and to messages. */
 final class Appends {
@@ -40,7 +42,7 @@ final class Appends {
             .setEpoch(append.epoch().value())
             .setPreviousSequence(append.previousSequence())
             .setAckedThrough(append.ackedThrough());
-    append.records().forEach(record -> message.addRecords(write(record)));
+    Runs.write(append.records(), Appends::follows, run -> message.addRecords(writeRecords(run)));
     message.setTakesTurns(append.takesTurns());
     Position prepared = append.prepared();
     if (prepared != null) {
@@ -55,8 +57,12 @@ final class Appends {
         Writers.read(append.getWriter()),
         new WriterEpoch(append.getEpoch()),
         Bounds.notNegative("append.previous_sequence", append.getPreviousSequence()),
-        Bounds.list(
-            1, Limits.BATCH_RECORDS_MAX, "append.records", append.getRecordsList(), Appends::read),
+        Runs.read(
+            1,
+            "append.records",
+            append.getRecordsList(),
+            AppendRecordProto::getNextContentsCount,
+            Appends::readRecords),
         Bounds.notNegative("append.acked_through", append.getAckedThrough()),
         append.getTakesTurns(),
         append.hasPrepared()
@@ -79,37 +85,56 @@ final class Appends {
         turn.getEverywhere());
   }
 
-  private static AppendRecordProto write(AppendRecord record) {
+  private static boolean follows(AppendRecord before, AppendRecord record) {
+    return record.sequence() - 1 == before.sequence()
+        && record.ifLength() == AppendRecord.ANY_LENGTH;
+  }
+
+  private static AppendRecordProto writeRecords(List<AppendRecord> run) {
+    AppendRecord first = run.get(0);
     AppendRecordProto.Builder message =
         AppendRecordProto.newBuilder()
-            .setSequence(record.sequence())
-            .setContent(Bytes.write(record.bytes()))
-            .setCrc32C(record.crc32c());
-    if (record.ifLength() != AppendRecord.ANY_LENGTH) {
-      message.setIfLength(record.ifLength());
+            .setSequence(first.sequence())
+            .setContent(Bytes.write(first.bytes()))
+            .setCrc32C(first.crc32c());
+    if (first.ifLength() != AppendRecord.ANY_LENGTH) {
+      message.setIfLength(first.ifLength());
+    }
+    for (AppendRecord next : run.subList(1, run.size())) {
+      message.addNextContents(Bytes.write(next.bytes())).addNextCrc32C(next.crc32c());
     }
     return message.build();
   }
 
-  private static AppendRecord read(AppendRecordProto record) {
-    int length = record.getContent().size();
-    if (length > Limits.RECORD_BYTES_MAX) {
+  private static void readRecords(AppendRecordProto run, List<AppendRecord> into) {
+    long ifLength =
+        run.hasIfLength()
+            ? Bounds.notNegative("record.if_length", run.getIfLength())
+            : AppendRecord.ANY_LENGTH;
+    into.add(record(run.getSequence(), run.getContent(), run.getCrc32C(), ifLength));
+    int count = run.getNextContentsCount();
+    Bounds.within(count, count, "number of record.next_crc32c", run.getNextCrc32CCount());
+    for (int i = 0; i < count; i++) {
+      long sequence = run.getSequence() + 1 + i;
+      into.add(
+          record(sequence, run.getNextContents(i), run.getNextCrc32C(i), AppendRecord.ANY_LENGTH));
+    }
+  }
+
+  private static AppendRecord record(long sequence, ByteString content, int crc32c, long ifLength) {
+    if (content.size() > Limits.RECORD_BYTES_MAX) {
       throw new OverLimit(
-          "a record has " + length + " bytes; the limit is " + Limits.RECORD_BYTES_MAX,
+          "a record has " + content.size() + " bytes; the limit is " + Limits.RECORD_BYTES_MAX,
           Limits.RECORD_BYTES_MAX);
     }
     return new AppendRecord(
-        Bounds.atLeast(1, "record.sequence", record.getSequence()),
-        Bytes.read(record.getContent()),
-        record.getCrc32C(),
-        record.hasIfLength()
-            ? Bounds.notNegative("record.if_length", record.getIfLength())
-            : AppendRecord.ANY_LENGTH);
+        Bounds.atLeast(1, "record.sequence", sequence), Bytes.read(content), crc32c, ifLength);
   }
 
   static AppendedReply write(Appended appended) {
     AppendedReply.Builder message = AppendedReply.newBuilder();
-    appended.outcomes().forEach(outcome -> message.addOutcomes(write(outcome)));
+    Runs.write(
+        appended.outcomes(), Appends::follows, run -> message.addOutcomes(writeOutcomes(run)));
     Refused rejection = appended.rejection();
     if (rejection != null) {
       message.setRejection(write(rejection));
@@ -123,31 +148,47 @@ final class Appends {
 
   static Appended read(AppendedReply appended) {
     return new Appended(
-        Bounds.list(
+        Runs.read(
             0,
-            Limits.BATCH_RECORDS_MAX,
             "appended.outcomes",
             appended.getOutcomesList(),
-            Appends::read),
+            AppendOutcomeProto::getNextLengthsCount,
+            Appends::readOutcomes),
         appended.hasRejection() ? read(appended.getRejection()) : null,
         appended.hasTurn() ? Values.readPosition("appended.turn", true, appended.getTurn()) : null);
   }
 
-  private static AppendOutcomeProto write(AppendOutcome outcome) {
-    return AppendOutcomeProto.newBuilder()
-        .setKind(OUTCOME.write(outcome.kind()))
-        .setSequence(outcome.sequence())
-        .setOffset(outcome.offset())
-        .setLength(outcome.length())
-        .build();
+  private static boolean follows(AppendOutcome before, AppendOutcome outcome) {
+    return outcome.kind() == before.kind()
+        && outcome.sequence() - 1 == before.sequence()
+        && outcome.offset() - before.length() == before.offset();
   }
 
-  private static AppendOutcome read(AppendOutcomeProto outcome) {
-    return new AppendOutcome(
-        OUTCOME.read(outcome.getKind()),
-        Bounds.notNegative("outcome.sequence", outcome.getSequence()),
-        Bounds.notNegative("outcome.offset", outcome.getOffset()),
-        Bounds.within(0, Limits.RECORD_BYTES_MAX, "outcome.length", outcome.getLength()));
+  private static AppendOutcomeProto writeOutcomes(List<AppendOutcome> run) {
+    AppendOutcome first = run.get(0);
+    AppendOutcomeProto.Builder message =
+        AppendOutcomeProto.newBuilder()
+            .setKind(OUTCOME.write(first.kind()))
+            .setSequence(first.sequence())
+            .setOffset(first.offset())
+            .setLength(first.length());
+    run.subList(1, run.size()).forEach(next -> message.addNextLengths(next.length()));
+    return message.build();
+  }
+
+  private static void readOutcomes(AppendOutcomeProto run, List<AppendOutcome> into) {
+    AppendOutcome.Kind kind = OUTCOME.read(run.getKind());
+    long offset = run.getOffset();
+    for (int i = 0; i <= run.getNextLengthsCount(); i++) {
+      int length = i == 0 ? run.getLength() : run.getNextLengths(i - 1);
+      into.add(
+          new AppendOutcome(
+              kind,
+              Bounds.notNegative("outcome.sequence", run.getSequence() + i),
+              Bounds.notNegative("outcome.offset", offset),
+              Bounds.within(0, Limits.RECORD_BYTES_MAX, "outcome.length", length)));
+      offset += length;
+    }
   }
 
   static RefusedReply write(Refused refused) {

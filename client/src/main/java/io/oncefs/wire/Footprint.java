@@ -35,6 +35,9 @@ final class Footprint {
 
   private static final Footprint TEXT = new Footprint(0, TEXT_BYTES);
 
+  /** Bytes stay where they are. */
+  private static final Footprint WINDOW = new Footprint(OBJECT_BYTES, 0);
+
   /** Of a number in a list, which can be one byte: the list is copied as it grows. */
   private static final int NUMBER_BYTES = 20;
 
@@ -68,6 +71,7 @@ final class Footprint {
         switch (field.getJavaType()) {
           case MESSAGE -> footprint.put(field, LENGTH_DELIMITED, of(field.getMessageType(), known));
           case STRING -> footprint.put(field, LENGTH_DELIMITED, TEXT);
+          case BYTE_STRING -> footprint.put(field, LENGTH_DELIMITED, WINDOW);
           default -> {
             if (field.isPackable()) {
               footprint.put(field, LENGTH_DELIMITED, PACKED);

@@ -96,15 +96,19 @@ final class Prepares {
   private static BatchProto write(Batch batch) {
     BatchProto.Builder message = BatchProto.newBuilder().setPayload(Bytes.write(batch.payload()));
     Map<WriterId, Integer> indexes = new HashMap<>();
-    for (IdempotencyRecord record : batch.records()) {
-      Integer index = indexes.get(record.writer());
-      if (index == null) {
-        index = indexes.size();
-        indexes.put(record.writer(), index);
-        message.addWriters(Writers.write(record.writer()));
-      }
-      message.addRecords(write(record, index));
-    }
+    Runs.write(
+        batch.records(),
+        Prepares::follows,
+        run -> {
+          WriterId writer = run.get(0).writer();
+          Integer index = indexes.get(writer);
+          if (index == null) {
+            index = indexes.size();
+            indexes.put(writer, index);
+            message.addWriters(Writers.write(writer));
+          }
+          message.addRecords(write(run, index));
+        });
     return message.build();
   }
 
@@ -113,12 +117,12 @@ final class Prepares {
         Bounds.list(
             0, Limits.BATCH_RECORDS_MAX, "batch.writers", batch.getWritersList(), Writers::read);
     List<IdempotencyRecord> records =
-        Bounds.list(
+        Runs.read(
             0,
-            Limits.BATCH_RECORDS_MAX,
             "batch.records",
             batch.getRecordsList(),
-            record -> read(record, writers));
+            IdempotencyRecordProto::getNextLengthsCount,
+            (run, into) -> read(run, writers, into));
     int payloadMax = Math.max(Limits.BATCH_BYTES_MAX, Limits.RECORD_BYTES_MAX);
     Bounds.within(0, payloadMax, "bytes of batch.payload", batch.getPayload().size());
     Slice payload = Bytes.read(batch.getPayload());
@@ -130,30 +134,58 @@ final class Prepares {
     return new Batch(records, payload);
   }
 
-  private static IdempotencyRecordProto write(IdempotencyRecord record, int writer) {
-    return IdempotencyRecordProto.newBuilder()
-        .setKind(Writers.KIND.write(record.kind()))
-        .setWriter(writer)
-        .setEpoch(record.epoch().value())
-        .setNonce(record.nonce())
-        .setSequence(record.sequence())
-        .setAckedThrough(record.ackedThrough())
-        .setOffset(record.offset())
-        .setLength(record.length())
-        .setCrc32C(record.crc32c())
-        .build();
+  private static boolean follows(IdempotencyRecord before, IdempotencyRecord record) {
+    return record.kind() == before.kind()
+        && record.writer().equals(before.writer())
+        && record.epoch().equals(before.epoch())
+        && record.nonce() == before.nonce()
+        && record.sequence() - 1 == before.sequence()
+        && record.ackedThrough() == before.ackedThrough()
+        && record.offset() - before.length() == before.offset();
   }
 
-  private static IdempotencyRecord read(IdempotencyRecordProto record, List<WriterId> writers) {
-    return new IdempotencyRecord(
-        Writers.KIND.read(record.getKind()),
-        writers.get(Bounds.within(0, writers.size() - 1, "record.writer", record.getWriter())),
-        new WriterEpoch(record.getEpoch()),
-        record.getNonce(),
-        Bounds.notNegative("record.sequence", record.getSequence()),
-        Bounds.notNegative("record.acked_through", record.getAckedThrough()),
-        Bounds.notNegative("record.offset", record.getOffset()),
-        Bounds.within(0, Limits.RECORD_BYTES_MAX, "record.length", record.getLength()),
-        record.getCrc32C());
+  private static IdempotencyRecordProto write(List<IdempotencyRecord> run, int writer) {
+    IdempotencyRecord first = run.get(0);
+    IdempotencyRecordProto.Builder message =
+        IdempotencyRecordProto.newBuilder()
+            .setKind(Writers.KIND.write(first.kind()))
+            .setWriter(writer)
+            .setEpoch(first.epoch().value())
+            .setNonce(first.nonce())
+            .setSequence(first.sequence())
+            .setAckedThrough(first.ackedThrough())
+            .setOffset(first.offset())
+            .setLength(first.length())
+            .setCrc32C(first.crc32c());
+    for (IdempotencyRecord next : run.subList(1, run.size())) {
+      message.addNextLengths(next.length()).addNextCrc32C(next.crc32c());
+    }
+    return message.build();
+  }
+
+  private static void read(
+      IdempotencyRecordProto run, List<WriterId> writers, List<IdempotencyRecord> into) {
+    int followers = run.getNextLengthsCount();
+    Bounds.within(followers, followers, "number of record.next_crc32c", run.getNextCrc32CCount());
+    RecordKind kind = Writers.KIND.read(run.getKind());
+    WriterId writer =
+        writers.get(Bounds.within(0, writers.size() - 1, "record.writer", run.getWriter()));
+    WriterEpoch epoch = new WriterEpoch(run.getEpoch());
+    long offset = run.getOffset();
+    for (int i = 0; i <= followers; i++) {
+      int length = i == 0 ? run.getLength() : run.getNextLengths(i - 1);
+      into.add(
+          new IdempotencyRecord(
+              kind,
+              writer,
+              epoch,
+              run.getNonce(),
+              Bounds.notNegative("record.sequence", run.getSequence() + i),
+              Bounds.notNegative("record.acked_through", run.getAckedThrough()),
+              Bounds.notNegative("record.offset", offset),
+              Bounds.within(0, Limits.RECORD_BYTES_MAX, "record.length", length),
+              i == 0 ? run.getCrc32C() : run.getNextCrc32C(i - 1)));
+      offset += length;
+    }
   }
 }

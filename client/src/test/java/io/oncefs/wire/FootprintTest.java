@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import io.oncefs.wire.proto.AppendRecordProto;
 import io.oncefs.wire.proto.AppendRequest;
 import io.oncefs.wire.proto.ChunkCall;
 import io.oncefs.wire.proto.ExpungeRequest;
@@ -57,6 +58,13 @@ class FootprintTest {
     Field append =
         Field.newBuilder().addLengthDelimited(empties(AppendRequest.RECORDS_FIELD_NUMBER)).build();
     assertNotRead(with(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
+  }
+
+  @Test
+  void aRunOfNothingButEmptyRecordsIsNotRead() {
+    ByteString run = empties(AppendRecordProto.NEXT_CONTENTS_FIELD_NUMBER);
+    ByteString append = field(AppendRequest.RECORDS_FIELD_NUMBER, run);
+    assertNotRead(field(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
   }
 
   @ParameterizedTest

@@ -34,6 +34,12 @@ public final class Failover {
   /** In the notes: the longest that a change of the namespace took. */
   public static final String METADATA_MILLIS = "metadataMillis";
 
+  /**
+   * In the notes: the longest time without an acknowledgement in the second half of the time before
+   * the strike.
+   */
+  public static final String CALM_MILLIS = "calmMillis";
+
   private static final int OUTSTANDING = 16;
   private static final int SIZE = 1_024;
   private static final long SETTLE_SECONDS = 60;
@@ -46,6 +52,7 @@ public final class Failover {
   private boolean struck;
   private long lastNanos;
   private long longestNanos;
+  private long calmNanos;
 
   private Failover(Clock clock, String path) {
     this.clock = clock;
@@ -77,7 +84,9 @@ public final class Failover {
     Duration longestChange;
     try (Appender appender = fs.appender(path).open()) {
       begin();
-      long sent = load(appender, 1, before);
+      long warm = load(appender, 1, before.dividedBy(2));
+      forgetGaps();
+      long sent = load(appender, warm, before.dividedBy(2));
       Thread striking = Threads.start("bench-strike", () -> strike(strike, metadata));
       load(appender, sent, after);
       striking.join();
@@ -99,6 +108,7 @@ public final class Failover {
     notes.put("attempts", history.size());
     notes.put("unknown", history.stream().filter(a -> a.outcome() == Outcome.UNKNOWN).count());
     notes.put("anomalies", anomalies.size());
+    notes.put(CALM_MILLIS, TimeUnit.NANOSECONDS.toMillis(calmNanos));
     notes.put(METADATA_MILLIS, longestChange.toMillis());
     return new Result(
         Figures.ofPause("failover " + strike.what(), longestNanos / 1e6, begun, ended, notes),
@@ -107,6 +117,11 @@ public final class Failover {
 
   private synchronized void begin() {
     lastNanos = clock.nanos();
+  }
+
+  /** Those of the first appends are of a tail that is opened. */
+  private synchronized void forgetGaps() {
+    calmNanos = 0;
   }
 
   /** While appends go on. */
@@ -151,6 +166,8 @@ public final class Failover {
       history.add(new Attempt(path, record, asked, now, Outcome.ACKNOWLEDGED, result.offset()));
       if (struck) {
         longestNanos = Math.max(longestNanos, now - lastNanos);
+      } else {
+        calmNanos = Math.max(calmNanos, now - lastNanos);
       }
       lastNanos = now;
     }

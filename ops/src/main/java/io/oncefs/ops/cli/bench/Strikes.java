@@ -42,11 +42,16 @@ final class Strikes {
     return what
         + ": appends "
         + spread(figures.stream().mapToLong(each -> Math.round(each.value())))
+        + "; before the strike "
+        + spread(noted(figures, Failover.CALM_MILLIS))
         + "; metadata "
-        + spread(
-            figures.stream()
-                .map(each -> each.notes().get(Failover.METADATA_MILLIS))
-                .mapToLong(each -> ((Number) each).longValue()));
+        + spread(noted(figures, Failover.METADATA_MILLIS));
+  }
+
+  private static LongStream noted(List<Figures> figures, String note) {
+    return figures.stream()
+        .map(each -> each.notes().get(note))
+        .mapToLong(each -> ((Number) each).longValue());
   }
 
   private static String spread(LongStream millis) {

@@ -14,7 +14,7 @@ class StrikesTest {
   private final Strikes strikes = new Strikes();
 
   private static Failover.Result result(double millis, Anomaly... anomalies) {
-    Map<String, Object> notes = Map.of(Failover.METADATA_MILLIS, 7L);
+    Map<String, Object> notes = Map.of(Failover.METADATA_MILLIS, 7L, Failover.CALM_MILLIS, 5L);
     return new Failover.Result(
         new Figures("k", millis, "ms", 1, Map.of(), 0, Map.of(), 0, 0, 0, notes, Map.of()),
         List.of(anomalies));
@@ -26,7 +26,9 @@ class StrikesTest {
     strikes.add("leader", result(10));
     strikes.add("leader", result(20));
     assertEquals(
-        List.of("leader: appends 10 20 30 ms, median 20; metadata 7 7 7 ms, median 7"),
+        List.of(
+            "leader: appends 10 20 30 ms, median 20; before the strike 5 5 5 ms, median 5;"
+                + " metadata 7 7 7 ms, median 7"),
         strikes.summary());
     assertEquals(ExitCode.OK, strikes.exitCode());
   }

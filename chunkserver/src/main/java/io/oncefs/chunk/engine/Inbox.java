@@ -90,7 +90,10 @@ final class Inbox {
         || (request instanceof Prepare prepare && prepare.content() instanceof FirstBatch);
   }
 
-  /** Of these there is one to a chunk, a small one, and to refuse it would end the chunk. */
+  /**
+   * Of these there is one to a chunk, a small one, and to refuse it ends the chunk: other appends
+   * must not take their room.
+   */
   private static boolean isOfTurn(ChunkRequest request) {
     return request instanceof ReturnTurn
         || (request instanceof Append append && append.prepared() != null);

@@ -62,10 +62,10 @@ final class FileChunks {
     long start() {
       return chunk.description().start();
     }
+  }
 
-    private boolean isOf(ChunkInfo other) {
-      return chunk.description().chunk().equals(other.description().chunk());
-    }
+  private static boolean isSame(ChunkInfo one, ChunkInfo other) {
+    return one.description().chunk().equals(other.description().chunk());
   }
 
   FileId file() {
@@ -82,6 +82,10 @@ final class FileChunks {
   /** Whether masters were restored after one chunk of a file was opened and before another was. */
   static boolean isRestoreBetween(long earlier, long later) {
     return earlier > 0 && later - earlier > IDS_APART_MAX;
+  }
+
+  static Failure restoredMeanwhile() {
+    return Failure.of(Failure.Kind.STALE, "the masters were restored meanwhile");
   }
 
   /** The chunk in which the byte at this offset is committed, if that is known here. */
@@ -132,7 +136,11 @@ final class FileChunks {
     ListChunks question = new ListChunks(file, chunk.description().start(), PAGE, true);
     context.when(
         context.masters().askAside(question, MasterReply.Chunks.class, context.deadline()),
-        answer -> looked(chunk, answer.chunks().contains(chunk), answer.chunks()),
+        answer ->
+            looked(
+                chunk,
+                answer.chunks().stream().anyMatch(each -> isSame(chunk, each)),
+                answer.chunks()),
         failure -> looked(chunk, failure.kind() == Failure.Kind.UNAVAILABLE, List.of()));
     return look.copy();
   }
@@ -161,8 +169,7 @@ final class FileChunks {
               hear(chunks);
               if (isRestoreBetween(before, newest)) {
                 // The length was proven, and this may have been answered, by the masters before.
-                return OperationFailed.future(
-                    Failure.of(Failure.Kind.STALE, "the masters were restored meanwhile"));
+                return OperationFailed.future(restoredMeanwhile());
               }
               keepAll(chunks, provenLength);
               return CompletableFuture.completedFuture(Optional.ofNullable(known(offset)));
@@ -214,7 +221,7 @@ final class FileChunks {
 
   private void keep(ChunkInfo chunk, long committedIfOpen) {
     Place at = byStart.get(chunk.description().start());
-    Place known = at != null && at.isOf(chunk) ? at : null;
+    Place known = at != null && isSame(at.chunk(), chunk) ? at : null;
     if (chunk.sealedAt() != null) {
       put(new Place(chunk, chunk.sealedAt().length()));
     } else if (known == null) {

@@ -36,14 +36,22 @@ final class LinkSpeed {
 
   /** Asks for a piece of so many bytes, and learns from how long it takes. */
   <T> CompletableFuture<T> timed(int bytes, Supplier<CompletableFuture<T>> ask) {
-    double together = (double) onTheWay.addAndGet(bytes);
+    long together = onTheWay.addAndGet(bytes);
     long asked = clock.nanos();
     return ask.get()
         .whenComplete(
             (came, failed) -> {
               onTheWay.addAndGet(-bytes);
-              long took = Math.max(1, clock.nanos() - asked);
-              inTime = (int) Math.max(LEAST_BYTES, together * promptNanos / took);
+              learn(together, Math.max(1, clock.nanos() - asked), failed == null);
             });
+  }
+
+  /** What is a little late may only come from afar: less would come no sooner. */
+  private void learn(long bytes, long tookNanos, boolean came) {
+    int estimate = (int) Math.max(LEAST_BYTES, (double) bytes * promptNanos / tookNanos);
+    boolean aLittleLate = tookNanos > promptNanos && tookNanos <= 2 * promptNanos;
+    if (estimate > inTime ? came : !aLittleLate) {
+      inTime = estimate;
+    }
   }
 }

@@ -38,6 +38,7 @@ final class ReplicaRead {
   private final long offset;
   private final int max;
   private final long provenLength;
+  private final long newestAtFirst;
   private final long deadlineNanos;
   private final CompletableFuture<Slice> bytes = new CompletableFuture<>();
 
@@ -66,6 +67,7 @@ final class ReplicaRead {
     this.offset = offset;
     this.max = max;
     this.provenLength = provenLength;
+    this.newestAtFirst = source.chunks().newest();
     this.deadlineNanos = context.deadline();
   }
 
@@ -88,6 +90,11 @@ final class ReplicaRead {
   }
 
   private void locate() {
+    if (FileChunks.isRestoreBetween(newestAtFirst, source.chunks().newest())) {
+      // The length was proven by the masters before: it says nothing of a chunk of these.
+      fail(FileChunks.restoredMeanwhile());
+      return;
+    }
     context.when(
         source.chunks().at(offset, provenLength, deadlineNanos),
         found -> {
@@ -103,7 +110,8 @@ final class ReplicaRead {
 
   private void relocate(Place was) {
     CompletableFuture<Boolean> looked = source.chunks().lookAgain(was.chunk());
-    context.loop().after(LOOK_NANOS, () -> looked.complete(false));
+    long patience = Math.min(LOOK_NANOS, Math.max(0, deadlineNanos - context.now()) / 2);
+    context.loop().after(patience, () -> looked.complete(false));
     context.when(looked, answered -> locate(), this::fail);
   }
 

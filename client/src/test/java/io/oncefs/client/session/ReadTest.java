@@ -445,6 +445,18 @@ class ReadTest {
   }
 
   @Test
+  void norDoesWhoHearsOfItWhileLookingForAChunkWhoseReplicasAreGone() {
+    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    long length = readOften(file, 1);
+    world.cluster.restore(1);
+    world.appendElsewhere("new");
+    List<String> servers =
+        IntStream.range(0, FakeCluster.SERVERS).mapToObj(FakeCluster::server).toList();
+    world.cluster.bare.addAll(servers);
+    world.awaitFailure(Failure.Kind.ROLLED_BACK, file.read(2_800_000, 5, length));
+  }
+
+  @Test
   void aReaderGoesOnAfterARestoreThatLostNothingOfItsFile() {
     FileReading file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
   private static final int CHUNKS_MAX = 10_000;
 
-  /** After so many that have to wait a walk ends: the loop is held for a few milliseconds. */
+  /** After so many that have to wait a walk ends: each costs a look at every server. */
   private static final int PASSED_MAX = 250;
 
   private static final Comparator<Need> ORDER =

@@ -78,6 +78,11 @@ final class CopyPlanner {
         racks.add(view.rack(each.store()));
       }
     }
+    Target best = target(taken, racks, decision);
+    if (best == null || best.arriving() >= arrivingMax) {
+      // Most chunks end here while there are many: to ask each server about each would take long.
+      return best == null;
+    }
     for (int i = 0; i < copies.missing(); i++) {
       Target target = able(chunk, taken, racks, decision);
       ServerRow server = target == null ? null : view.registered().get(target.store());

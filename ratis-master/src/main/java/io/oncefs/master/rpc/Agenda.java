@@ -48,6 +48,10 @@ final class Agenda<T> {
     return waiting.contains(each) || underWay.contains(each) || resting.containsKey(each);
   }
 
+  int size() {
+    return waiting.size() + underWay.size() + resting.size();
+  }
+
   Stream<T> all() {
     return Stream.of(waiting, underWay, resting.keySet()).flatMap(Set::stream);
   }
@@ -57,7 +61,7 @@ final class Agenda<T> {
     if (contains(each)) {
       return true;
     }
-    if (waiting.size() + underWay.size() + resting.size() >= max) {
+    if (size() >= max) {
       return false;
     }
     waiting.add(each);

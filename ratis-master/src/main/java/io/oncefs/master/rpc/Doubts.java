@@ -38,6 +38,13 @@ final class Doubts {
   private static final Logger LOG = LoggerFactory.getLogger(Doubts.class);
   private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int KNOWN_MAX = 10_000;
+
+  /**
+   * A hopeless chunk is read again only while fewer doubts are known: it is reported every minute,
+   * and must not hold up those that can be repaired. All its replicas count as doubted anyway.
+   */
+  private static final int BESIDE_HOPELESS_MAX = 100;
+
   private static final int AT_ONCE = 4;
   private static final int HOPELESS_PER_TICK = 100;
 
@@ -80,6 +87,7 @@ final class Doubts {
 
   /** This node leads from now on; what others were told it hears when it is said again. */
   void begin() {
+    end();
     missed.begin(clock.nanos());
   }
 
@@ -90,6 +98,9 @@ final class Doubts {
 
   /** Somebody says that this replica is bad. */
   void add(ChunkId chunk, StoreId store) {
+    if (hopeless.contains(chunk) && agenda.size() >= BESIDE_HOPELESS_MAX) {
+      return;
+    }
     Doubt doubt = new Doubt(chunk, store);
     if (proposer.leads() && !agenda.add(doubt) && !(makeRoom() && agenda.add(doubt))) {
       turnAway(store);
@@ -122,6 +133,11 @@ final class Doubts {
     long now = clock.nanos();
     return liveness.isLive(store, now)
         && (speakAgainst(chunk, store) || missed.mayConcern(store, now));
+  }
+
+  /** Whether what this server has to say of damage may not have been heard yet. */
+  boolean mayBeUnheard(StoreId store) {
+    return missed.mayConcern(store, clock.nanos());
   }
 
   /** Chunks of which something speaks against a replica; to be gone through at once. */
@@ -177,7 +193,7 @@ final class Doubts {
       putOff(doubt);
     } else {
       if (verdict == Verdict.WHOLE) {
-        hopeless.remove(doubt.chunk());
+        seenWhole(doubt.chunk(), doubt.store());
       }
       agenda.settled(doubt);
     }
@@ -192,14 +208,25 @@ final class Doubts {
         doubt.chunk(),
         doubt.store(),
         found -> {
-          if (found.containsValue(Verdict.WHOLE)) {
-            hopeless.remove(doubt.chunk());
-            found.keySet().stream()
-                .filter(each -> found.get(each) == Verdict.BAD)
-                .forEach(each -> add(doubt.chunk(), each));
-          }
+          having(found, Verdict.WHOLE)
+              .forEach(
+                  whole -> {
+                    seenWhole(doubt.chunk(), whole);
+                    having(found, Verdict.BAD).forEach(each -> add(doubt.chunk(), each));
+                  });
           then.accept(found);
         });
+  }
+
+  private static Stream<StoreId> having(Map<StoreId, Verdict> found, Verdict verdict) {
+    return found.keySet().stream().filter(each -> found.get(each) == verdict);
+  }
+
+  /** Which of the others were bad while it was hopeless was not kept. */
+  private void seenWhole(ChunkId chunk, StoreId whole) {
+    if (hopeless.remove(chunk)) {
+      verifier.othersThan(chunk, whole).forEach(each -> add(chunk, each));
+    }
   }
 
   /** A bad replica goes if one of the others was whole. */

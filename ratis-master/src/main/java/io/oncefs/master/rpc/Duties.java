@@ -77,10 +77,29 @@ final class Duties {
       }
     }
     List<ChunkId> chunks = holdings.nowhereElse(store);
-    if (chunks.isEmpty()) {
-      chunks = views.look(rows -> doubtedElsewhere(rows, store, now));
+    if (!chunks.isEmpty()) {
+      return new Failed(Code.INVALID, nowhereElse(store, chunks));
     }
-    return chunks.isEmpty() ? null : new Failed(Code.INVALID, nowhereElse(store, chunks));
+    return holdings.depending(store) == 0 ? null : refusalForDamage(store, holdings, now);
+  }
+
+  private @Nullable Failed refusalForDamage(StoreId store, Holdings holdings, long nowNanos) {
+    List<ChunkId> chunks = views.look(rows -> doubtedElsewhere(rows, store, nowNanos));
+    if (!chunks.isEmpty()) {
+      return new Failed(
+          Code.INVALID,
+          "all other replicas are said to be damaged of "
+              + named(chunks)
+              + "; start "
+              + store
+              + " again on its own directory, or delete the files that `oncefs fsck` names");
+    }
+    return holdings.readable().stream().anyMatch(leader.doubts()::mayBeUnheard)
+        ? new Failed(
+            Code.UNAVAILABLE,
+            "this leader may not have heard yet which other replicas are damaged; try again in a"
+                + " minute")
+        : null;
   }
 
   /** Some chunks of which it may have the only whole replica, by what is doubted now. */
@@ -95,24 +114,29 @@ final class Duties {
 
   /** Whether somebody can still read the chunk's file, and no live server is good for it. */
   private boolean isNeeded(RowSource rows, ChunkId chunk, StoreId store, long nowNanos) {
-    ChunkRow row = new ChunkIndex(rows).row(chunk);
+    ChunkIndex index = new ChunkIndex(rows);
+    ChunkRow row = index.row(chunk);
     ChunkRow.Decision decision = row == null || row.isRemoved() ? null : row.decision();
     return row != null
         && decision != null
-        && row.isValid(store)
+        && (row.isValid(store) || index.isUnconfirmed(store, chunk))
         && rows.rows(NamespaceTables.DETACHED).get(row.file()) == null
         && decision.valid().stream()
             .filter(each -> liveness.isLive(each, nowNanos))
             .allMatch(each -> leader.doubts().speakAgainst(chunk, each));
   }
 
+  private static String named(List<ChunkId> chunks) {
+    return chunks.stream().map(ChunkId::toString).collect(Collectors.joining(", "));
+  }
+
   private static String nowhereElse(StoreId store, List<ChunkId> chunks) {
     return "no other replica can be read of "
-        + chunks.stream().map(ChunkId::toString).collect(Collectors.joining(", "))
+        + named(chunks)
         + "; start "
         + store
-        + " again on its own directory, or the other servers that `oncefs chunk locate "
-        + chunks.get(0)
+        + " again on its own directory, or the other servers that `oncefs chunk inspect "
+        + chunks.get(0).value()
         + "` shows";
   }
 }

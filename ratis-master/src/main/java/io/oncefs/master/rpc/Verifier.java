@@ -18,6 +18,7 @@ import io.oncefs.runtime.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -58,13 +59,16 @@ final class Verifier {
 
   /** Has the other valid replicas read, one after the other, until one is whole. */
   void findWhole(ChunkId chunk, StoreId but, Consumer<Map<StoreId, Verdict>> then) {
-    Deque<StoreId> others = new ArrayDeque<>();
+    goOn(chunk, new ArrayDeque<>(othersThan(chunk, but)), new LinkedHashMap<>(), then);
+  }
+
+  /** Where the other valid replicas are. */
+  List<StoreId> othersThan(ChunkId chunk, StoreId but) {
     ChunkRow row = row(chunk);
     ChunkRow.Decision decision = row == null ? null : row.decision();
-    if (decision != null) {
-      decision.valid().stream().filter(each -> !each.equals(but)).forEach(others::add);
-    }
-    goOn(chunk, others, new LinkedHashMap<>(), then);
+    return decision == null
+        ? List.of()
+        : decision.valid().stream().filter(each -> !each.equals(but)).toList();
   }
 
   private void goOn(

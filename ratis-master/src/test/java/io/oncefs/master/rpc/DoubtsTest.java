@@ -8,6 +8,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.ReplicaLocation;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,35 @@ class DoubtsTest {
     world.lead(1);
     world.pass(2_000);
     assertEquals(0, damagedChunks());
+  }
+
+  @Test
+  void whenOneOfAHopelessChunkIsWholeAfterAllTheOthersAreNotTakenForGood() {
+    others.forEach(world.servers::damage);
+    report();
+    world.servers.heal(others.get(0));
+    report();
+    assertEquals(List.of(others.get(0)), valid());
+  }
+
+  @Test
+  void whatIsSaidAgainOfHopelessChunksDoesNotFillTheAgenda() {
+    others.forEach(world.servers::damage);
+    List<MasterRequest> reports = new ArrayList<>();
+    for (int i = 0; i < 150; i++) {
+      ChunkInfo more = world.tailAt("/f" + i, 7);
+      world.runUntil(world.seal(more, SealReason.REQUESTED, false)::isThere);
+      reports.add(new MasterRequest.ReportDamage(more.description().chunk(), bad));
+    }
+    world.pass(5_000);
+    reports.forEach(each -> world.ask(1, each));
+    world.pass(5_000);
+    assertEquals(150, damagedChunks());
+    world.servers.readFor(1_000);
+    reports.forEach(each -> world.ask(1, each));
+    world.pass(150_000);
+    assertEquals(150 + 100, world.metrics.get(0).counter("master.bad-replicas").getCount());
+    assertEquals(150, damagedChunks());
   }
 
   @Test

@@ -107,6 +107,11 @@ final class FakeServers implements ChunkCalls {
     damaged.add(store);
   }
 
+  /** They read well again. */
+  void heal(StoreId store) {
+    damaged.remove(store);
+  }
+
   /** Cannot say of any chunk where it stands: that does not read well either. */
   void ruin(StoreId store) {
     ruined.add(store);

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -124,11 +125,14 @@ class LeadingTest {
       quorum.put(second, former);
       second.start();
       long term = first.status().term();
+      RaftLog log = first.division().getRaftLog();
+      long change = log.getNextIndex();
       AtomicBoolean letIn = new AtomicBoolean();
       CodeInjectionForTesting.put(
           SENDS,
           (self, other, sent) -> {
-            if (first.status().voters() == 2 && !letIn.getAndSet(true)) {
+            // Not by the count of voters: their entry can be sent before they are counted.
+            if (log.getNextIndex() > change && !letIn.getAndSet(true)) {
               second.kill();
             }
             return false;

@@ -204,8 +204,11 @@ class FullDiskTest {
       }
       List<MasterServer> servers = startAll(configs);
       createSomewhere(quorum, "/before");
-      disk.fill();
+      await()
+          .atMost(PATIENCE)
+          .until(() -> servers.stream().allMatch(each -> each.log().log().appliedIndex() >= 0));
       MasterServer leader = servers.stream().filter(each -> leads(each)).findFirst().orElseThrow();
+      disk.fill();
       MasterConfig led = configs.get(servers.indexOf(leader));
       servers.remove(leader);
       var killed = CompletableFuture.runAsync(leader::kill);

@@ -71,6 +71,10 @@ class MasterServerTest {
       configs.add(config);
       servers.add(start(config));
     }
+    // The vote of one that has no entry does not count (decision 36).
+    await()
+        .atMost(PATIENCE)
+        .until(() -> servers.stream().allMatch(each -> each.log().log().appliedIndex() >= 0));
   }
 
   private MasterServer start(MasterConfig config) throws IOException {
@@ -115,8 +119,7 @@ class MasterServerTest {
             new RequestId(host.entropy().nextId(), 1), "/d/f", FileOptions.DEFAULT, true, true);
     MasterReply first = askLeader(create);
     assertInstanceOf(MasterReply.Status.class, first);
-    MasterServer leader =
-        servers.stream().filter(each -> each.log().leaderReady()).findFirst().orElseThrow();
+    MasterServer leader = readyLeader();
     int number = servers.indexOf(leader);
     servers.remove(leader);
     leader.kill();
@@ -203,9 +206,7 @@ class MasterServerTest {
 
   @Test
   void aLeaderThatIsToEndHandsOverBeforeItDoes() {
-    askLeader(new MasterRequest.Stat("/"));
-    MasterServer leader =
-        servers.stream().filter(each -> each.log().leaderReady()).findFirst().orElseThrow();
+    MasterServer leader = readyLeader();
     long term = leader.log().term();
     // Both others have to be known to answer: who leads was elected just now.
     await()

@@ -233,6 +233,7 @@ class RatisFailureTest {
   void aCommandThatCannotBeAppliedStopsTheNodesInsteadOfBeingSkipped() throws Exception {
     try (TestQuorum quorum = three()) {
       quorum.submit("good");
+      quorum.untilAllHold(List.of("good"));
       TestNode leader = quorum.leader();
       var poisoned = leader.submit("poison");
       assertInstanceOf(SubmitOutcomeUnknown.class, failureOf(poisoned));

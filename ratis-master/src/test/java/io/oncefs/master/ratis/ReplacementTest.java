@@ -182,7 +182,11 @@ class ReplacementTest {
 
   @Test
   void anInstallThatIsCutShortAgainAndAgainEndsInTheSameTables() throws Exception {
-    try (TestQuorum quorum = purging()) {
+    // A leader may take sixteen times as long as a call to give up a transfer that was cut short.
+    RaftTiming brisk =
+        new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(1));
+    try (TestQuorum quorum =
+        TestQuorum.start(3, directory, config -> purging(config).withTiming(brisk))) {
       TestNode absent = quorum.followers().get(0);
       absent.kill();
       submit(quorum, 200);

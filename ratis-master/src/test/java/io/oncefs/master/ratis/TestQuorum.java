@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.PeerCalls.Silence;
 import io.oncefs.master.log.Standing;
@@ -44,13 +43,17 @@ final class TestQuorum implements AutoCloseable {
 
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
-  /** Formats and starts so many nodes below the directory. */
+  /**
+   * Formats and starts so many nodes below the directory, and waits until each has an entry: the
+   * vote of one that has none does not count (decision 36).
+   */
   static TestQuorum start(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {
     TestQuorum quorum = formatted(size, directory, change);
     for (TestNode node : quorum.nodes) {
       node.start();
     }
+    until(() -> quorum.running().allMatch(node -> node.position().index() >= 0));
     return quorum;
   }
 
@@ -102,8 +105,13 @@ final class TestQuorum implements AutoCloseable {
   }
 
   TestNode leader() {
-    until(() -> running().anyMatch(node -> node.log().isReadyLeader()));
-    return running().filter(node -> node.log().isReadyLeader()).findFirst().orElseThrow();
+    while (true) {
+      Optional<TestNode> leader = running().filter(node -> node.log().isReadyLeader()).findFirst();
+      if (leader.isPresent()) {
+        return leader.get();
+      }
+      until(() -> running().anyMatch(node -> node.log().isReadyLeader()));
+    }
   }
 
   /** Nodes that run and do not lead, once they know who does. */
@@ -115,16 +123,22 @@ final class TestQuorum implements AutoCloseable {
   }
 
   /**
-   * Submits through whoever leads until it is acknowledged. Who has just lost leadership did not
-   * log it, so that asking again does it once.
+   * Submits a command that is new through whoever leads, until it is applied. A leader may end its
+   * term at any time; the next one that is ready has applied all that is left of it.
    */
-  String submit(String command) throws Exception {
+  void submit(String command) throws Exception {
     while (true) {
+      TestNode asked = leader();
+      long term = asked.division().getInfo().getCurrentTerm();
       try {
-        return leader().submit(command).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        asked.submit(command).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return;
       } catch (ExecutionException failed) {
-        if (!(failed.getCause() instanceof NotLeader)) {
-          throw failed;
+        await("a later term after " + failed)
+            .atMost(PATIENCE)
+            .until(() -> leader().status().term() > term);
+        if (leader().commands().contains(command)) {
+          return;
         }
       }
     }

@@ -200,18 +200,22 @@ public final class MasterLink {
       if (expected.isInstance(reply)) {
         answer.complete(expected.cast(reply));
       } else if (reply instanceof MasterReply.Failed failed) {
-        onFailed(failed);
+        onFailed(address, failed);
       } else {
         met(address + " gave an answer of the wrong type");
         again();
       }
     }
 
-    private void onFailed(MasterReply.Failed failed) {
+    private void onFailed(String address, MasterReply.Failed failed) {
       switch (failed.code()) {
         case UNAVAILABLE, OUTCOME_UNKNOWN -> {
           mayHaveHappened |= failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
           met(failed.message());
+          if (request instanceof MasterRequest.Look) {
+            // It may be a follower that cannot reach the leader.
+            moveOn(address);
+          }
           again();
         }
         default -> answer.completeExceptionally(new OperationFailed(Failures.ofMaster(failed)));

@@ -93,6 +93,24 @@ class MasterLinkTest {
     assertEquals(MASTERS.get((MASTERS.indexOf(read.get(0)) + 1) % MASTERS.size()), read.get(29));
   }
 
+  /** It hears the leader, and cannot call it. */
+  @Test
+  void aFollowerThatCannotReadIsLeftForAnother() {
+    masters =
+        (address, listener) ->
+            listener.onReply(
+                address.equals(askedOf.get(0))
+                    ? new Failed(Failed.Code.UNAVAILABLE, "no read index")
+                    : new Deleted(1));
+    CompletableFuture<Deleted> answer = new CompletableFuture<>();
+    link.askAnywhere(
+        new MasterRequest.Stat("/"), Deleted.class, host.clock().nanos() + SECOND, answer);
+    while (!answer.isDone()) {
+      scheduler.step();
+    }
+    assertEquals(new Deleted(1), answer.join());
+  }
+
   @Test
   void aLeaderThatIsGoneIsForgotten() {
     theLeaderIsFoundByItsHintAndAskedFirstFromThenOn();

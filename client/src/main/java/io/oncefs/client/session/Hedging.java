@@ -24,9 +24,6 @@ final class Hedging {
 
   private static final long WAIT_NANOS_MAX = 1_000_000_000L;
 
-  /** While it is not known what is usual. */
-  private static final long WAIT_NANOS_FIRST = 100_000_000L;
-
   /** Reads of more than this have a usual time of their own. */
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
@@ -88,8 +85,8 @@ final class Hedging {
   }
 
   private void hedge() {
-    long longForSmall = bound(small.nanos());
-    long longForLarge = Math.max(longForSmall, bound(large.nanos()));
+    long longForSmall = tooLong(small);
+    long longForLarge = Math.max(longForSmall, tooLong(large));
     waiting.removeIf(
         each -> {
           boolean isLate =
@@ -103,9 +100,7 @@ final class Hedging {
         });
   }
 
-  private static long bound(long usualNanos) {
-    return usualNanos == 0
-        ? WAIT_NANOS_FIRST
-        : Math.max(WAIT_NANOS_MIN, Math.min(WAIT_NANOS_MAX, 2 * usualNanos));
+  private static long tooLong(UsualWait usual) {
+    return Math.max(WAIT_NANOS_MIN, Math.min(WAIT_NANOS_MAX, 2 * usual.nanos()));
   }
 }

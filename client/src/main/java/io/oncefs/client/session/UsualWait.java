@@ -9,7 +9,9 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 final class UsualWait {
   private static final int POWERS = 64;
 
-  /** Below so many nothing is usual yet. */
+  /** Nothing shorter is usual before {@link #ANSWERS_MIN} have come. */
+  static final long FIRST_NANOS = 50_000_000L;
+
   private static final int ANSWERS_MIN = 128;
 
   private static final int ANSWERS_KEPT = 4_096;
@@ -23,10 +25,7 @@ final class UsualWait {
     counts.incrementAndGet(Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, nanos)));
   }
 
-  /**
-   * A time within which 99 of 100 answers came, at most twice as long as it need be; 0 if it is not
-   * known.
-   */
+  /** A time within which 99 of 100 answers came, at most twice as long as it need be. */
   long nanos() {
     int[] seen = new int[POWERS];
     int all = 0;
@@ -40,12 +39,13 @@ final class UsualWait {
       }
     }
     int longer = 0;
-    for (int i = POWERS - 2; i > 0 && all >= ANSWERS_MIN; i--) {
+    long least = all < ANSWERS_MIN ? FIRST_NANOS : 0;
+    for (int i = POWERS - 2; i > 0; i--) {
       longer += seen[i];
       if (longer > all / ONE_IN) {
-        return 1L << (i + 1);
+        return Math.max(least, 1L << (i + 1));
       }
     }
-    return 0;
+    return least;
   }
 }

@@ -75,6 +75,7 @@ class ReadTest {
     FileReading file = world.await(world.client.reader(FakeCluster.FILE));
     world.network.nanosPerByte = 1_000;
     assertArrayEquals(content, join(world.await(file.read(0, content.length, content.length))));
+    assertTrue(world.network.readBytes < 1.2 * content.length, "sent " + world.network.readBytes);
   }
 
   @Test

@@ -11,9 +11,11 @@ class UsualWaitTest {
   private final UsualWait wait = new UsualWait();
 
   @Test
-  void aFewAnswersSayNothing() {
-    add(100, 200 * MICROS);
-    assertEquals(0, wait.nanos());
+  void aFewAnswersSaySomethingOnlyIfTheyAreSlow() {
+    add(50, 200 * MICROS);
+    assertEquals(UsualWait.FIRST_NANOS, wait.nanos());
+    add(1, 400_000 * MICROS);
+    assertTrue(wait.nanos() >= 400_000 * MICROS, "" + wait.nanos());
   }
 
   @Test

@@ -11,15 +11,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class Metadata {
   private static final int LISTED = 1_000;
   private static final int WARM_UP_THREADS = 64;
-  private static final int WARM_UP_FILES = 64;
 
   private Metadata() {}
 
   /**
    * Creates for so long with many threads and as long with one, stats for half as long with each,
-   * and lists for a while, nothing of it measured. What appends warm up is not what answers these;
-   * and many threads hardly warm what is done for one: they share entries of the log, and proofs
-   * that a master leads.
+   * and lists for half as long, nothing of it measured. What appends warm up is not what answers
+   * these; and many threads hardly warm what is done for one: they share entries of the log, and
+   * proofs that a master leads.
    */
   public static void warmUp(OnceFs fs, String root, Duration time, Processes processes)
       throws IOException, InterruptedException {
@@ -35,9 +34,8 @@ public final class Metadata {
               processes,
               (thread, random) -> fs.create(root + "/" + thread + "/" + made.getAndIncrement()));
     }
-    for (int i = 0; i < WARM_UP_FILES; i++) {
-      fs.create(root + "/few/" + i);
-    }
+    String listed = root + "/listed";
+    fill(fs, listed);
     for (int threads : List.of(WARM_UP_THREADS, 1)) {
       unused =
           Operations.run(
@@ -45,19 +43,9 @@ public final class Metadata {
               threads,
               new Schedule(time.dividedBy(2), Duration.ZERO),
               processes,
-              (thread, random) -> fs.stat(root + "/few/" + random.nextInt(WARM_UP_FILES)));
+              (thread, random) -> fs.stat(listed + "/" + random.nextInt(LISTED)));
     }
-    unused =
-        Operations.run(
-            "list",
-            1,
-            new Schedule(time.dividedBy(4), Duration.ZERO),
-            processes,
-            (thread, random) -> {
-              if (fs.list(root + "/few").size() != WARM_UP_FILES) {
-                throw new IOException("a listing leaves entries out");
-              }
-            });
+    unused = list(fs, listed, 1, new Schedule(time.dividedBy(2), Duration.ZERO), processes);
   }
 
   /** Runs all three and says what was measured. */
@@ -88,20 +76,28 @@ public final class Metadata {
             (thread, random) ->
                 fs.stat(root + "/" + thread + "/" + random.nextLong(made.get(thread))));
     String listed = root + "/listed";
+    fill(fs, listed);
+    return List.of(create, stat, list(fs, listed, threads, times, processes));
+  }
+
+  private static void fill(OnceFs fs, String directory) throws IOException {
     for (int i = 0; i < LISTED; i++) {
-      fs.create(listed + "/" + i);
+      fs.create(directory + "/" + i);
     }
-    Figures list =
-        Operations.run(
-            "list " + LISTED,
-            threads,
-            times,
-            processes,
-            (thread, random) -> {
-              if (fs.list(listed).size() != LISTED) {
-                throw new IOException("a listing leaves entries out");
-              }
-            });
-    return List.of(create, stat, list);
+  }
+
+  private static Figures list(
+      OnceFs fs, String directory, int threads, Schedule times, Processes processes)
+      throws IOException, InterruptedException {
+    return Operations.run(
+        "list " + LISTED,
+        threads,
+        times,
+        processes,
+        (thread, random) -> {
+          if (fs.list(directory).size() != LISTED) {
+            throw new IOException("a listing leaves entries out");
+          }
+        });
   }
 }

@@ -22,8 +22,10 @@ import java.time.Instant;
  * master, or a copied snapshot. What is left stays as it is; work is done on a copy.
  */
 public final class MetadataRestore {
-  /** More than lost masters can have given. */
-  private static final int IDS_LEFT_OUT_BITS = 32;
+  /** More than masters can give in a minute. */
+  private static final long IDS_A_MINUTE = 1L << 32;
+
+  private static final long IDS_A_MILLISECOND = IDS_A_MINUTE / Duration.ofMinutes(1).toMillis() + 1;
 
   private static final Instant FIRST = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -109,9 +111,9 @@ public final class MetadataRestore {
   private Restored found(TableStore tables, MasterState state, Salvage.Extent extent, Path target)
       throws IOException {
     AppliedPosition last = extent.position();
-    long leftOut = beyondChunk + idsLeftOut(host.clock().wallMillis());
+    long floor = MasterState.behind(beyondChunk, idsLeftOut(host.clock().wallMillis()));
     tables.apply(
-        new AppliedPosition(last.term(), last.index() + 1), () -> state.leaveOutIds(leftOut));
+        new AppliedPosition(last.term(), last.index() + 1), () -> state.leaveOutIds(floor));
     MasterIdentity identity =
         Salvage.found(
             target, cluster, logAddress, host.entropy().nextId(), host.entropy().nextId(), tables);
@@ -119,12 +121,12 @@ public final class MetadataRestore {
   }
 
   /**
-   * More with every minute: masters that were restored from the same backup before have given ids,
-   * too, and would refuse the chunkservers that have heard of them. Hundreds of restores fit. With
-   * a clock that is behind it may be too few: the refusal says how many it has to be.
+   * The ids below a number that rises with the clock, faster than masters give them: so it is
+   * beyond all that were given after earlier restores, whatever those began with. With a clock that
+   * is behind it may be too low: chunkservers are refused then, and say how high it has to be.
    */
   static long idsLeftOut(long wallMillis) {
-    long minutes = Duration.between(FIRST, Instant.ofEpochMilli(wallMillis)).toMinutes();
-    return Math.max(1, minutes) << IDS_LEFT_OUT_BITS;
+    long millis = wallMillis - FIRST.toEpochMilli();
+    return Math.max(IDS_A_MINUTE, Math.multiplyExact(millis, IDS_A_MILLISECOND));
   }
 }

@@ -72,11 +72,12 @@ public final class MasterState {
   }
 
   /**
-   * Leaves out so many ids of every kind, because masters that are lost may have given them: an id
-   * is never given twice. What was to be dropped of chunks that are there is not to be dropped any
-   * more. Called within an entry of its own, before the state is served.
+   * Leaves out the ids of every kind below the floor, because masters that are lost may have given
+   * them: an id is never given twice. Of a kind that has reached the floor already, so many more
+   * are left out. What was to be dropped of chunks that are there is not to be dropped any more.
+   * Called within an entry of its own, before the state is served.
    */
-  public void leaveOutIds(long count) {
+  public void leaveOutIds(long floor) {
     chunks.complete();
     long first = counters.get(Counter.NEXT_CHUNK);
     // What was planned may have been opened by masters that are lost, and hold what was appended.
@@ -88,10 +89,15 @@ public final class MasterState {
     }
     for (Counter each :
         List.of(Counter.NEXT_FILE, Counter.NEXT_CHUNK, Counter.NEXT_ORDER, Counter.NEXT_DELETION)) {
-      counters.add(each, count);
+      counters.raise(each, behind(counters.get(each), floor));
     }
-    counters.raise(Counter.SPARED_TO, first + count);
+    counters.raise(Counter.SPARED_TO, counters.get(Counter.NEXT_CHUNK));
     orders.takeBackDrops();
+  }
+
+  /** The floor if it lies behind that id; or else as far behind the id as the floor is high. */
+  public static long behind(long id, long floor) {
+    return id < floor ? floor : Math.addExact(id, floor);
   }
 
   /** One command at one moment. */

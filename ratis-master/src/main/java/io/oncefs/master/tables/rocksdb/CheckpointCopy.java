@@ -1,6 +1,7 @@
 package io.oncefs.master.tables.rocksdb;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,10 +24,19 @@ final class CheckpointCopy {
     for (Path file : files(checkpoint)) {
       String name = file.getFileName().toString();
       if (IMMUTABLE.matcher(name).matches()) {
-        Files.createLink(empty.resolve(name), file);
+        share(file, empty.resolve(name));
       } else if (OTHER.matcher(name).matches()) {
         Files.copy(file, empty.resolve(name));
       }
+    }
+  }
+
+  /** Not every file system has links. If something else is wrong, the copy says so. */
+  private static void share(Path file, Path name) throws IOException {
+    try {
+      Files.createLink(name, file);
+    } catch (FileSystemException noLink) {
+      Files.copy(file, name);
     }
   }
 

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TableStoreContract;
 import io.oncefs.master.tables.TableStoreException;
@@ -164,6 +166,22 @@ class RocksTablesTest extends TableStoreContract {
     reopen();
     assertEquals(AppliedPosition.NOTHING, store.applied());
     assertThrows(TableStoreException.class, () -> store.restore(checkpoint));
+  }
+
+  @Test
+  void aCheckpointIsRestoredWhereItsFilesCannotBeLinked() throws IOException {
+    Path memory = Path.of("/dev/shm");
+    assumeTrue(Files.isWritable(memory), "no other file system is at hand");
+    putNumbers(10);
+    Path elsewhere = Files.createTempDirectory(memory, "oncefs");
+    try {
+      store.checkpoint(elsewhere.resolve("checkpoint"));
+      putNumbers(20);
+      store.restore(elsewhere.resolve("checkpoint"));
+    } finally {
+      DurableFiles.deleteTree(elsewhere);
+    }
+    assertEquals(numbers(10), committed());
   }
 
   @Test

@@ -2,12 +2,14 @@ package io.oncefs.master;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.core.MasterState;
+import io.oncefs.master.ratis.Backup;
 import io.oncefs.master.ratis.MasterIdentity;
 import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.master.ratis.Salvage;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
+import io.oncefs.master.tables.TableStoreException;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.runtime.Host;
@@ -60,7 +62,8 @@ public final class MetadataRestore {
     var master = MasterStorage.identityIn(source);
     return master.isPresent()
         ? master.get().cluster().toString()
-        : Salvage.ownerOf(source)
+        : new Backup(source)
+            .owner()
             .orElseThrow(
                 () ->
                     new IOException(
@@ -90,7 +93,7 @@ public final class MetadataRestore {
   }
 
   private Restored fromMaster(Path source, Path work, Path target) throws IOException {
-    DurableFiles.copyTree(source, work);
+    DurableFiles.copyTree(source.toRealPath(), work);
     MasterStorage remains = Salvage.remains(work);
     try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
       MasterState state = new MasterState(tables);
@@ -100,9 +103,21 @@ public final class MetadataRestore {
   }
 
   private Restored fromSnapshot(Path source, Path work, Path target) throws IOException {
-    Files.createDirectories(work);
+    Path real = source.toRealPath();
+    // Under its name, which may be all that says where it ends.
+    Path copy = Files.createDirectories(work.resolve("backup")).resolve(real.getFileName());
+    DurableFiles.copyTree(real, copy);
     try (TableStore tables = RocksTables.open(work, RocksMemory.small())) {
-      tables.restore(source);
+      try {
+        new Backup(copy).restoreTo(tables);
+      } catch (TableStoreException unusable) {
+        throw new IOException(
+            source
+                + " cannot be restored ("
+                + unusable.explanation()
+                + "): if it is damaged, name another backup with --from",
+            unusable);
+      }
       return found(
           tables, new MasterState(tables), new Salvage.Extent(tables.applied(), 0), target);
     }

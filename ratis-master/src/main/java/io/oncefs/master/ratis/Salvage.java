@@ -5,11 +5,9 @@ import io.oncefs.common.Id128;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.ratis.MasterIdentity.Origin;
 import io.oncefs.master.tables.AppliedPosition;
-import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
@@ -27,6 +25,7 @@ public final class Salvage {
   private final TableStore tables;
   private final CommandApplier applier;
   private long replayed;
+  private boolean entriesMissing;
 
   /**
    * On a copy of what the master left behind; the copy is changed.
@@ -44,41 +43,6 @@ public final class Salvage {
     return MasterStorage.remains(copy);
   }
 
-  /**
-   * Copies the newest snapshot in a master's directory; the master may run meanwhile. The copy has
-   * its name once it is whole, and takes the place of one that was made before.
-   */
-  public static Path copySnapshot(Path masterDirectory, Path into) throws IOException {
-    MasterStorage storage = MasterStorage.remains(masterDirectory);
-    SnapshotFiles snapshots = new SnapshotFiles(storage.raftGroup(), storage.identity().cluster());
-    Path newest =
-        snapshots
-            .newest()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "there is no snapshot in "
-                            + masterDirectory
-                            + " yet: oncefs raft snapshot"))
-            .directory();
-    Path copy = into.resolve(newest.getFileName().toString());
-    Optional<String> before = ownerOf(copy);
-    if (before.isPresent() && !before.equals(ownerOf(newest))) {
-      throw new IOException(copy + " is a backup of another cluster: choose another --to");
-    }
-    Path unfinished = into.resolve(copy.getFileName() + ".unfinished");
-    DurableFiles.deleteTree(unfinished);
-    DurableFiles.copyTree(newest, unfinished);
-    DurableFiles.deleteTree(copy);
-    DurableFiles.publish(unfinished, copy);
-    return copy;
-  }
-
-  /** The cluster a copied snapshot is of; empty if the directory is no such copy. */
-  public static Optional<String> ownerOf(Path copiedSnapshot) throws IOException {
-    return new SnapshotFiles.Snapshot(AppliedPosition.NOTHING, copiedSnapshot).owner();
-  }
-
   /** How far the state goes, and how many entries of the log were not in the tables yet. */
   public record Extent(AppliedPosition position, long replayed) {}
 
@@ -92,12 +56,25 @@ public final class Salvage {
         new SnapshotFiles(survivor.raftGroup(), survivor.identity().cluster());
     new Recovery(survivor, tables, snapshots).run();
     LogRange.read(survivor.raftGroup().resolve("current"), this::apply);
+    if (entriesMissing) {
+      throw new StorageRefused(
+          StorageRefused.Reason.LOG_DAMAGED,
+          survivor.directory(),
+          "the log lacks entry " + (tables.applied().index() + 1) + " and goes on behind it",
+          null,
+          null,
+          "oncefs metadata restore --from another master's directory, or a backup");
+    }
     return new Extent(tables.applied(), replayed);
   }
 
   private void apply(LogEntryProto entry) {
     AppliedPosition position = new AppliedPosition(entry.getTerm(), entry.getIndex());
     if (!tables.applied().isBehind(position)) {
+      return;
+    }
+    if (position.index() != tables.applied().index() + 1) {
+      entriesMissing = true;
       return;
     }
     replayed++;

@@ -58,7 +58,8 @@ final class SnapshotFiles implements StateMachineStorage {
     void restoreTo(TableStore tables) {
       tables.restore(directory);
       if (!tables.applied().equals(position)) {
-        throw new TableStoreException(directory + " ends at " + tables.applied(), null);
+        throw new TableStoreException(
+            directory + " ends at " + tables.applied() + ", not where its name says", null);
       }
     }
   }
@@ -199,13 +200,17 @@ final class SnapshotFiles implements StateMachineStorage {
   }
 
   private static Optional<Snapshot> snapshot(Path path) {
-    Matcher name = NAME.matcher(path.getFileName().toString());
-    if (!name.matches()) {
+    return positionIn(path.getFileName().toString()).map(end -> new Snapshot(end, path));
+  }
+
+  /** Where a snapshot of that name ends; empty if none has such a name. */
+  static Optional<AppliedPosition> positionIn(String name) {
+    Matcher parts = NAME.matcher(name);
+    if (!parts.matches()) {
       return Optional.empty();
     }
-    var position =
-        new AppliedPosition(Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
-    return Optional.of(new Snapshot(position, path));
+    return Optional.of(
+        new AppliedPosition(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2))));
   }
 
   private static List<Path> children(Path directory) throws IOException {

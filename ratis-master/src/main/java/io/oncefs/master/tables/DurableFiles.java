@@ -3,6 +3,7 @@ package io.oncefs.master.tables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -86,11 +87,14 @@ public final class DurableFiles {
     forceParent(name);
   }
 
-  /** Copies a tree to where nothing is yet, and forces it. */
+  /** Copies a tree to where nothing is yet, and forces it. The copy is never read-only. */
   public static void copyTree(Path from, Path to) throws IOException {
     try (Stream<Path> tree = Files.walk(from)) {
       for (Path each : tree.toList()) {
-        Files.copy(each, to.resolve(from.relativize(each).toString()));
+        Path copy = Files.copy(each, to.resolve(from.relativize(each).toString()));
+        if (!copy.toFile().setWritable(true) && !Files.isWritable(copy)) {
+          throw new AccessDeniedException(copy.toString());
+        }
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();

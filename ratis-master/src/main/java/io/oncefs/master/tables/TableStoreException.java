@@ -12,4 +12,10 @@ public final class TableStoreException extends IllegalStateException {
   public TableStoreException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
+
+  /** What failed and why, in one line. */
+  public String explanation() {
+    Throwable cause = getCause();
+    return getMessage() + (cause == null ? "" : ": " + cause.getMessage());
+  }
 }

@@ -1,9 +1,13 @@
 package io.oncefs.master.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.common.Id128;
+import io.oncefs.master.log.CommandApplier;
+import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
@@ -12,10 +16,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,15 +77,76 @@ class SalvageTest {
       quorum.submit("c");
       TestNode node = quorum.leader();
       node.log().triggerSnapshot().get(20, TimeUnit.SECONDS);
-      Path copy = Salvage.copySnapshot(node.directory(), backups);
+      Path copy = backUp(node.directory(), backups);
       Files.delete(copy.resolve("CURRENT"));
-      assertEquals(copy, Salvage.copySnapshot(node.directory(), backups));
+      assertEquals(copy, backUp(node.directory(), backups));
       assertTrue(Files.exists(copy.resolve("CURRENT")));
+      assertEquals(List.of(copy), children(backups, "*"));
 
       Files.writeString(copy.resolve("cluster"), "another");
       IOException refused =
-          assertThrows(IOException.class, () -> Salvage.copySnapshot(node.directory(), backups));
+          assertThrows(IOException.class, () -> backUp(node.directory(), backups));
       assertTrue(String.valueOf(refused.getMessage()).contains("--to"));
+    }
+  }
+
+  @Test
+  void aSnapshotWithABadBlockIsNoBackupAndLeavesTheOneBefore() throws IOException {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    MasterStorage master = withASnapshotAt(5);
+    Path copy = backUp(master.directory(), backups);
+    Path snapshot = master.raftGroup().resolve("sm").resolve(copy.getFileName());
+    Path table = children(snapshot, "*.sst").get(0);
+    byte[] good = Files.readAllBytes(table);
+    byte[] bad = good.clone();
+    bad[bad.length / 3] ^= 1;
+    Files.write(table, bad);
+
+    IOException refused =
+        assertThrows(IOException.class, () -> backUp(master.directory(), backups));
+    assertTrue(String.valueOf(refused.getMessage()).contains("another master"), refused::toString);
+    assertArrayEquals(good, Files.readAllBytes(copy.resolve(table.getFileName())));
+    assertEquals(List.of(copy), children(backups, "*"));
+  }
+
+  @Test
+  void aLogThatLacksAFileInItsMiddleIsRefused() throws IOException {
+    MasterStorage remains = withASnapshotAt(5);
+    Path current = remains.raftGroup().resolve("current");
+    UnsyncedLog.of(current.resolve("log_6-6"), 1, 6, 1);
+    UnsyncedLog.of(current.resolve("log_inprogress_8"), 1, 8, 1);
+    try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
+      Salvage salvage = new Salvage(remains, tables, TestNode.applier(tables, () -> {}));
+      StorageRefused refused = assertThrows(StorageRefused.class, salvage::replay);
+      assertEquals(StorageRefused.Reason.LOG_DAMAGED, refused.reason());
+      assertEquals(6, tables.applied().index());
+    }
+  }
+
+  /** The directory of a master that has nothing else. */
+  private MasterStorage withASnapshotAt(long index) throws IOException {
+    Path master = directory.resolve("master");
+    try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
+      AppliedPosition position = new AppliedPosition(1, index);
+      CommandApplier applier = TestNode.applier(tables, () -> {});
+      // Most of the table file, however that is compressed.
+      byte[] command = new byte[1 << 16];
+      new Random(1).nextBytes(command);
+      tables.apply(position, () -> applier.apply(position, command));
+      Id128 id = new Id128(1, 2);
+      Salvage.found(master, TestQuorum.CLUSTER, "127.0.0.1:9641", id, id, tables);
+    }
+    return Salvage.remains(master);
+  }
+
+  private static Path backUp(Path master, Path into) throws IOException {
+    return Backup.make(master, into, below -> RocksTables.open(below, RocksMemory.small()))
+        .directory();
+  }
+
+  private static List<Path> children(Path parent, String glob) throws IOException {
+    try (var found = Files.newDirectoryStream(parent, glob)) {
+      return StreamSupport.stream(found.spliterator(), false).toList();
     }
   }
 }

@@ -2,8 +2,10 @@ package io.oncefs.ops.cli.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.master.MetadataRestore;
-import io.oncefs.master.ratis.Salvage;
+import io.oncefs.master.ratis.Backup;
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.master.tables.rocksdb.RocksMemory;
+import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -40,7 +42,7 @@ public final class MetadataCommand {
       mixinStandardHelpOptions = true,
       description = {
         "Copies a snapshot of a master of this machine, which may run or not. A running one is",
-        "asked for a fresh one first."
+        "asked for a fresh one first. The copy is checked before it gets its name."
       })
   int backup(
       @Mixin OutputOptions options,
@@ -65,7 +67,9 @@ public final class MetadataCommand {
       options.say("no fresh snapshot, the newest there is will do: " + down.getMessage());
     }
     Files.createDirectories(target);
-    Path copy = Salvage.copySnapshot(place.data(), target);
+    Path copy =
+        Backup.make(place.data(), target, below -> RocksTables.open(below, RocksMemory.small()))
+            .directory();
     Map<String, Object> parts = new LinkedHashMap<>();
     parts.put("backup", copy.toString());
     parts.put("cluster", MetadataRestore.clusterIn(copy));

@@ -26,6 +26,10 @@ public final class QuorumChanges {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(30);
+
+  /** Each time the master waits for five seconds before it says that it is under way. */
+  private static final int SNAPSHOT_ASKS_MAX = 24;
+
   private static final int OK = 200;
   private static final int UNDER_WAY = 202;
   private static final int BAD_REQUEST = 400;
@@ -127,10 +131,26 @@ public final class QuorumChanges {
     return leader();
   }
 
-  /** Takes a snapshot on one master and says at which index of the log. */
+  /** Takes a snapshot on one master and says at which index of the log; -1 if it took none. */
   public long snapshot(String master) throws CommandFailure, InterruptedException {
+    for (int asked = 0; asked < SNAPSHOT_ASKS_MAX; asked++) {
+      AdminClient.Reply reply = post(MasterPorts.http(master), "/v1/raft/snapshot");
+      if (reply.status() == OK) {
+        return index(master, reply);
+      }
+    }
+    throw new CommandFailure(
+        ExitCode.UNAVAILABLE, master + " does not finish its snapshot", "look into its log");
+  }
+
+  /** Whether a change failed because the master did not answer at all. */
+  public static boolean wasSilent(CommandFailure failure) {
+    return failure.code() == ExitCode.UNAVAILABLE && failure.getCause() instanceof IOException;
+  }
+
+  private static long index(String master, AdminClient.Reply snapshot) throws CommandFailure {
     try {
-      return post(MasterPorts.http(master), "/v1/raft/snapshot").json().path("index").asLong();
+      return snapshot.json().path("index").asLong();
     } catch (IOException garbled) {
       throw new CommandFailure(ExitCode.FAILED, master + " answers something else", null, garbled);
     }

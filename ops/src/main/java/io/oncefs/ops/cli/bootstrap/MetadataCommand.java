@@ -60,12 +60,7 @@ public final class MetadataCommand {
           @Nullable Path file)
       throws IOException, CommandFailure, InterruptedException {
     MasterPlace place = MasterPlace.of(directory, file, self, options);
-    try {
-      String token = ConfigOptions.of(place.configuration()).adminToken();
-      new QuorumChanges(new Masters(place.quorum().line()), token).snapshot(place.master());
-    } catch (CommandFailure down) {
-      options.say("no fresh snapshot, the newest there is will do: " + down.getMessage());
-    }
+    askForSnapshot(options, place);
     Files.createDirectories(target);
     Path copy =
         Backup.make(place.data(), target, below -> RocksTables.open(below, RocksMemory.small()))
@@ -77,6 +72,28 @@ public final class MetadataCommand {
     options.say(
         "to begin again from it: oncefs metadata restore --from " + Quoted.of(copy) + " --dir DIR");
     return ExitCode.OK.number();
+  }
+
+  /** The old snapshot of a master that runs would be taken for what it knows now. */
+  private static void askForSnapshot(OutputOptions options, MasterPlace place)
+      throws IOException, CommandFailure, InterruptedException {
+    String token = ConfigOptions.of(place.configuration()).adminToken();
+    long index;
+    try {
+      index = new QuorumChanges(new Masters(place.quorum().line()), token).snapshot(place.master());
+    } catch (CommandFailure failure) {
+      if (!QuorumChanges.wasSilent(failure)) {
+        throw failure;
+      }
+      options.say("no fresh snapshot, the newest there is will do: " + failure.getMessage());
+      return;
+    }
+    if (index < 0) {
+      throw new CommandFailure(
+          ExitCode.UNAVAILABLE,
+          place.master() + " takes no snapshot before it has caught up with the log",
+          "this again in a moment; if no master leads, stop this one first");
+    }
   }
 
   @Command(

@@ -1,0 +1,83 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
+import io.oncefs.master.ratis.Salvage;
+import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.master.tables.rocksdb.RocksMemory;
+import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.ops.cli.FakeAdminHttp;
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cluster.ClusterFile;
+import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.http.MasterPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A master has an old snapshot, and is asked for a fresh one. */
+class BackupCommandTest {
+  private static final String SNAPSHOT = "/v1/raft/snapshot";
+
+  @TempDir private Path directory;
+  @RegisterExtension private final FakeAdminHttp master = new FakeAdminHttp();
+
+  @BeforeEach
+  void makeAMasterWithASnapshot() throws IOException {
+    ClusterId cluster = new ClusterId(new Id128(1, 2));
+    ClusterFile.write(
+        directory.resolve("oncefs.conf"), new Quorum(cluster, List.of(master.address())));
+    try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
+      tables.apply(new AppliedPosition(1, 5), () -> {});
+      String log = MasterPorts.raft(master.address());
+      Salvage.found(directory.resolve("m"), cluster, log, new Id128(3, 4), new Id128(5, 6), tables);
+    }
+  }
+
+  private Ran backup() {
+    return Ran.command("metadata", "backup", "--dir=" + directory.resolve("m"), "--to=" + to());
+  }
+
+  private Path to() {
+    return directory.resolve("backups");
+  }
+
+  @Test
+  void theOldOneWillDoIfTheMasterDoesNotAnswer() {
+    Ran ran = backup();
+    assertEquals(0, ran.exit(), ran.toString());
+    assertTrue(ran.err().contains("no fresh snapshot"), ran.toString());
+    assertTrue(Files.exists(to().resolve("snapshot-1-5")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"401, 4", "403, 4", "503, 11", "202, 11", "200, 11"})
+  void itWillNotIfTheMasterAnswersAndTakesNone(int status, int exit) throws IOException {
+    master.says(SNAPSHOT, () -> status, "{\"index\":-1}");
+    Ran ran = backup();
+    assertEquals(exit, ran.exit(), ran.toString());
+    assertFalse(Files.exists(to()));
+  }
+
+  @Test
+  void oneThatIsUnderWayIsWaitedFor() throws IOException {
+    AtomicInteger asked = new AtomicInteger();
+    master.says(SNAPSHOT, () -> asked.incrementAndGet() < 3 ? 202 : 200, "{\"index\":5}");
+    Ran ran = backup();
+    assertEquals(0, ran.exit(), ran.toString());
+    assertEquals(3, asked.get());
+  }
+}

@@ -1,24 +1,34 @@
 package io.oncefs.ops.cluster;
 
+import io.oncefs.common.ClusterId;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.Network;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /** Asks single masters and waits for the answer, without the client's retries. */
 public final class MasterAsk implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration MOMENT = Duration.ofMillis(200);
 
-  private final Network network = Network.open(new RealHost(new HaltOnFault()));
+  private final RealHost host = new RealHost(new HaltOnFault());
+  private final Network network = Network.open(host);
   private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
 
   /**
@@ -29,6 +39,14 @@ public final class MasterAsk implements AutoCloseable {
    */
   public Optional<MasterReply> ask(String master, MasterRequest request)
       throws InterruptedException {
+    try {
+      return call(master, request).get();
+    } catch (ExecutionException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private CompletableFuture<Optional<MasterReply>> call(String master, MasterRequest request) {
     CompletableFuture<Optional<MasterReply>> answer = new CompletableFuture<>();
     calls.call(
         master,
@@ -37,18 +55,44 @@ public final class MasterAsk implements AutoCloseable {
         CallListener.of(
             reply -> answer.complete(Optional.of(reply)),
             (failure, detail) -> answer.complete(Optional.empty())));
-    try {
-      return answer.get();
-    } catch (ExecutionException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return answer;
   }
 
   /** Who answers there; empty if nobody does. */
   public Optional<MasterReply.Identity> identify(String master) throws InterruptedException {
-    return ask(master, new MasterRequest.Identify())
-        .filter(MasterReply.Identity.class::isInstance)
-        .map(MasterReply.Identity.class::cast);
+    return ask(master, new MasterRequest.Identify()).flatMap(MasterAsk::identity);
+  }
+
+  /**
+   * The clusters of those that answer, by address. All are asked at once, and once one has answered
+   * the others have a moment more: a silent one holds up nobody.
+   */
+  public Map<String, ClusterId> clusters(List<String> masters) {
+    Map<String, ClusterId> heard = new ConcurrentHashMap<>();
+    CompletableFuture<Boolean> first = new CompletableFuture<>();
+    List<CompletableFuture<?>> asked = new ArrayList<>();
+    for (String each : masters) {
+      Consumer<MasterReply.Identity> note =
+          identity -> {
+            heard.put(each, identity.cluster());
+            first.complete(true);
+          };
+      asked.add(
+          call(each, new MasterRequest.Identify())
+              .thenAccept(reply -> reply.flatMap(MasterAsk::identity).ifPresent(note)));
+    }
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+    CompletableFuture.anyOf(first, all).join();
+    try (EventLoop timers = host.newLoop("master-ask")) {
+      timers.after(MOMENT.toNanos(), () -> all.complete(null));
+      all.join();
+    }
+    return new TreeMap<>(heard);
+  }
+
+  private static Optional<MasterReply.Identity> identity(MasterReply reply) {
+    return reply instanceof MasterReply.Identity it ? Optional.of(it) : Optional.empty();
   }
 
   /**

@@ -5,8 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
+import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.cluster.Quorum;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  * What people type wrong, against a cluster with one chunkserver, which is one too few to append.
  */
 class BadInputTest {
+  private static final String NOBODY = "127.0.0.1:9";
+
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
   @TempDir private Path directory;
 
@@ -99,6 +107,33 @@ class BadInputTest {
     List<LocalCluster.Endpoint> servers = cluster.endpoints();
     Ran wrong = Ran.command("ls", "/", "-m", servers.get(servers.size() - 1).grpc());
     assertRefused(2, "it may be a chunkserver's, or a master's raft port", wrong);
+  }
+
+  /** The option for a file that says so. */
+  private String configured(ClusterId id, String... masters) throws IOException {
+    Path file = directory.resolve("oncefs.conf");
+    ClusterFile.write(file, new Quorum(id, List.of(masters)));
+    return "--config=" + file;
+  }
+
+  @Test
+  void anotherClusterOnThePortsOfTheConfiguredOneIsLeftAlone() throws IOException {
+    cluster.fs().mkdirs("/theirs");
+    String stale = configured(new ClusterId(new Id128(1, 2)), NOBODY, cluster.masters());
+    String says = cluster.masters() + " belongs to cluster " + cluster.id();
+    assertRefused(4, says, Ran.command("rm", "-r", "--yes", "/theirs", stale));
+    assertRefused(4, says, Ran.command("balance", "stop", stale));
+    assertRefused(4, says, Ran.command("raft", "snapshot", stale));
+    assertEquals(0, cluster.run("stat", "/theirs", stale).exit(), "--masters says which is meant");
+  }
+
+  @Test
+  void mastersThatAreDownOrSilentNeedNotSayWhoseTheyAre() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String frozen = "127.0.0.1:" + silent.getLocalPort();
+      Ran ran = Ran.command("ls", "/", configured(cluster.id(), cluster.masters(), NOBODY, frozen));
+      assertEquals(0, ran.exit(), ran.err());
+    }
   }
 
   @Test

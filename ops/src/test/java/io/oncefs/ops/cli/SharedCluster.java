@@ -1,9 +1,12 @@
 package io.oncefs.ops.cli;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,6 +53,11 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   /** As {@code --masters} takes it. */
   public String masters() {
     return servers.masters();
+  }
+
+  /** Which cluster it is. */
+  public ClusterId id() throws IOException {
+    return ClusterFile.read(new DeploymentHome(directory).configuration()).cluster();
   }
 
   /** Its servers, the master first. */

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValue;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.client.ClientEvents;
 import io.oncefs.client.OnceFs;
+import io.oncefs.common.ClusterId;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -29,10 +31,21 @@ public final class Settings {
 
   private static final String CLIENT = "oncefs.client.";
 
-  private final Config config;
+  static final String MASTERS = "oncefs.masters";
+  static final String CLUSTER = "oncefs.cluster";
 
-  Settings(Config config) {
+  private final Config config;
+  private final boolean mastersOverruleCluster;
+
+  /**
+   * As the loader laid them over each other.
+   *
+   * @param mastersOverruleCluster whether the masters are named by a stronger source than the
+   *     cluster is
+   */
+  Settings(Config config, boolean mastersOverruleCluster) {
     this.config = config;
+    this.mastersOverruleCluster = mastersOverruleCluster;
   }
 
   /** One key as it stands. */
@@ -40,12 +53,29 @@ public final class Settings {
 
   /** host:port of every master, comma separated. */
   public String masters() throws CommandFailure {
-    return text("oncefs.masters");
+    return text(MASTERS);
+  }
+
+  /** The cluster that the masters have to be of; empty if it is whichever they are of. */
+  public Optional<ClusterId> expectedCluster() throws CommandFailure {
+    String id = text(CLUSTER);
+    if (id.isEmpty() || mastersOverruleCluster) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(ClusterId.parse(id));
+    } catch (IllegalArgumentException wrong) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "configuration: " + CLUSTER + " = " + id + " is no cluster's id",
+          "oncefs config explain " + CLUSTER,
+          wrong);
+    }
   }
 
   /** Whether nobody said who they are. */
   public boolean mastersAreDefault() {
-    return WrongValue.isReference(config.getValue("oncefs.masters"));
+    return WrongValue.isReference(config.getValue(MASTERS));
   }
 
   /** What a change over the admin HTTP has to show; empty if none is set. */

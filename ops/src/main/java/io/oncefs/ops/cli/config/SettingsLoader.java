@@ -39,16 +39,21 @@ public final class SettingsLoader {
       for (String key : defined.keySet()) {
         known.check(key, "given with -D");
       }
+      List<Config> sources =
+          List.of(
+              layer(defined, known, "-D"), environment(environment, known), fromFile, reference);
       Config merged =
-          layer(defined, known, "-D")
-              .withFallback(environment(environment, known))
-              .withFallback(fromFile)
-              .withFallback(reference)
-              .resolve();
-      return new Settings(merged);
+          sources.stream().reduce(ConfigFactory.empty(), Config::withFallback).resolve();
+      return new Settings(
+          merged, strongest(sources, Settings.MASTERS) < strongest(sources, Settings.CLUSTER));
     } catch (ConfigException wrong) {
       throw Settings.failure(wrong);
     }
+  }
+
+  /** The place of the first source that has the key. */
+  private static long strongest(List<Config> sources, String key) {
+    return sources.stream().takeWhile(each -> !KnownKeys.leaves(each).containsKey(key)).count();
   }
 
   private static Config parse(Path file) throws CommandFailure {

@@ -2,16 +2,20 @@ package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Unavailable;
+import io.oncefs.common.ClusterId;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ErrorReport;
+import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.MastersOrigin;
 import io.oncefs.ops.cli.command.Terminal;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.MasterAsk;
 import io.oncefs.runtime.real.Threads;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -33,9 +37,9 @@ public final class ClusterOptions implements MastersOrigin {
   @Spec(Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
-  /** host:port of the masters, comma separated. */
+  /** host:port of the masters, comma separated; fails if they are of another cluster. */
   public String masters() throws CommandFailure {
-    return settings().masters();
+    return checkedSettings().masters();
   }
 
   /** What a change over the admin HTTP has to show; empty if none is set. */
@@ -56,15 +60,47 @@ public final class ClusterOptions implements MastersOrigin {
     return configuration.load(masters == null ? Map.of() : Map.of("oncefs.masters", masters));
   }
 
+  /** Another cluster may have the ports of one that was stopped, and no client would notice. */
+  private Settings checkedSettings() throws CommandFailure {
+    Settings settings = settings();
+    Optional<ClusterId> expected = settings.expectedCluster();
+    if (expected.isPresent()) {
+      requireOf(expected.get(), addresses(settings.masters()));
+    }
+    return settings;
+  }
+
+  private static void requireOf(ClusterId expected, List<String> addresses) throws CommandFailure {
+    try (MasterAsk ask = new MasterAsk()) {
+      for (Map.Entry<String, ClusterId> each : ask.clusters(addresses).entrySet()) {
+        if (!each.getValue().equals(expected)) {
+          throw new CommandFailure(
+              ExitCode.DENIED,
+              "the master at "
+                  + each.getKey()
+                  + " belongs to cluster "
+                  + each.getValue()
+                  + ", not to "
+                  + expected
+                  + " of oncefs.cluster; nothing was done",
+              "set --config or ONCEFS_CONFIG to the file of the cluster that is meant");
+        }
+      }
+    }
+  }
+
+  private static List<String> addresses(String line) {
+    return List.of(line.strip().split("\\s*,\\s*", -1));
+  }
+
   /** A client of that cluster; the caller closes it. */
   public OnceFs connect() throws CommandFailure {
-    return settings().connect(this::sayWhyItWaits);
+    return checkedSettings().connect(this::sayWhyItWaits);
   }
 
   /** Asks its masters what the client has no need of, and single servers; the caller closes it. */
   public ChunkInquiry inquire() throws CommandFailure {
-    return ChunkInquiry.connect(
-        List.of(masters().strip().split("\\s*,\\s*", -1)), this::sayWhyItWaits);
+    return ChunkInquiry.connect(addresses(masters()), this::sayWhyItWaits);
   }
 
   /** On a thread of its own: a terminal that was stopped must not stop the client, too. */

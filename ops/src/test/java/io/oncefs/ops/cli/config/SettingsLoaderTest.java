@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +36,18 @@ class SettingsLoaderTest {
     assertTrue(SettingsLoader.load(null, Map.of(), Map.of()).mastersAreDefault());
     assertFalse(SettingsLoader.load(file, Map.of(), Map.of()).mastersAreDefault());
     assertFalse(SettingsLoader.load(null, Map.of(), environment).mastersAreDefault());
+  }
+
+  @Test
+  void theClusterOfAFileIsNotExpectedOfMastersThatAreNamedOverIt() throws Exception {
+    ClusterId id = new ClusterId(new Id128(1, 2));
+    Path file = file("oncefs.cluster = \"" + id + "\"\noncefs.masters = ${oncefs.admin-token}a");
+    Map<String, String> others = Map.of("ONCEFS_MASTERS", "environment:1");
+    Map<String, String> same = Map.of("oncefs.cluster", id.toString());
+    assertEquals(Optional.of(id), SettingsLoader.load(file, Map.of(), Map.of()).expectedCluster());
+    assertEquals(Optional.empty(), SettingsLoader.load(file, Map.of(), others).expectedCluster());
+    assertEquals(Optional.of(id), SettingsLoader.load(file, same, others).expectedCluster());
+    assertEquals(Optional.empty(), SettingsLoader.load(null, Map.of(), Map.of()).expectedCluster());
   }
 
   @Test

@@ -11,8 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -57,7 +55,7 @@ final class RaftStatusPage implements Page {
 
   private QuorumStatus askAll() {
     LogStatus log = master.log();
-    Map<LogStatus.Peer, CompletableFuture<AdminClient.Reply>> asked = new LinkedHashMap<>();
+    Map<LogStatus.Peer, AdminClient.Asked> asked = new LinkedHashMap<>();
     for (LogStatus.Peer each : log.peers()) {
       asked.put(each, peers.ask(master.httpAddressOf(each.id()), "/raft/status", PATIENCE));
     }
@@ -65,16 +63,20 @@ final class RaftStatusPage implements Page {
     answers.put(log.node().value(), JSON.valueToTree(RaftStatus.of(log, master)));
     List<Silent> silent = new ArrayList<>();
     asked.forEach(
-        (peer, reply) -> {
+        (peer, question) -> {
           try {
-            answers.put(peer.id().value(), reply.join().json());
-          } catch (CompletionException | IOException unheard) {
-            Throwable cause = unheard.getCause() == null ? unheard : unheard.getCause();
-            silent.add(
-                new Silent(
-                    peer.id().value(), master.httpAddressOf(peer.id()), String.valueOf(cause)));
+            answers.put(peer.id().value(), question.reply().json());
+          } catch (IOException | IllegalArgumentException unheard) {
+            silent.add(silent(peer, unheard));
+          } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+            silent.add(silent(peer, closing));
           }
         });
     return QuorumStatus.of(master.clusterId(), log.node().value(), answers, silent);
+  }
+
+  private Silent silent(LogStatus.Peer peer, Exception why) {
+    return new Silent(peer.id().value(), master.httpAddressOf(peer.id()), String.valueOf(why));
   }
 }

@@ -3,6 +3,7 @@ package io.oncefs.ops.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.protocol.ServerDuty;
+import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -151,6 +154,40 @@ class AdminPagesTest {
           status.get("problems").findValuesAsText("code"));
     }
     assertEquals(400, get("/raft/status?scope=galaxy").statusCode());
+  }
+
+  @Test
+  void aPeerThatFreezesBehindItsHeadersIsSilentAndHungUpOn() throws Exception {
+    AtomicInteger hungUpOn = new AtomicInteger();
+    try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Threads.start("frozen", () -> sendOnlyHeaders(frozen, hungUpOn));
+      String address = "127.0.0.1:" + frozen.getLocalPort();
+      master.httpOfPeers.put(new NodeId("m2"), address);
+      master.httpOfPeers.put(new NodeId("m3"), address);
+      // On a busy machine the time may be up before anybody is called.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  json("/raft/status?scope=cluster").path("silent").size() == 2
+                      && hungUpOn.get() > 0);
+      assertThrows(HttpTimeoutException.class, () -> new AdminClient().get(address, "/livez"));
+    }
+  }
+
+  private static void sendOnlyHeaders(ServerSocket listening, AtomicInteger hungUpOn) {
+    byte[] headers = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n".getBytes(US_ASCII);
+    while (!listening.isClosed()) {
+      try (Socket asking = listening.accept()) {
+        if (asking.getInputStream().read() >= 0) {
+          asking.getOutputStream().write(headers);
+          asking.getInputStream().readAllBytes();
+          hungUpOn.incrementAndGet();
+        }
+      } catch (IOException reset) {
+        hungUpOn.incrementAndGet();
+      }
+    }
   }
 
   @Test

@@ -9,7 +9,8 @@ final class ThreadsPage implements Page {
   @Override
   public Answer get(Map<String, String> query) {
     StringBuilder text = new StringBuilder();
-    for (ThreadInfo each : ManagementFactory.getThreadMXBean().dumpAllThreads(true, true)) {
+    // Without the locks they hold: to find those the VM stops all threads and walks the heap.
+    for (ThreadInfo each : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
       text.append('"')
           .append(each.getThreadName())
           .append("\" ")

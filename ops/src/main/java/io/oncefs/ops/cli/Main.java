@@ -68,6 +68,8 @@ public final class Main {
     return line.setExecutionExceptionHandler(errors)
         .setParameterExceptionHandler(errors)
         .setExecutionStrategy(Main::runUnlessGarbled)
+        // A file or a writer may be called @name.
+        .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true);
   }
 }

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class CommandLineTest {
@@ -160,6 +163,15 @@ class CommandLineTest {
     Ran garbled = Ran.command("touch", "/\uFFFD");
     assertEquals(2, garbled.exit());
     assertTrue(garbled.err().contains("UTF-8"), garbled.err());
+  }
+
+  @Test
+  void anArgumentThatBeginsWithAnAtSignIsNoFileOfArguments(@TempDir Path directory)
+      throws Exception {
+    String name = "@" + Files.writeString(directory.resolve("batch"), "oncefs.masters");
+    Ran ran = Ran.command("config", "explain", name);
+    assertEquals(2, ran.exit(), ran.toString());
+    assertTrue(ran.err().contains(name), ran.err());
   }
 
   @Test

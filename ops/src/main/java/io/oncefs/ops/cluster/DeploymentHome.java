@@ -6,6 +6,7 @@ import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,9 +30,12 @@ import java.util.stream.Stream;
 public final class DeploymentHome {
   private static final String CONFIGURATION = "oncefs.conf";
   private static final String PID = ".pid";
+  private static final String ADDRESS = ".address";
 
   /** Whatever else a name ends in was set aside. */
   private static final String PORT = "\\d{1,5}";
+
+  private static final String SERVER = "(master|chunkserver)-" + PORT;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
@@ -129,8 +133,8 @@ public final class DeploymentHome {
     }
   }
 
-  private Path addressFile(String name) {
-    return run().resolve(name + ".address");
+  public Path addressFile(String name) {
+    return run().resolve(name + ADDRESS);
   }
 
   /** Makes the directories that hold no data. */
@@ -139,10 +143,35 @@ public final class DeploymentHome {
     Files.createDirectories(directory.resolve("log"));
   }
 
-  /** The daemons that were started here and not ended by {@code stop}; chunkservers first. */
+  /** Whether servers live here, or did: {@code run} and {@code log} are anybody's names. */
+  public boolean exists() throws IOException {
+    return Files.exists(configuration())
+        || !names(directory, SERVER).isEmpty()
+        || !started().isEmpty();
+  }
+
+  /**
+   * The daemons that were started here and not ended by {@code stop}; chunkservers first. A master
+   * may have a directory of any name: then it is told from other programs only while it runs.
+   */
   public List<String> started() throws IOException {
-    return names(run(), ".*\\.pid").stream()
-        .map(each -> each.substring(0, each.length() - PID.length()))
+    List<String> started = new ArrayList<>();
+    for (String each : noted(".*", PID)) {
+      Path file = run().resolve(each + PID);
+      if (each.matches(SERVER)
+          || (Files.isRegularFile(file)
+              && Files.isReadable(file)
+              && pid(each).running().isPresent())) {
+        started.add(each);
+      }
+    }
+    return started;
+  }
+
+  /** Those that have a file of this kind in {@code run}. */
+  private List<String> noted(String pattern, String suffix) throws IOException {
+    return names(run(), pattern + Pattern.quote(suffix)).stream()
+        .map(each -> each.substring(0, each.length() - suffix.length()))
         .toList();
   }
 
@@ -154,6 +183,14 @@ public final class DeploymentHome {
   /** The chunkservers that have a directory here. */
   public List<String> chunkservers() throws IOException {
     return names(directory, "chunkserver-" + PORT);
+  }
+
+  /** The chunkservers that were started here once, and have no directory now. */
+  public List<String> missingChunkservers() throws IOException {
+    List<String> there = chunkservers();
+    return noted("chunkserver-" + PORT, ADDRESS).stream()
+        .filter(each -> !there.contains(each))
+        .toList();
   }
 
   private static List<String> names(Path parent, String pattern) throws IOException {

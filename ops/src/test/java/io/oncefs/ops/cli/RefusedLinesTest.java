@@ -2,6 +2,7 @@ package io.oncefs.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +81,32 @@ class RefusedLinesTest {
   private void belongTo(String master) throws IOException {
     ClusterId cluster = ClusterId.parse("11111111-2222-3333-4444-555555555555");
     ClusterFile.write(directory.resolve("oncefs.conf"), new Quorum(cluster, List.of(master)));
+  }
+
+  private Path othersPidFile() throws IOException {
+    Path run = Files.createDirectory(directory.resolve("run"));
+    return Files.writeString(run.resolve("nginx.pid"), "1\n");
+  }
+
+  @Test
+  void stopLeavesADirectoryWithoutServersAsItIs() throws Exception {
+    Path others = othersPidFile();
+    Ran ran = Ran.command("stop", "--dir", directory.toString());
+    assertEquals(3, ran.exit(), ran.toString());
+    try (Stream<Path> all = Files.walk(directory)) {
+      assertEquals(List.of(directory, others.getParent(), others), all.toList());
+    }
+  }
+
+  @Test
+  void stopForgetsOnlyItsOwnServers() throws Exception {
+    belongTo("127.0.0.1:9640");
+    Path others = othersPidFile();
+    Path own = Files.writeString(others.resolveSibling("master-9640.pid"), "1 1000\n");
+    Ran ran = Ran.command("stop", "--dir", directory.toString());
+    assertEquals(0, ran.exit(), ran.toString());
+    assertTrue(Files.exists(others));
+    assertFalse(Files.exists(own));
   }
 
   /** As {@code cron} runs it before the disk with the servers is mounted. */

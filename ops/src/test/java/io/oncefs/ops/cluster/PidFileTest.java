@@ -121,4 +121,14 @@ class PidFileTest {
       server.destroyForcibly();
     }
   }
+
+  /** {@code replace-master} takes a directory of any name. */
+  @Test
+  void aServerOfAnotherNameIsKnownByWhatWasNotedOfIt() throws Exception {
+    DeploymentHome home = new DeploymentHome(directory);
+    home.prepare();
+    home.pid("m1").write(ProcessHandle.current());
+    Files.writeString(directory.resolve("run/other.pid"), ProcessHandle.current().pid() + "\n");
+    assertEquals(List.of("m1"), home.started());
+  }
 }

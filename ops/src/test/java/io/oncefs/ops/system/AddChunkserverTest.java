@@ -83,6 +83,10 @@ class AddChunkserverTest {
     assertTrue(incomplete.err().contains(damaged + " does not run"), incomplete.toString());
 
     Files.move(data, home.resolve(damaged + ".damaged"));
+    Ran lost = run("add-chunkserver", "--existing");
+    assertEquals(3, lost.exit(), lost.toString());
+    assertTrue(lost.err().contains(data + " is missing"), lost.toString());
+
     String cluster = ClusterFile.read(home.resolve("oncefs.conf")).cluster().toString();
     Ran formatted =
         Ran.command("format", "chunkserver", "--cluster", cluster, "--dir", data.toString());

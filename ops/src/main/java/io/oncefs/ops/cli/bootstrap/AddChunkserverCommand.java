@@ -80,7 +80,8 @@ public final class AddChunkserverCommand implements Callable<Integer> {
   private int run(DeploymentHome home, LocalChunkservers servers)
       throws IOException, InterruptedException, CommandFailure {
     List<String> existing = servers.names();
-    int wanted = count == null ? wanted(existing, servers) : count;
+    List<String> lost = onlyExisting && count == null ? servers.lost() : List.of();
+    int wanted = count == null ? wanted(existing, lost, servers) : count;
     Attempts attempts = new Attempts();
     Grid grid = Grid.of("chunkserver", "http", "pid", "directory", "done");
     List<String> stopped = servers.stopped();
@@ -99,6 +100,7 @@ public final class AddChunkserverCommand implements Callable<Integer> {
       servers.row(grid, each, started.contains(each) ? "formatted and started" : FAILED);
     }
     options.output().print(grid);
+    lost.forEach(each -> attempts.failed(lost(home, each)));
     attempts.requireAll();
     String configuration = Quoted.of(home.configuration());
     options.say("next:");
@@ -108,12 +110,21 @@ public final class AddChunkserverCommand implements Callable<Integer> {
   }
 
   /** What was switched off for good is not started for a machine that boots. */
-  private int wanted(List<String> existing, LocalChunkservers servers)
+  private int wanted(List<String> existing, List<String> lost, LocalChunkservers servers)
       throws IOException, InterruptedException {
-    if (!onlyExisting || existing.isEmpty()) {
+    if (!onlyExisting || (existing.isEmpty() && lost.isEmpty())) {
       return existing.size() + 1;
     }
     return existing.size() - servers.switchedOff();
+  }
+
+  private static CommandFailure lost(DeploymentHome home, String name) {
+    return new CommandFailure(
+        ExitCode.NOT_FOUND,
+        home.data(name) + " is missing: lost, or the disk is not mounted",
+        "only if it is lost: the same line without --existing, then oncefs server forget; if it was"
+            + " removed for good: rm "
+            + Quoted.of(home.addressFile(name)));
   }
 
   private void make(int count, LocalChunkservers servers, List<String> made)

@@ -71,7 +71,7 @@ final class LocalChunkservers {
     }
     if (stopped.size() > 1) {
       List<String> interrupted = home.started();
-      Set<String> left = leftIfKnown();
+      Set<String> left = leftIfKnown(stopped);
       stopped.sort(
           Comparator.<String, Boolean>comparing(left::contains)
               .thenComparing(each -> !interrupted.contains(each)));
@@ -82,15 +82,24 @@ final class LocalChunkservers {
   /** So many do not run and never have to, as far as a master answers. */
   int switchedOff() throws IOException, InterruptedException {
     int off = 0;
-    for (String each : leftIfKnown()) {
+    for (String each : leftIfKnown(names())) {
       off += isRunning(each) ? 0 : 1;
     }
     return off;
   }
 
-  private Set<String> leftIfKnown() throws IOException, InterruptedException {
+  /** Those whose directory is gone, unless a master says that nothing needs them any more. */
+  List<String> lost() throws IOException, InterruptedException {
+    List<String> lost = new ArrayList<>(home.missingChunkservers());
+    if (!lost.isEmpty()) {
+      lost.removeAll(leftIfKnown(lost));
+    }
+    return lost;
+  }
+
+  private Set<String> leftIfKnown(List<String> among) throws IOException, InterruptedException {
     try {
-      return left();
+      return left(among);
     } catch (CommandFailure nobodyAnswers) {
       return Set.of();
     }
@@ -101,6 +110,11 @@ final class LocalChunkservers {
    * more; their directories may still be here.
    */
   Set<String> left() throws IOException, CommandFailure, InterruptedException {
+    return left(names());
+  }
+
+  private Set<String> left(List<String> among)
+      throws IOException, CommandFailure, InterruptedException {
     Set<String> listed = new HashSet<>();
     Set<String> needed = new HashSet<>();
     for (JsonNode servers : new Masters(quorum.line()).ask("/v1/servers").values()) {
@@ -113,7 +127,7 @@ final class LocalChunkservers {
       }
     }
     Set<String> left = new HashSet<>();
-    for (String each : names()) {
+    for (String each : among) {
       if (!listed.isEmpty() && home.address(each).filter(at -> !needed.contains(at)).isPresent()) {
         left.add(each);
       }

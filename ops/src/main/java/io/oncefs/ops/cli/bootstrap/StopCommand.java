@@ -6,7 +6,6 @@ import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -36,7 +35,7 @@ public final class StopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     DeploymentHome home = where.home();
-    if (!Files.isDirectory(home.directory())) {
+    if (!home.exists()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "no servers live in " + home.directory(),

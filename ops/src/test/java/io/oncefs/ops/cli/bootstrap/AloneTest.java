@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cluster.DeploymentHome;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ class AloneTest {
 
   @Test
   void theSecondIsRefusedAndMayTryAgain() throws Exception {
+    Files.createDirectory(directory.resolve("master-9640"));
     String[] stop = {"stop", "--dir", directory.toString()};
     Ran early = Alone.in(new DeploymentHome(directory), () -> Ran.command(stop));
     assertEquals(11, early.exit(), early.toString());

@@ -43,9 +43,12 @@ class LocalChunkserversTest {
   }
 
   private List<String> stopped() throws Exception {
+    return servers().stopped();
+  }
+
+  private LocalChunkservers servers() {
     Quorum quorum = new Quorum(new ClusterId(new Id128(1, 2)), List.of(master.address()));
-    return new LocalChunkservers(new DeploymentHome(directory), quorum, null, new OutputOptions())
-        .stopped();
+    return new LocalChunkservers(new DeploymentHome(directory), quorum, null, new OutputOptions());
   }
 
   @Test
@@ -69,6 +72,21 @@ class LocalChunkserversTest {
         [{"address":"%s"},{"address":"%s"}]\
         """
             .formatted(address(ENDED), address(NEEDED)));
+  }
+
+  @Test
+  void aDirectoryThatIsGoneIsLostUnlessItsServerWasEmptiedOrForgotten() throws Exception {
+    for (String each : List.of(EMPTIED, ENDED, NEEDED)) {
+      Files.delete(directory.resolve(each));
+    }
+    assertEquals(List.of(EMPTIED, ENDED, NEEDED), servers().lost(), "no master answers");
+    master.says(
+        "/v1/servers",
+        """
+        [{"address":"%s","duty":"LEFT"},{"address":"%s"}]\
+        """
+            .formatted(address(EMPTIED), address(NEEDED)));
+    assertEquals(List.of(NEEDED), servers().lost());
   }
 
   private void assertStartedLast(String servers) throws Exception {

@@ -1,11 +1,8 @@
 package io.oncefs.ops.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.oncefs.ops.cli.command.ErrorReport;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.StandardOutput;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -35,7 +32,7 @@ public final class Main {
 
   /** A command whose result did not get out has failed, whatever it came to. */
   static int run(StandardOutput out, String... args) {
-    CommandLine line = commandLine(Commands.in(args)).setOut(new PrintWriter(out, true, UTF_8));
+    CommandLine line = commandLine(Commands.in(args)).setOut(out.printer());
     int exit = line.execute(args);
     line.getOut().flush();
     return out.failure()

@@ -27,7 +27,7 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
   public int report(Exception ended, CommandLine command) {
     CommandFailure failure = Failures.of(ended);
     LOG.debug("command failed", ended);
-    if (failure.code() == ExitCode.OUTPUT_CLOSED) {
+    if (ended instanceof OutputClosed) {
       return failure.code().number();
     }
     PrintWriter err = command.getErr();

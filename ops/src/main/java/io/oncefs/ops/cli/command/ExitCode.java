@@ -15,7 +15,10 @@ public enum ExitCode {
   UNAVAILABLE(11),
   /** It may or may not have happened. */
   OUTCOME_UNKNOWN(12),
-  /** Who read the output has gone: as if SIGPIPE had ended the process, and as silent. */
+  /**
+   * Who read the output has gone: as if SIGPIPE had ended the process, and as silent unless
+   * something was left half done.
+   */
   OUTPUT_CLOSED(141);
 
   private final int number;

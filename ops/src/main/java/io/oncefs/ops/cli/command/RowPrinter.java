@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.command;
 
 import io.oncefs.ops.cli.command.Output.Format;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 
@@ -44,6 +45,11 @@ public final class RowPrinter implements AutoCloseable {
       case json -> out.println(Json.line(columns, cells));
     }
     any = true;
+  }
+
+  /** Fails if a row did not get out: printing itself never does. */
+  public void requireWritten() throws IOException {
+    StandardOutput.requireWritten(out);
   }
 
   /** Nothing that was printed waits in a buffer after this. */

@@ -1,9 +1,14 @@
 package io.oncefs.ops.cli.command;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * written, which the JDK's printers keep to themselves.
  */
 public final class StandardOutput extends OutputStream {
+  private static final Path DEVICE = Path.of("/dev/fd/1");
+
   private final OutputStream out;
   private @Nullable IOException failure;
 
@@ -24,9 +31,41 @@ public final class StandardOutput extends OutputStream {
     this.out = out;
   }
 
+  /** Whether that is a name of it, as {@code /dev/stdout} is. */
+  public static boolean isAt(Path name) throws IOException {
+    return Files.exists(name) && Files.exists(DEVICE) && Files.isSameFile(name, DEVICE);
+  }
+
   /** Why something is missing from the output; empty if nothing is. */
   public Optional<IOException> failure() {
     return Optional.ofNullable(failure);
+  }
+
+  /** Prints text to it, and holds no whole line back. */
+  public PrintWriter printer() {
+    return new Printer(this);
+  }
+
+  /**
+   * Fails if something that was printed did not get out.
+   *
+   * @throws OutputClosed if it is a {@link #printer} that nobody reads any more
+   */
+  static void requireWritten(PrintWriter printed) throws IOException {
+    if (printed.checkError()) {
+      Optional<IOException> why =
+          printed instanceof Printer ours ? ours.bytes.failure() : Optional.empty();
+      throw why.orElseGet(() -> new IOException("the output cannot be written"));
+    }
+  }
+
+  private static final class Printer extends PrintWriter {
+    private final StandardOutput bytes;
+
+    Printer(StandardOutput bytes) {
+      super(bytes, true, UTF_8);
+      this.bytes = bytes;
+    }
   }
 
   @Override

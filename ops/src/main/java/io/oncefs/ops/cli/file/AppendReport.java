@@ -23,7 +23,7 @@ final class AppendReport {
   }
 
   /**
-   * Prints the outcomes of all that is sent.
+   * Prints the outcomes of all that is sent; nothing more is sent once they cannot be printed.
    *
    * @throws IOException the first failure; what was sent before it came has an outcome too, each of
    *     its own, and is printed: who does not hear of one that is on record would append it again
@@ -34,6 +34,7 @@ final class AppendReport {
       CompletableFuture<AppendResult> each = feed.next(rows::flush);
       while (each != null) {
         print(each);
+        rows.requireWritten();
         each = feed.next(rows::flush);
       }
     } catch (IOException | CommandFailure cut) {

@@ -9,17 +9,25 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.Unavailable;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ErrorReport;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Output;
 import io.oncefs.ops.cli.command.Output.Format;
+import io.oncefs.ops.cli.command.StandardOutput;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 @Timeout(60)
 class AppendReportTest {
@@ -60,5 +68,35 @@ class AppendReportTest {
     CompletableFuture<AppendResult> unknown = failed(new OutcomeUnknown("no answer", "w", 2));
     assertSays(
         ExitCode.OUTCOME_UNKNOWN, "made: 1, that may have been: 1;", after(List.of(MADE, unknown)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"No space left on device,1", "Broken pipe,141"})
+  void whenTheOutputIsLostNoMoreIsSentAndWhatWasIsCounted(String why, int exit) {
+    OutputStream broken =
+        new OutputStream() {
+          @Override
+          public void write(int each) throws IOException {
+            throw new IOException(why);
+          }
+        };
+    AtomicInteger sent = new AtomicInteger();
+    int input = 50_000;
+    AppendFeed feed =
+        AppendFeed.start(
+            () -> sent.get() < input ? new byte[1] : null,
+            each -> {
+              sent.incrementAndGet();
+              return MADE;
+            });
+    Output output = new Output(Format.plain, new StandardOutput(broken).printer());
+    AppendReport report = new AppendReport(output.rows("sequence"));
+    IOException cut = assertThrows(IOException.class, () -> report.printAll(feed));
+    assertTrue(sent.get() < input);
+
+    StringWriter err = new StringWriter();
+    CommandLine line = new CommandLine(CommandSpec.create()).setErr(new PrintWriter(err));
+    assertEquals(exit, new ErrorReport().report(report.notRepeatable(cut, "/f"), line));
+    assertTrue(err.toString().contains("made: " + sent + "; without"), err.toString());
   }
 }

@@ -12,11 +12,13 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.protocol.ChunkInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -108,6 +110,38 @@ class FileVerbsTest {
     Ran fetched = cluster.run("get", "--force", "/to-null", link.toString());
     assertEquals(0, fetched.exit(), fetched.err());
     assertTrue(Files.isSymbolicLink(link));
+  }
+
+  @Test
+  void getReplacesWhatALinkLeadsToAndKeepsItPrivate() throws Exception {
+    fs.append("/secret", "new".getBytes(UTF_8));
+    Path file = Path.of(local("old"));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
+    Path link = Files.createSymbolicLink(directory.resolve("link"), file.getFileName());
+    Ran fetched = cluster.run("get", "--force", "/secret", link.toString());
+    assertEquals(0, fetched.exit(), fetched.err());
+    assertTrue(Files.isSymbolicLink(link));
+    assertEquals("new", Files.readString(file));
+    assertEquals("r--r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+
+    Files.delete(file);
+    assertEquals(5, cluster.run("get", "--force", "/secret", link.toString()).exit());
+    assertTrue(Files.isSymbolicLink(link));
+  }
+
+  /** Into a pipe, from a process of its own: the standard output of this one is not a test's. */
+  @Test
+  void getToStandardOutputByAnotherNameWritesNothingButTheFile() throws Exception {
+    fs.append("/piped", "data".getBytes(UTF_8));
+    List<String> line = List.of("get", "/piped", "/dev/fd/1", "--masters", cluster.masters());
+    Path err = directory.resolve("err");
+    Process get =
+        new ProcessBuilder(JavaCommand.sameClassPath("256m", line))
+            .redirectError(err.toFile())
+            .start();
+    String out = new String(get.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, get.waitFor(), Files.readString(err));
+    assertEquals("data", out);
   }
 
   @Test

@@ -1,16 +1,12 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
-import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cli.command.StandardOutput;
-import io.oncefs.ops.text.Counted;
-import io.oncefs.runtime.real.HaltOnFault;
-import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,7 +34,7 @@ public final class GetCommand implements Callable<Integer> {
 
   @Option(
       names = {"-f", "--force"},
-      description = "Replace a local file.")
+      description = "Replace a local file, or the one a link leads to; its permissions stay.")
   private boolean force;
 
   @Parameters(index = "0", paramLabel = "PATH", description = "A file of the cluster.")
@@ -54,11 +50,11 @@ public final class GetCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
-      if (Streams.STANDARD.equals(local)) {
+      Path target = Path.of(local == null ? path.substring(path.lastIndexOf('/') + 1) : local);
+      if (Streams.STANDARD.equals(local) || StandardOutput.isAt(target)) {
         copy(fs, new StandardOutput());
         return 0;
       }
-      Path target = Path.of(local == null ? path.substring(path.lastIndexOf('/') + 1) : local);
       if (Files.isDirectory(target)) {
         String name = path.substring(path.lastIndexOf('/') + 1);
         throw new CommandFailure(
@@ -77,6 +73,12 @@ public final class GetCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.EXISTS, "local file " + target + " exists", "oncefs get --force ...");
       }
+      if (Files.isSymbolicLink(target) && !Files.exists(target)) {
+        throw new CommandFailure(
+            ExitCode.EXISTS,
+            "local " + target + " is a link that leads to no file",
+            "ls -l " + Quoted.of(target.toString()));
+      }
       Path parent = target.toAbsolutePath().getParent();
       if (parent != null && !Files.isDirectory(parent)) {
         throw new CommandFailure(
@@ -89,40 +91,28 @@ public final class GetCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Map<String, Object> fetch(OnceFs fs, Path target) throws IOException, CommandFailure {
-    // Nobody else's: the same file may be fetched to the same place by two at once. And without the
-    // target's name, which may be as long as names can be.
-    long random = new RealHost(new HaltOnFault()).entropy().nextLong();
-    Path part = target.resolveSibling("get-" + Long.toHexString(random) + ".part");
-    part.toFile().deleteOnExit();
-    try {
-      Map<String, Object> result;
-      try (OutputStream out = Files.newOutputStream(part, StandardOpenOption.CREATE_NEW)) {
-        result = copy(fs, out);
+  private Map<String, Object> fetch(OnceFs fs, Path target) throws IOException {
+    try (WholeFile file = WholeFile.begin(target)) {
+      Map<String, Object> result = copy(fs, file.out());
+      if (force) {
+        file.replace();
+      } else {
+        file.create();
       }
-      DurableFiles.force(part);
-      DurableFiles.publish(part, target);
       result.put("local", target.toString());
       return result;
-    } finally {
-      Files.deleteIfExists(part);
     }
   }
 
-  private Map<String, Object> copy(OnceFs fs, OutputStream out) throws IOException, CommandFailure {
-    long length = fs.length(path);
+  /** The stream ends where its file did when it was opened; the path may lead to another by now. */
+  private Map<String, Object> copy(OnceFs fs, OutputStream out) throws IOException {
     MessageDigest digest = Streams.sha256();
-    try (InputStream in = fs.open(path);
-        Progress progress = Progress.ofBytes("get " + path, length)) {
-      long copied = Streams.copy(in, out, length, digest, progress);
-      if (copied != length) {
-        throw new CommandFailure(
-            ExitCode.FAILED, path + " ended at " + copied + " of " + Counted.of(length, "byte"));
-      }
-    }
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("path", path);
-    result.put("length", length);
+    try (Progress progress = Progress.ofBytes("get " + path, fs.length(path));
+        InputStream in = fs.open(path)) {
+      result.put("length", Streams.copy(in, out, Long.MAX_VALUE, digest, progress));
+    }
     result.put("sha256", Streams.hex(digest));
     return result;
   }

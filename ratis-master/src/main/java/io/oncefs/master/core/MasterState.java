@@ -93,6 +93,8 @@ public final class MasterState {
     }
     counters.raise(Counter.SPARED_TO, counters.get(Counter.NEXT_CHUNK));
     orders.takeBackDrops();
+    // What is in the trash may have been taken back since.
+    counters.raise(Counter.RESTORED_LED_MILLIS, counters.get(Counter.LED_MILLIS));
   }
 
   /** The floor if it lies behind that id; or else as far behind the id as the floor is high. */
@@ -158,6 +160,11 @@ public final class MasterState {
     @Override
     public Result dismissReplica(Command.DismissReplica command) {
       return orders.dismiss(command);
+    }
+
+    @Override
+    public Result setAside(Command.SetAside command) {
+      return orders.setAside(command);
     }
 
     @Override

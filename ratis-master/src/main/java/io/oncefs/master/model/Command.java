@@ -250,6 +250,17 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * A replica that has not carried out the seal of its chunk is none of it any more, and is not
+   * dropped: lost masters may have sealed it further on.
+   */
+  record SetAside(ChunkId chunk, StoreId store) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.setAside(this);
+    }
+  }
+
   /** A store holds chunks that nobody expects there; those that are right so are ordered away. */
   record DropOrphans(StoreId store, List<ChunkId> chunks) implements Command {
     public DropOrphans {
@@ -312,6 +323,8 @@ public sealed interface Command {
     R settleOrders(SettleOrders command);
 
     R dismissReplica(DismissReplica command);
+
+    R setAside(SetAside command);
 
     R dropOrphans(DropOrphans command);
 

@@ -27,6 +27,7 @@ public final class Liveness {
   private final Map<StoreId, Long> startedNanos = new HashMap<>();
   private long listeningSinceNanos;
   private long lastTickNanos;
+  private @Nullable Long strangerNanos;
 
   /**
    * Nobody was heard of yet, and nobody is missed.
@@ -43,6 +44,17 @@ public final class Liveness {
   /** A registered server's heartbeat. */
   public void heard(Beat beat, long nowNanos) {
     heard.put(beat.store(), new Heard(beat, nowNanos));
+  }
+
+  /** The heartbeat of a server that is not registered. */
+  public void heardStranger(long nowNanos) {
+    strangerNanos = nowNanos;
+  }
+
+  /** Whether there was one within a lease. */
+  public boolean hearsStranger(long nowNanos) {
+    Long last = strangerNanos;
+    return last != null && nowNanos - last <= leaseNanos;
   }
 
   /**

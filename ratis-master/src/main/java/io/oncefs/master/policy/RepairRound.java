@@ -296,7 +296,10 @@ public final class RepairRound {
     if (need instanceof ReplicaNeed.Dismissal dismissal
         && commands.size() < DISMISSALS_MAX
         && view.seen().test(row, dismissal.store())) {
-      commands.add(new Command.DismissReplica(row.id(), dismissal.store(), dismissal.keep()));
+      commands.add(
+          new ChunkIndex(view.rows()).mayBeLonger(row, dismissal.store())
+              ? new Command.SetAside(row.id(), dismissal.store())
+              : new Command.DismissReplica(row.id(), dismissal.store(), dismissal.keep()));
       view.transit().goes(dismissal.store(), row.id(), decision.at().length());
     }
     if (need instanceof ReplicaNeed.None) {

@@ -70,6 +70,7 @@ final class Census {
   private final BiConsumer<StoreId, ChunkId> doubt;
   private final Map<StoreId, Survey> surveys = new HashMap<>();
 
+  private final LostTails lostTails;
   private final Strays strays = new Strays();
   private long turns;
 
@@ -90,10 +91,11 @@ final class Census {
     this.clock = clock;
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
     this.doubt = doubt;
+    this.lostTails = new LostTails(calls, loop);
   }
 
-  /** What is nobody's, and what should be adopted. */
-  private record Found(List<ChunkId> orphans, List<CopyPlan> spares) {}
+  /** What is nobody's, what should be adopted, and what has to be fenced. */
+  private record Found(List<ChunkId> orphans, List<CopyPlan> spares, List<ChunkId> lostTails) {}
 
   /** Of one server under one generation. */
   private static final class Survey {
@@ -186,12 +188,12 @@ final class Census {
 
   /**
    * Where there is something of an open chunk that came back with a backup. Nobody counts as asked
-   * before this node has listened for a lease: a server that came after the backup may not have
-   * registered again.
+   * before this node has listened for a lease, nor while it hears of a server that is not
+   * registered: one that came after the backup has yet to do that again.
    */
   SearchResult search(ChunkId chunk) {
     long now = clock.nanos();
-    boolean listened = liveness.hasListened(now);
+    boolean listened = liveness.hasListened(now) && !liveness.hearsStranger(now);
     return strays.search(
         chunk,
         views.look(views::roster),
@@ -204,9 +206,7 @@ final class Census {
     return survey != null && survey.listed && survey.generation.equals(server.generation());
   }
 
-  /**
-   * A doubt about what this server has was given up: only another survey can say that it is there.
-   */
+  /** A doubt about what this server has was given up, or a fence failed: it is asked once more. */
   void unsettled(StoreId store) {
     Survey survey = surveys.get(store);
     if (survey != null) {
@@ -251,6 +251,7 @@ final class Census {
     }
     long begun = clock.nanos();
     Found found = views.look(rows -> compare(rows, store, survey, page));
+    found.lostTails().forEach(each -> lostTails.fence(server, each, () -> unsettled(store)));
     if (!found.orphans().isEmpty()) {
       proposer.propose(new Command.DropOrphans(store, found.orphans()), answer -> {});
     }
@@ -313,7 +314,12 @@ final class Census {
       survey.seen = !survey.unsettled;
       survey.end(clock.nanos());
     }
-    return new Found(orphans, spares);
+    List<ChunkId> lost =
+        all.stream()
+            .filter(each -> each.chunk().value() < until && LostTails.isOfOne(index, each))
+            .map(ReplicaSummary::chunk)
+            .toList();
+    return new Found(orphans, spares, lost);
   }
 
   private static boolean isAsDecided(

@@ -9,6 +9,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.OldestDeletions;
+import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.lead.Answer;
@@ -158,7 +159,7 @@ final class Clearance {
   private boolean isTrashDue(RowSource rows) {
     for (long number : oldest.find(rows, 1)) {
       TrashRow row = rows.rows(NamespaceTables.TRASH).get(number);
-      return row != null && row.ledMillis() + trashMillis <= proposer.ledMillis();
+      return row != null && Trash.dueMillis(rows, row, trashMillis) <= proposer.ledMillis();
     }
     return false;
   }

@@ -299,6 +299,11 @@ final class Leader implements SealWorld {
   }
 
   @Override
+  public boolean mayBeLonger(ChunkRow chunk, StoreId store) {
+    return views.look(rows -> new ChunkIndex(rows).mayBeLonger(chunk, store));
+  }
+
+  @Override
   public SearchResult search(ChunkId chunk) {
     return census.search(chunk);
   }

@@ -8,6 +8,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
+import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.namespace.Walk;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -156,7 +157,7 @@ final class Reads {
                 file.directory(),
                 file.sealedLength(),
                 row.deletedMillis(),
-                Math.max(0, row.ledMillis() + keptMillis - ledMillis)));
+                Math.max(0, Trash.dueMillis(rows, row, keptMillis) - ledMillis)));
       }
     }
     return new MasterReply.Trash(

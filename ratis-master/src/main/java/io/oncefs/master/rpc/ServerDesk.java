@@ -186,7 +186,9 @@ final class ServerDesk {
               + " was forgotten with `oncefs server forget`; format an empty directory with"
               + " `oncefs format chunkserver`");
     }
-    if (row != null) {
+    if (row == null) {
+      liveness.heardStranger(clock.nanos());
+    } else {
       liveness.heard(beat(request), clock.nanos());
       if (row.generation().equals(request.generation())) {
         whereabouts.heard(row.store(), clock.nanos());

@@ -22,6 +22,9 @@ public interface SealWorld {
   /** Whether masters that are lost may have sealed this chunk and moved its replicas. */
   boolean isRestored(ChunkId chunk);
 
+  /** Whether they may have sealed this replica further on than the chunk is sealed now. */
+  boolean mayBeLonger(ChunkRow chunk, StoreId store);
+
   /** Where there is something of such a chunk, as far as the servers were asked. */
   SearchResult search(ChunkId chunk);
 

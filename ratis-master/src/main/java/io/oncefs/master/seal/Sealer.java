@@ -7,6 +7,7 @@ import io.oncefs.master.lead.Answer;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.lead.Proposer;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.protocol.CallListener;
@@ -168,14 +169,15 @@ public final class Sealer {
         new ChunkRequest.Sealed(row.id(), decision.at()),
         TELL_TIMEOUT_NANOS,
         CallListener.of(
-            reply -> loop.execute(() -> told(row, decision, store, reply)),
+            reply -> loop.execute(() -> told(row, decision, replica, reply)),
             (failure, detail) -> {
               // Heartbeat answers repeat it.
               LOG.debug("{} was not told of the seal of {}: {}", store, row.id(), failure);
             }));
   }
 
-  private void told(ChunkRow row, ChunkRow.Decision decision, StoreId store, ChunkReply reply) {
+  private void told(ChunkRow row, ChunkRow.Decision decision, Replica replica, ChunkReply reply) {
+    StoreId store = replica.store();
     if (reply instanceof ChunkReply.Done) {
       world.confirmed(store, row.id(), true);
     } else if (reply instanceof ChunkReply.Refused refused && FINAL.contains(refused.code())) {
@@ -188,7 +190,35 @@ public final class Sealer {
         metrics.alarm();
         world.doubt(store, row.id());
       }
-      world.confirmed(store, row.id(), false);
+      if (refused.code() != Code.NOT_HERE && world.mayBeLonger(row, store)) {
+        measure(row.id(), decision.at(), replica);
+      } else {
+        world.confirmed(store, row.id(), false);
+      }
+    }
+  }
+
+  /** Without an answer nothing is concluded: the replica is told the decision again. */
+  private void measure(ChunkId chunk, Position at, Replica replica) {
+    calls.call(
+        world.locate(replica).destination(),
+        new ChunkRequest.Fence(chunk),
+        TELL_TIMEOUT_NANOS,
+        CallListener.of(
+            reply -> loop.execute(() -> measured(chunk, at, replica.store(), reply)),
+            (failure, detail) ->
+                LOG.debug("{} does not say where {} ends: {}", replica.store(), chunk, failure)));
+  }
+
+  /** A shorter replica holds nothing that the valid ones lack; any other may, and stays. */
+  private void measured(ChunkId chunk, Position at, StoreId store, ChunkReply reply) {
+    if (reply instanceof ChunkReply.Fenced fenced && fenced.prepared().lsn() < at.lsn()) {
+      world.confirmed(store, chunk, false);
+    } else if (reply instanceof ChunkReply.Fenced
+        || (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT)) {
+      LOG.error("{} is sealed at {}; {} keeps what may be more of it: {}", chunk, at, store, reply);
+      metrics.alarm();
+      proposer.propose(new Command.SetAside(chunk, store), answer -> {});
     }
   }
 

@@ -37,6 +37,7 @@ final class FakeServers implements ChunkCalls {
   private final Set<StoreId> busy = new HashSet<>();
   private long readingNanos;
   private final Map<StoreId, TreeMap<ChunkId, Long>> held = new HashMap<>();
+  private final Set<ChunkId> open = new HashSet<>();
   private final List<Asked> asked = new ArrayList<>();
 
   record Asked(StoreId store, ChunkRequest request) {}
@@ -137,9 +138,19 @@ final class FakeServers implements ChunkCalls {
     held.computeIfAbsent(store, each -> new TreeMap<>()).put(chunk, lsn);
   }
 
+  /** The same of a replica that takes appends. */
+  void holdOpen(StoreId store, ChunkId chunk, long lsn) {
+    hold(store, chunk, lsn);
+    open.add(chunk);
+  }
+
   /** What a census finds there is nothing. */
   void empty(StoreId store) {
     held.put(store, new TreeMap<>());
+  }
+
+  private ChunkReply.ReplicaState state(ChunkId chunk) {
+    return open.contains(chunk) ? ChunkReply.ReplicaState.OPEN : ChunkReply.ReplicaState.SEALED;
   }
 
   private ChunkReply list(StoreId store, ChunkRequest.ListReplicas list) {
@@ -148,9 +159,7 @@ final class FakeServers implements ChunkCalls {
         .tailMap(list.chunk())
         .forEach(
             (chunk, lsn) ->
-                found.add(
-                    new ChunkReply.ReplicaSummary(
-                        chunk, ChunkReply.ReplicaState.SEALED, at(lsn), true)));
+                found.add(new ChunkReply.ReplicaSummary(chunk, state(chunk), at(lsn), true)));
     return held.containsKey(store)
         ? new ChunkReply.Replicas(
             found.stream().limit(list.max()).toList(), found.size() <= list.max())

@@ -199,6 +199,17 @@ public final class ChunkIndex {
     return chunk.value() < Counters.read(source, Counter.SPARED_TO);
   }
 
+  /**
+   * Whether lost masters may have sealed this replica further on than these have: it was left out
+   * of the decision, and has not followed it.
+   */
+  public boolean mayBeLonger(ChunkRow row, StoreId store) {
+    return isRestored(row.id())
+        && !row.isRemoved()
+        && !row.isValid(store)
+        && isUnconfirmed(store, row.id());
+  }
+
   /** Whether this is no chunk yet, but may become one, behind one that is open. */
   public boolean isPlanned(ChunkId chunk) {
     try (Cursor<ChunkId, Long> cursor = source.rows(ChunkTables.PLANNED).scan(null, chunk)) {

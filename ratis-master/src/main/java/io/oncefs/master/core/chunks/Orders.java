@@ -156,6 +156,17 @@ public final class Orders {
     return new Result.Cleared(1);
   }
 
+  /** Nothing happens to one that has carried the seal out meanwhile, or that the seal counts. */
+  public Result setAside(Command.SetAside command) {
+    ChunkRow row = chunks.get(command.chunk());
+    if (row == null || !index.mayBeLonger(row, command.store())) {
+      return new Result.Cleared(0);
+    }
+    unconfirmed.delete(new Copy(command.store(), row.id().value()));
+    chunks.put(row.without(command.store()));
+    return new Result.Cleared(1);
+  }
+
   /**
    * Takes back the orders to drop copies of chunks that exist. They came from a state that masters
    * which are lost went on from: a copy that was to be dropped then may have been made anew since,

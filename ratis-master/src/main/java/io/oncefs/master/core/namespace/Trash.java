@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What was deleted and can be taken back: a tree is one entry, whatever lies below it. */
-final class Trash {
+public final class Trash {
   private final Table<Long, TrashRow> rows;
   private final Table<TrashKey, Present> byPath;
   private final Counters counters;
@@ -26,6 +26,12 @@ final class Trash {
     this.rows = tables.table(NamespaceTables.TRASH);
     this.byPath = tables.table(NamespaceTables.TRASH_BY_PATH);
     this.counters = counters;
+  }
+
+  /** The led time at which it has been here for so long; a restore begins that anew. */
+  public static long dueMillis(RowSource source, TrashRow row, long keptMillis) {
+    return Math.max(row.ledMillis(), Counters.read(source, Counter.RESTORED_LED_MILLIS))
+        + keptMillis;
   }
 
   void add(TrashRow row) {
@@ -54,7 +60,7 @@ final class Trash {
     List<TrashRow> taken = new ArrayList<>();
     for (long number : oldest.find(source, max)) {
       TrashRow row = rows.get(number);
-      if (row == null || row.ledMillis() + keptMillis > ledMillis) {
+      if (row == null || dueMillis(source, row, keptMillis) > ledMillis) {
         break;
       }
       remove(new TrashKey(row.path(), number));

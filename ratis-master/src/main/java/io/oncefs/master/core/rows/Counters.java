@@ -30,6 +30,8 @@ public final class Counters {
      */
     SPARED_FROM("spared-from", 0),
     SPARED_TO("spared-to", 0),
+    /** Led time at the last restore: what was in the trash then ages from there. */
+    RESTORED_LED_MILLIS("restored-led-millis", 0),
     /** 1 if replicas are not to be moved from full servers to empty ones. */
     BALANCING_OFF("balancing-off", 0),
     /** 1 if it is known by store where sealed chunks are valid. */

@@ -178,6 +178,11 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   }
 
   @Override
+  public Entries.Entry.Builder setAside(Command.SetAside from) {
+    return entry.setSetAside(OrderCodec.write(from));
+  }
+
+  @Override
   public Entries.Entry.Builder dropOrphans(Command.DropOrphans from) {
     return entry.setDropOrphans(OrderCodec.write(from));
   }

@@ -71,6 +71,7 @@ public final class EntryCodec {
       case PLAN_COPIES -> OrderCodec.read(entry.getPlanCopies());
       case SETTLE_ORDERS -> OrderCodec.read(entry.getSettleOrders());
       case DISMISS_REPLICA -> OrderCodec.read(entry.getDismissReplica());
+      case SET_ASIDE -> OrderCodec.read(entry.getSetAside());
       case DROP_ORPHANS -> OrderCodec.read(entry.getDropOrphans());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(

@@ -90,6 +90,17 @@ final class OrderCodec {
         new ChunkId(from.getChunk()), Part.readStore(from.getStore()), from.getKeep());
   }
 
+  static Entries.SetAside write(Command.SetAside from) {
+    return Entries.SetAside.newBuilder()
+        .setChunk(from.chunk().value())
+        .setStore(Part.write(from.store()))
+        .build();
+  }
+
+  static Command read(Entries.SetAside from) {
+    return new Command.SetAside(new ChunkId(from.getChunk()), Part.readStore(from.getStore()));
+  }
+
   static Entries.DropOrphans write(Command.DropOrphans from) {
     return Entries.DropOrphans.newBuilder()
         .setStore(Part.write(from.store()))

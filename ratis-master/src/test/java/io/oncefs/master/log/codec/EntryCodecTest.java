@@ -66,6 +66,7 @@ class EntryCodecTest {
                 .map(kind -> new SettledOrder(7, new ChunkId(2), kind, AT))
                 .toList()),
         new Command.DismissReplica(new ChunkId(2), STORE, 3),
+        new Command.SetAside(new ChunkId(2), STORE),
         new Command.DropOrphans(STORE, List.of(new ChunkId(2), new ChunkId(9))),
         new Command.OpenTail(new FileId(7), null, List.of()),
         new Command.OpenTail(new FileId(7), new ChunkId(9), CANDIDATES),

@@ -108,7 +108,7 @@ public final class ChunkNode implements ChunkService {
     this.lease = new Lease(host.clock());
     this.leader = new LeaderLink(control, masters, settings.masters());
     this.ids = new KnownIds(leader);
-    this.registration = new Registration(leader, store, members);
+    this.registration = new Registration(control, leader, store, members);
     this.clusterCheck = new ClusterCheck(control, masters, store.cluster(), members);
     this.tables = new TableMemory(settings.core().tables());
     Standing here = new Here(meter, tables);
@@ -122,6 +122,7 @@ public final class ChunkNode implements ChunkService {
             engine::storingNanos,
             lease,
             members,
+            registration,
             new Sealing(control, engine),
             settings.heartbeatNanos());
     this.reclaiming = new Reclaiming(host, store);
@@ -140,8 +141,7 @@ public final class ChunkNode implements ChunkService {
     ids.heardOf(Math.max(store.floor(), found.highestChunk()));
     found.unsealed().forEach(engine::restarted);
     clusterCheck.start(settings.masters());
-    registration.start(
-        found.highestChunk(), settings.address(), settings.httpAddress(), settings.rack());
+    registration.start(settings.address(), settings.httpAddress(), settings.rack());
     heartbeats.start(settings.masters());
     scrub.start(found.highestChunk());
     // What an earlier process dropped may not have come back yet.

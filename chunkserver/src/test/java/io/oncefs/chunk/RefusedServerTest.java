@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.engine.Committer;
 import io.oncefs.chunk.engine.EngineMeter;
+import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.CallFailure;
@@ -21,6 +23,7 @@ import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Heartbeat;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
@@ -47,6 +50,7 @@ class RefusedServerTest {
   private final List<String> rejections = new ArrayList<>();
   private MasterReply toHeartbeats;
   private SimHost host;
+  private ChunkStore store;
   private ChunkNode node;
 
   /** Waits for the test to answer it. */
@@ -54,14 +58,15 @@ class RefusedServerTest {
 
   private void start() {
     host = new SimHost(scheduler, new FailOnFault());
-    ChunkStore store = disk.open();
+    ChunkStore opened = disk.open();
+    store = opened;
     node =
         new ChunkNode(
             host,
             (to, request, timeoutNanos, listener) -> {},
             (master, request, timeoutNanos, listener) -> asked(request, listener),
-            store,
-            shard -> new AtOnce(store),
+            opened,
+            shard -> new AtOnce(opened),
             NodeSettings.of(List.of("master"), "here:1"),
             EngineMeter.NONE,
             rejections::add);
@@ -152,6 +157,72 @@ class RefusedServerTest {
     answer(new MasterReply.Registered(registrations.element().request().generation()));
     assertTrue(node.status().registered());
     assertEquals(List.of(), rejections);
+  }
+
+  private static HeartbeatAnswer beat(boolean leader, long generation, long floor) {
+    return new HeartbeatAnswer(
+        new Generation(generation), null, leader, 10_000, List.of(), new ChunkId(floor), false);
+  }
+
+  /** Its generation. */
+  private long startRegistered() {
+    start();
+    Generation mine = registrations.element().request().generation();
+    answer(new MasterReply.Registered(mine));
+    return mine.value();
+  }
+
+  private void hearForAWhile(HeartbeatAnswer answer) {
+    toHeartbeats = answer;
+    pass();
+    pass();
+    pass();
+    toHeartbeats = null;
+  }
+
+  @Test
+  void aServerThatTheLeaderDoesNotKnowRegistersAgainWithAllItHasByNow() throws Exception {
+    long mine = startRegistered();
+    store.commit(new WriteUnit().add(new ChunkScript(77).create()));
+    hearForAWhile(beat(false, 0, 1));
+    assertEquals(0, registrations.size(), "a follower may lag");
+    hearForAWhile(beat(true, 0, 1));
+    assertEquals(1, registrations.size());
+    assertEquals(77, registrations.element().request().highestChunk());
+    answer(new MasterReply.Registered(new Generation(mine)));
+    hearForAWhile(beat(true, mine, 1));
+    assertEquals(0, registrations.size());
+    assertTrue(node.status().registered());
+  }
+
+  @Test
+  void soDoesOneThatHasHeardOfAHigherFloorThanTheLeadersAndOnlyOnce() {
+    long mine = startRegistered();
+    hearForAWhile(beat(true, mine, 500));
+    hearForAWhile(beat(true, mine, 20));
+    assertEquals(499, registrations.element().request().highestChunk());
+    answer(new MasterReply.Registered(new Generation(mine)));
+    hearForAWhile(beat(true, mine, 20));
+    assertEquals(0, registrations.size());
+  }
+
+  @Test
+  void aServerThatIsOvertakenWhileItRegistersAgainIsNotRetired() {
+    startRegistered();
+    hearForAWhile(beat(true, 0, 1));
+    answer(refused(Code.STALE_GENERATION));
+    assertEquals(1, rejections.size());
+    assertNull(disk.retired());
+  }
+
+  /** It would refuse every chunk that masters open below it. */
+  @Test
+  void theFloorCountsAmongWhatAStoreHasHeardOf() {
+    hearForAWhile(beat(true, startRegistered(), 5_000));
+    host.kill();
+    disk.crash();
+    start();
+    assertEquals(4_999, registrations.element().request().highestChunk());
   }
 
   private record AtOnce(ChunkStore store) implements Committer {

@@ -40,6 +40,7 @@ public final class Heartbeats {
   private final LongSupplier storingNanos;
   private final Lease lease;
   private final Membership membership;
+  private final Registration registration;
   private final Sealing sealing;
   private final long periodNanos;
   private boolean hanging;
@@ -55,6 +56,7 @@ public final class Heartbeats {
       LongSupplier storingNanos,
       Lease lease,
       Membership membership,
+      Registration registration,
       Sealing sealing,
       long periodNanos) {
     this.loop = loop;
@@ -65,6 +67,7 @@ public final class Heartbeats {
     this.storingNanos = storingNanos;
     this.lease = lease;
     this.membership = membership;
+    this.registration = registration;
     this.sealing = sealing;
     this.periodNanos = periodNanos;
   }
@@ -135,9 +138,7 @@ public final class Heartbeats {
       }
     } else if (reply instanceof HeartbeatAnswer answer) {
       lease.renewed(sentNanos, answer.leaseMillis());
-      if (isThisStart(answer)) {
-        membership.registered();
-      }
+      registration.attend(answer);
       membership.floor(answer.floor().value());
       if (answer.leader()) {
         sealing.attend(answer.seals());
@@ -146,11 +147,5 @@ public final class Heartbeats {
         }
       }
     }
-  }
-
-  /** Of a start that did not say its id, or a master that does not, the generation has to do. */
-  private boolean isThisStart(HeartbeatAnswer answer) {
-    return answer.registered().equals(store.generation())
-        && (answer.startId() == null || answer.startId().equals(store.startId()));
   }
 }

@@ -1,34 +1,128 @@
 package io.oncefs.chunk.sync;
 
 import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.ReadFailed;
+import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.chunk.store.StoredReplica;
+import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
+import io.oncefs.runtime.EventLoop;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes this start known to the master: until it is applied, the server opens nothing. */
+/**
+ * Makes this start known to the master: until it is applied, the server opens nothing. And again to
+ * masters that were restored from a backup: they may not know this start, or the chunks it has
+ * heard of. The server goes on serving meanwhile. Lives on the control loop.
+ */
 public final class Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
 
+  /**
+   * So many answers in a row must come from a leader that is behind. Fewer may have been late, or
+   * of one that was deposed; to register once too often changes nothing.
+   */
+  private static final int BEHIND_MIN = 3;
+
+  private static final int REPLICAS_PER_STEP = 500;
+
+  private final EventLoop loop;
   private final LeaderLink leader;
   private final ChunkStore store;
   private final Membership membership;
+  private String address = "";
+  private String httpAddress = "";
+  private String rack = "";
 
-  public Registration(LeaderLink leader, ChunkStore store, Membership membership) {
+  /** Masters have given this chunk id, or left it out; so they have every one below a floor. */
+  private long highestChunk;
+
+  /** The highest one that leaders have told since the last registration. */
+  private long leadersFloor;
+
+  private int behind;
+  private boolean accepted;
+  private boolean again;
+
+  public Registration(EventLoop loop, LeaderLink leader, ChunkStore store, Membership membership) {
+    this.loop = loop;
     this.leader = leader;
     this.store = store;
     this.membership = membership;
   }
 
   /**
-   * Asks until there is an answer.
+   * Asks until there is an answer; to be called before heartbeats begin.
    *
-   * @param highestChunk the largest id of the chunks in the store, 0 if there is none
    * @param address host:port at which others reach this server
    * @param httpAddress of its admin HTTP; empty if there is none
    */
-  public void start(long highestChunk, String address, String httpAddress, String rack) {
+  public void start(String address, String httpAddress, String rack) {
+    this.address = address;
+    this.httpAddress = httpAddress;
+    this.rack = rack;
+    highestChunk = Math.max(store.opening().highestChunk(), store.floor() - 1);
+    ask();
+  }
+
+  /** What any master says to a heartbeat. */
+  void attend(HeartbeatAnswer answer) {
+    long floor = answer.floor().value();
+    highestChunk = Math.max(highestChunk, floor - 1);
+    if (isThisStart(answer)) {
+      membership.registered();
+    }
+    if (!accepted || !answer.leader()) {
+      return;
+    }
+    behind = isThisStart(answer) && floor >= leadersFloor ? 0 : behind + 1;
+    leadersFloor = Math.max(leadersFloor, floor);
+    if (behind >= BEHIND_MIN) {
+      LOG.warn("the masters know less than they did: store {} registers again", store.store());
+      accepted = false;
+      again = true;
+      behind = 0;
+      leadersFloor = 0;
+      askBehind(highestChunk);
+    }
+  }
+
+  /** Of a start that did not say its id, or a master that does not, the generation has to do. */
+  private boolean isThisStart(HeartbeatAnswer answer) {
+    return answer.registered().equals(store.generation())
+        && (answer.startId() == null || answer.startId().equals(store.startId()));
+  }
+
+  /** Looks for later chunks in the store first, some at a time. */
+  private void askBehind(long chunk) {
+    List<StoredReplica> page = replicasBehind(chunk);
+    for (StoredReplica each : page) {
+      // A fence may name any id.
+      if (each.description() != null) {
+        highestChunk = Math.max(highestChunk, each.chunk().value());
+      }
+    }
+    if (page.isEmpty()) {
+      ask();
+    } else {
+      loop.execute(() -> askBehind(page.get(page.size() - 1).chunk().value()));
+    }
+  }
+
+  private List<StoredReplica> replicasBehind(long chunk) {
+    try {
+      return store.replicas(new ChunkId(chunk + 1), REPLICAS_PER_STEP);
+    } catch (ReadFailed | StoreDamaged unread) {
+      LOG.warn("the masters are not told of chunks beyond chunk-{}", highestChunk, unread);
+      return List.of();
+    }
+  }
+
+  private void ask() {
     leader.ask(
         new RegisterServer(
             store.cluster(),
@@ -45,9 +139,11 @@ public final class Registration {
   private void heard(MasterReply reply) {
     if (reply instanceof MasterReply.Registered registered
         && registered.generation().equals(store.generation())) {
+      accepted = true;
       membership.registered();
     } else if (reply instanceof MasterReply.Failed failed) {
-      if (failed.code() == MasterReply.Failed.Code.STALE_GENERATION) {
+      // A start that was accepted once is no copy: it was overtaken by one.
+      if (failed.code() == MasterReply.Failed.Code.STALE_GENERATION && !again) {
         retire(failed.message());
       }
       membership.rejected(failed.message());

@@ -21,8 +21,16 @@ final class TailWish {
     }
   }
 
-  /** What to ask for now; null if nothing. */
-  @Nullable TailNeed takeDue(long nowNanos) {
+  /**
+   * What to ask for now; null if nothing.
+   *
+   * @param tooLateNanos from then on nothing is asked, and nothing counts as due before
+   */
+  @Nullable TailNeed takeDue(long nowNanos, long tooLateNanos) {
+    if (nowNanos >= tooLateNanos) {
+      askNanos = Math.max(askNanos, nowNanos);
+      return null;
+    }
     if (asked || askNanos > nowNanos) {
       return null;
     }

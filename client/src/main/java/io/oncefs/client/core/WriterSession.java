@@ -344,7 +344,7 @@ public final class WriterSession<T> {
       wish.want(TailNeed.any(), nowNanos);
     }
     long lastTailNanos = lastTailNanos(first);
-    TailNeed due = nowNanos < lastTailNanos ? wish.takeDue(nowNanos) : null;
+    TailNeed due = wish.takeDue(nowNanos, lastTailNanos);
     if (due != null) {
       openQuestion = ++questions;
       long deadlineNanos = Math.min(lastTailNanos, nowNanos + TAIL_WAIT_NANOS);

@@ -537,6 +537,17 @@ class WriterSessionTest {
     assertEquals("b", ((Fail<String>) effects.get(2)).ticket());
   }
 
+  /** As after a pause of the process. */
+  @Test
+  void whoWakesTooLateToAskForATailSleepsUntilTheDeadline() {
+    long deadline = now + WriterTerms.DEFAULT.deliveryNanos();
+    offer("a");
+    session.onTailFailed(question, Failure.of(Failure.Kind.UNAVAILABLE, "no leader"), now);
+    now = deadline - 1_000;
+    step();
+    assertEquals(deadline, session.wakeNanos());
+  }
+
   @Test
   void whyThereIsNoTailIsHeardBeforeTheDeadlineHoweverShortThatIs() {
     for (long delivery : new long[] {1, SECOND / 100, SECOND, 30 * SECOND}) {

@@ -28,6 +28,8 @@ public final class Simulation {
   private static final int CHUNK_BYTES = 64 << 10;
 
   /** Reading all tables of all masters takes as long as a hundred events. */
+  private static final int EVENTS_AT_ONE_INSTANT_MAX = 100_000;
+
   private static final int EVENTS_PER_MASTER_CHECK = 10_000;
 
   private final long seed;
@@ -206,9 +208,15 @@ public final class Simulation {
   /** Lets the cluster go on while the condition holds; the run is stuck if that is too long. */
   void stepWhile(BooleanSupplier condition, long nanosMax, String what) {
     long end = cluster.scheduler.nowNanos() + nanosMax;
+    int atOneInstant = 0;
     while (anomalies.isEmpty() && condition.getAsBoolean()) {
-      if (cluster.scheduler.nowNanos() > end || !cluster.scheduler.step()) {
+      long before = cluster.scheduler.nowNanos();
+      if (before > end || !cluster.scheduler.step()) {
         throw new StuckException("waited in vain for " + what);
+      }
+      atOneInstant = cluster.scheduler.nowNanos() == before ? atOneInstant + 1 : 0;
+      if (atOneInstant > EVENTS_AT_ONE_INSTANT_MAX) {
+        throw new StuckException("somebody spins, and time stands still, before " + what);
       }
       events++;
       trace = trace * 31 + cluster.scheduler.nowNanos();

@@ -30,6 +30,9 @@ final class TestQuorum implements AutoCloseable {
   static final ClusterId CLUSTER = new ClusterId(new Id128(0xC1, 0x57E4));
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
+  /** So many leaders are asked for one command. */
+  private static final int TERMS_MAX = 3;
+
   /** For a node that is alone. */
   static final PeerCalls NOBODY =
       (node, address, answer, silence) -> silence.accept(Silence.NO_ANSWER);
@@ -127,13 +130,16 @@ final class TestQuorum implements AutoCloseable {
    * term at any time; the next one that is ready has applied all that is left of it.
    */
   void submit(String command) throws Exception {
-    while (true) {
+    for (int terms = 1; ; terms++) {
       TestNode asked = leader();
       long term = asked.division().getInfo().getCurrentTerm();
       try {
         asked.submit(command).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         return;
       } catch (ExecutionException failed) {
+        if (terms == TERMS_MAX || !asked.faults.isEmpty()) {
+          throw failed;
+        }
         await("a later term after " + failed)
             .atMost(PATIENCE)
             .until(() -> leader().status().term() > term);

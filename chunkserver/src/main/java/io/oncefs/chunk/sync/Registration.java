@@ -10,7 +10,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
 import io.oncefs.runtime.EventLoop;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +24,7 @@ public final class Registration {
 
   /**
    * So many answers in a row must come from a leader that is behind. Fewer may have been late, or
-   * of one that was deposed; to register once too often changes nothing.
+   * of one that was deposed; to register once too often costs the trust that a start does.
    */
   private static final int BEHIND_MIN = 3;
 
@@ -99,27 +99,30 @@ public final class Registration {
 
   /** Looks for later chunks in the store first, some at a time. */
   private void askBehind(long chunk) {
-    List<StoredReplica> page = replicasBehind(chunk);
-    for (StoredReplica each : page) {
-      // A fence may name any id.
-      if (each.description() != null) {
-        highestChunk = Math.max(highestChunk, each.chunk().value());
-      }
-    }
-    if (page.isEmpty()) {
+    ChunkId last = lookBehind(chunk);
+    if (last == null) {
       ask();
     } else {
-      loop.execute(() -> askBehind(page.get(page.size() - 1).chunk().value()));
+      loop.execute(() -> askBehind(last.value()));
     }
   }
 
-  private List<StoredReplica> replicasBehind(long chunk) {
+  /** How far it got; null at the end. A replica that is damaged is passed over. */
+  private @Nullable ChunkId lookBehind(long chunk) {
+    ChunkId last = null;
     try {
-      return store.replicas(new ChunkId(chunk + 1), REPLICAS_PER_STEP);
+      for (StoredReplica each : store.replicas(new ChunkId(chunk + 1), REPLICAS_PER_STEP)) {
+        last = each.chunk();
+        // A fence may name any id.
+        if (each.description() != null) {
+          highestChunk = Math.max(highestChunk, last.value());
+        }
+      }
     } catch (ReadFailed | StoreDamaged unread) {
-      LOG.warn("the masters are not told of chunks beyond chunk-{}", highestChunk, unread);
-      return List.of();
+      LOG.warn("the masters may not be told of all chunks beyond chunk-{}", chunk, unread);
+      return unread instanceof StoreDamaged damaged ? damaged.chunk() : null;
     }
+    return last;
   }
 
   private void ask() {

@@ -27,7 +27,8 @@ public final class Liveness {
   private final Map<StoreId, Long> startedNanos = new HashMap<>();
   private long listeningSinceNanos;
   private long lastTickNanos;
-  private @Nullable Long strangerNanos;
+  private @Nullable StoreId stranger;
+  private long strangerNanos;
 
   /**
    * Nobody was heard of yet, and nobody is missed.
@@ -47,14 +48,14 @@ public final class Liveness {
   }
 
   /** The heartbeat of a server that is not registered. */
-  public void heardStranger(long nowNanos) {
+  public void heardStranger(StoreId store, long nowNanos) {
+    stranger = store;
     strangerNanos = nowNanos;
   }
 
-  /** Whether there was one within a lease. */
-  public boolean hearsStranger(long nowNanos) {
-    Long last = strangerNanos;
-    return last != null && nowNanos - last <= leaseNanos;
+  /** Who sent the last such one; null if none came within a lease. */
+  public @Nullable StoreId stranger(long nowNanos) {
+    return nowNanos - strangerNanos <= leaseNanos ? stranger : null;
   }
 
   /**

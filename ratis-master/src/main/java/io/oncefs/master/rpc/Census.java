@@ -188,17 +188,18 @@ final class Census {
 
   /**
    * Where there is something of an open chunk that came back with a backup. Nobody counts as asked
-   * before this node has listened for a lease, nor while it hears of a server that is not
-   * registered: one that came after the backup has yet to do that again.
+   * before this node has listened for a lease. A server that is heard of and not registered is
+   * waited for: one that came after the backup has yet to register again.
    */
   SearchResult search(ChunkId chunk) {
     long now = clock.nanos();
-    boolean listened = liveness.hasListened(now) && !liveness.hearsStranger(now);
+    boolean listened = liveness.hasListened(now);
     return strays.search(
         chunk,
         views.look(views::roster),
         server -> listened && isListed(server),
-        store -> liveness.isExpired(store, now));
+        store -> liveness.isExpired(store, now),
+        liveness.stranger(now));
   }
 
   private boolean isListed(ServerRow server) {

@@ -187,7 +187,7 @@ final class ServerDesk {
               + " `oncefs format chunkserver`");
     }
     if (row == null) {
-      liveness.heardStranger(clock.nanos());
+      liveness.heardStranger(request.store(), clock.nanos());
     } else {
       liveness.heard(beat(request), clock.nanos());
       if (row.generation().equals(request.generation())) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What servers hold of chunks that are open by restored tables, and these do not say: masters that
@@ -40,9 +41,14 @@ final class Strays {
    *
    * @param asked whether a server has said what it holds
    * @param expired whether its lease has expired
+   * @param stranger a server that is not in the roster, and has not been asked therefore
    */
   SearchResult search(
-      ChunkId chunk, Roster roster, Predicate<ServerRow> asked, Predicate<StoreId> expired) {
+      ChunkId chunk,
+      Roster roster,
+      Predicate<ServerRow> asked,
+      Predicate<StoreId> expired,
+      @Nullable StoreId stranger) {
     Map<StoreId, Replica> known = strays.getOrDefault(chunk, Map.of());
     List<Replica> found = new ArrayList<>();
     List<StoreId> unasked = new ArrayList<>();
@@ -56,6 +62,9 @@ final class Strays {
       if (!asked.test(server) && roster.duty(store).duty() != ServerDuty.LEFT) {
         (expired.test(store) ? silent : unasked).add(store);
       }
+    }
+    if (stranger != null) {
+      unasked.add(stranger);
     }
     return new SearchResult(found, unasked, silent);
   }

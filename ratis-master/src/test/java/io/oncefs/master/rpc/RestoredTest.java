@@ -118,6 +118,8 @@ class RestoredTest {
       world.send(world.leader(), World.heartbeat(5, 1, List.of()));
       world.pass(1_000);
     }
+    assertEquals(
+        List.of(store(5)), world.nodes.get(world.leader() - 1).status().seals().get(0).awaited());
     world.servers.hold(store(5), chunk, 7);
     world.startServer(5, 1);
     world.runUntil(pending::isThere);

@@ -14,6 +14,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cli.command.Within;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cluster.MasterAsk;
 import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -34,6 +35,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Copies what the masters know, and begins again from what is left of it.")
 public final class MetadataCommand {
+  private static final String OLD_SNAPSHOT = "no fresh snapshot, the newest there is will do: ";
+
   /** Beyond any that masters have given, and far from where numbers end. */
   private static final long CHUNK_MAX = 1L << 61;
 
@@ -77,6 +80,10 @@ public final class MetadataCommand {
   /** The old snapshot of a master that runs would be taken for what it knows now. */
   private static void askForSnapshot(OutputOptions options, MasterPlace place)
       throws IOException, CommandFailure, InterruptedException {
+    if (isTakenByAnother(place)) {
+      options.say(OLD_SNAPSHOT + place.master() + " is a master of another cluster");
+      return;
+    }
     String token = ConfigOptions.of(place.configuration()).adminToken();
     long index;
     try {
@@ -85,7 +92,7 @@ public final class MetadataCommand {
       if (!QuorumChanges.wasSilent(failure)) {
         throw failure;
       }
-      options.say("no fresh snapshot, the newest there is will do: " + failure.getMessage());
+      options.say(OLD_SNAPSHOT + failure.getMessage());
       return;
     }
     if (index < 0) {
@@ -93,6 +100,14 @@ public final class MetadataCommand {
           ExitCode.UNAVAILABLE,
           place.master() + " takes no snapshot before it has caught up with the log",
           "this again in a moment; if no master leads, stop this one first");
+    }
+  }
+
+  private static boolean isTakenByAnother(MasterPlace place) throws InterruptedException {
+    try (MasterAsk ask = new MasterAsk()) {
+      return ask.identify(place.master())
+          .filter(there -> !there.cluster().equals(place.quorum().cluster()))
+          .isPresent();
     }
   }
 

@@ -83,7 +83,8 @@ public final class ClusterOptions implements MastersOrigin {
                   + ", not to "
                   + expected
                   + " of oncefs.cluster; nothing was done",
-              "set --config or ONCEFS_CONFIG to the file of the cluster that is meant");
+              "set --config or ONCEFS_CONFIG to the file of the cluster that is meant; or name its"
+                  + " masters with --masters");
         }
       }
     }

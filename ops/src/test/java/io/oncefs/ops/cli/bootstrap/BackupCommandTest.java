@@ -13,6 +13,7 @@ import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.ops.cli.FakeAdminHttp;
 import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.SharedCluster;
 import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.ops.http.MasterPorts;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,22 +32,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BackupCommandTest {
   private static final String SNAPSHOT = "/v1/raft/snapshot";
 
+  @RegisterExtension private static final SharedCluster another = new SharedCluster(0);
   @TempDir private Path directory;
   @RegisterExtension private final FakeAdminHttp master = new FakeAdminHttp();
 
-  @BeforeEach
-  void makeAMasterWithASnapshot() throws IOException {
-    ClusterId cluster = new ClusterId(new Id128(1, 2));
-    ClusterFile.write(
-        directory.resolve("oncefs.conf"), new Quorum(cluster, List.of(master.address())));
-    try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
-      tables.apply(new AppliedPosition(1, 5), () -> {});
-      String log = MasterPorts.raft(master.address());
-      Salvage.found(directory.resolve("m"), cluster, log, new Id128(3, 4), new Id128(5, 6), tables);
-    }
+  private Ran backup() throws IOException {
+    return backupOfAMasterAt(master.address());
   }
 
-  private Ran backup() {
+  private Ran backupOfAMasterAt(String address) throws IOException {
+    ClusterId cluster = new ClusterId(new Id128(1, 2));
+    ClusterFile.write(directory.resolve("oncefs.conf"), new Quorum(cluster, List.of(address)));
+    try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
+      tables.apply(new AppliedPosition(1, 5), () -> {});
+      String log = MasterPorts.raft(address);
+      Salvage.found(directory.resolve("m"), cluster, log, new Id128(3, 4), new Id128(5, 6), tables);
+    }
     return Ran.command("metadata", "backup", "--dir=" + directory.resolve("m"), "--to=" + to());
   }
 
@@ -56,8 +56,16 @@ class BackupCommandTest {
   }
 
   @Test
-  void theOldOneWillDoIfTheMasterDoesNotAnswer() {
-    Ran ran = backup();
+  void theOldOneWillDoIfTheMasterDoesNotAnswer() throws IOException {
+    assertOldOneDoes(backup());
+  }
+
+  @Test
+  void orIfOneOfAnotherClusterHasItsPorts() throws IOException {
+    assertOldOneDoes(backupOfAMasterAt(another.masters()));
+  }
+
+  private void assertOldOneDoes(Ran ran) {
     assertEquals(0, ran.exit(), ran.toString());
     assertTrue(ran.err().contains("no fresh snapshot"), ran.toString());
     assertTrue(Files.exists(to().resolve("snapshot-1-5")));

@@ -55,8 +55,9 @@ final class DiskHarm {
   }
 
   /**
-   * Whether it is fenced and has more than every other replica: with the others away for longer
-   * than their leases, its answer alone may be what a seal is about to decide by.
+   * Whether it is fenced, if only by a restart, and has more than every other replica: with the
+   * others away for longer than their leases, its answer alone may be what a seal is about to
+   * decide by.
    */
   private boolean aSealMayCountOnIt(SimServer server, ChunkRow row) {
     if (row.decision() != null || !row.isReplica(server.id())) {
@@ -64,12 +65,16 @@ final class DiskHarm {
     }
     StoredReplica own = server.replica(row.id());
     return own != null
-        && own.phase() == StoredReplica.Phase.FENCED
+        && (own.phase() == StoredReplica.Phase.FENCED || hasRestarted(server, row))
         && own.prepared().lsn() > 0
         && cluster.servers.stream()
             .filter(each -> each != server && each.isUp() && row.isReplica(each.id()))
             .map(each -> each.replica(row.id()))
             .noneMatch(other -> other != null && other.prepared().lsn() >= own.prepared().lsn());
+  }
+
+  private static boolean hasRestarted(SimServer server, ChunkRow row) {
+    return !row.replicas().contains(new Replica(server.id(), server.store().generation()));
   }
 
   /**

@@ -26,8 +26,17 @@ public final class DaemonLogging {
 
   /** Of simulated servers, whose alarms and warnings are what faults are for: nothing. */
   public static void silence() {
+    setLevel(Level.OFF);
+  }
+
+  /** Of simulated servers that somebody wants to understand: all that a daemon would say. */
+  public static void show() {
+    setLevel(Level.INFO);
+  }
+
+  private static void setLevel(Level level) {
     if (LoggerFactory.getLogger("io.oncefs") instanceof Logger ours) {
-      ours.setLevel(Level.OFF);
+      ours.setLevel(level);
     }
   }
 

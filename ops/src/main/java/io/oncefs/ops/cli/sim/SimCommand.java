@@ -113,7 +113,9 @@ public final class SimCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (!log) {
+    if (log) {
+      DaemonLogging.show();
+    } else {
       DaemonLogging.silence();
     }
     long begun = clock.nanos();

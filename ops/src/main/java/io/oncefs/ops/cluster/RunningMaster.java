@@ -152,6 +152,11 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   }
 
   @Override
+  public int mastersConfigured() {
+    return server.config().masters().size();
+  }
+
+  @Override
   public int minimumReplicas() {
     return server.config().defaults().minimumReplicas();
   }

@@ -12,6 +12,9 @@ public record ClusterHealth(
   static ClusterHealth of(MasterView master) {
     LogStatus log = master.log();
     List<Problem> problems = new ArrayList<>(RaftProblems.of(log));
+    if (log.voters() < master.mastersConfigured()) {
+      problems.add(RaftProblems.tooFewVoters(log.voters(), master.mastersConfigured()));
+    }
     Room room = new Room(master.chunkBytes());
     problems.addAll(ServerProblems.of(master.servers(), master.minimumReplicas(), room));
     if (log.role() == LogStatus.Role.LEADER) {

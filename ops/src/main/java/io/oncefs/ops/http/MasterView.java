@@ -13,6 +13,9 @@ public interface MasterView extends NodeView {
   /** What can be changed about the log. */
   LogAdmin logAdmin();
 
+  /** How many masters the configuration names. */
+  int mastersConfigured();
+
   /** The chunkservers as this master sees them. */
   List<ServerInfo> servers();
 

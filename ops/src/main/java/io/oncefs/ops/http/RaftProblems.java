@@ -63,6 +63,16 @@ final class RaftProblems {
     return problems;
   }
 
+  /** As after a restore, which begins with one. */
+  static Problem tooFewVoters(int voters, int configured) {
+    return new Problem(
+        "MASTERS_MISSING",
+        configured - voters,
+        Problem.DEGRADED,
+        "the quorum has only " + voters + " of the " + configured + " masters in oncefs.masters",
+        "on the host of each other one: ops/bin/replace-master --dir HOME/master-PORT");
+  }
+
   private static Problem diskFull(LogStatus status) {
     boolean leads = status.role() == LogStatus.Role.LEADER;
     return new Problem(

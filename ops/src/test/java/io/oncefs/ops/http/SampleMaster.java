@@ -293,6 +293,11 @@ final class SampleMaster implements MasterView {
   }
 
   @Override
+  public int mastersConfigured() {
+    return log().voters();
+  }
+
+  @Override
   public int minimumReplicas() {
     return 2;
   }

@@ -1,7 +1,9 @@
 package io.oncefs.ops.system;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -175,6 +177,13 @@ class ReplaceMasterTest {
     assertTrue(
         restored.err().contains("Missing is what lost masters had logged"), restored.toString());
     assertTrue(ok("ls", "/", "--config", configuration()).out().contains("kept"));
+    Ran health = Ran.command("cluster", "health", "--config", configuration());
+    Path away = Files.move(data(0), directory.resolve("away"));
+    Ran alone = start();
+    Files.move(away, data(0));
+    assertAll(
+        () -> assertTrue(health.out().contains("only 1 of the 3 masters"), health.toString()),
+        () -> assertFalse(alone.err().contains("none can lead"), alone.toString()));
 
     // One that was not lost after all is no master of the new quorum.
     Ran back = start();

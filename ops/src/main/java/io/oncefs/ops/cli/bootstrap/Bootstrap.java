@@ -89,7 +89,7 @@ final class Bootstrap {
       }
       local.print();
     }
-    if (!isMajority(local)) {
+    if (!isMajority(local) && !somebodyLeads(masters)) {
       attempts.failed(noMajority(local));
     }
     attempts.requireAll();
@@ -146,7 +146,17 @@ final class Bootstrap {
             + " masters are missing: none can lead, and none can be replaced, before a majority"
             + " runs",
         "bring back what can be; only if a majority is lost for good: oncefs metadata restore"
-            + " --help");
+            + " --help; if that was done already: ops/bin/replace-master");
+  }
+
+  /** One that was restored does so alone. */
+  private boolean somebodyLeads(MasterAsk masters) throws InterruptedException {
+    for (String each : invitation.masters()) {
+      if (masters.identify(each).filter(Identity::leader).isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void awaitLeader(MasterAsk masters) throws InterruptedException, CommandFailure {
@@ -154,14 +164,7 @@ final class Bootstrap {
       Await.until(
           "a leader among " + invitation.line(),
           invitation.elsewhere().isEmpty() ? LEADER_LIMIT : limit,
-          () -> {
-            for (String each : invitation.masters()) {
-              if (masters.identify(each).filter(Identity::leader).isPresent()) {
-                return true;
-              }
-            }
-            return false;
-          });
+          () -> somebodyLeads(masters));
     } catch (Await.TookTooLong late) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,

@@ -140,9 +140,10 @@ final class LocalMasters {
             + ", but "
             + proof
             + ": this master lost its directory and must not vote again under its old id",
-        "restore "
+        "put "
             + data
-            + ", or bring it back under a new id: ops/bin/replace-master --dir "
+            + " back if it was only moved or not mounted, never an older copy; or bring it back"
+            + " under a new id: ops/bin/replace-master --dir "
             + Quoted.of(data));
   }
 

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
@@ -215,7 +216,11 @@ public final class QuorumChanges {
     } catch (IOException silent) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          "http://" + http + path + " does not answer: " + silent.getMessage(),
+          "http://"
+              + http
+              + path
+              + " does not answer: "
+              + Objects.requireNonNullElse(silent.getMessage(), "no connection"),
           "oncefs raft status",
           silent);
     }

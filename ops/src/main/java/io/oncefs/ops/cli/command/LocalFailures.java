@@ -34,7 +34,9 @@ final class LocalFailures {
       return "local directory " + file + " is not empty";
     }
     String reason = failed.getReason();
-    return "local file " + file + ": " + (reason == null ? "it cannot be used" : reason);
+    // Of a copy or a move, either end may be at fault.
+    String files = failed.getOtherFile() == null ? file : file + " -> " + failed.getOtherFile();
+    return "local file " + files + ": " + (reason == null ? "it cannot be used" : reason);
   }
 
   /** What to run after it; null if nothing in particular helps. */

@@ -36,6 +36,7 @@ class FailuresTest {
     assertSays(ExitCode.EXISTS, "not empty", new DirectoryNotEmptyException("/f"));
     assertSays(
         ExitCode.FAILED, "local file /f: Too", new FileSystemException("/f", null, "Too many"));
+    assertSays(ExitCode.FAILED, "/full", new FileSystemException("/f", "/full", "No space"));
   }
 
   private static void assertSays(ExitCode code, String words, Exception ended) {

@@ -20,6 +20,7 @@ import java.util.List;
  * @param masters host:port of every master's gRPC service; their logs listen one port above
  * @param address this one's, one of {@code masters}
  * @param bindHost local address that its ports are bound to
+ * @param directory made absolute, because Ratis cannot send a snapshot from a relative path
  * @param version shown to whoever asks
  */
 public record MasterConfig(
@@ -40,6 +41,7 @@ public record MasterConfig(
 
   public MasterConfig {
     masters = List.copyOf(masters);
+    directory = directory.toAbsolutePath();
     Checks.argument(
         masters.contains(address),
         "oncefs.master.address %s is not among oncefs.masters %s",

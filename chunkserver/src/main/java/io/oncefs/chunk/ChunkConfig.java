@@ -11,6 +11,8 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What a chunkserver process needs to know.
@@ -30,14 +32,19 @@ public record ChunkConfig(
    */
   public static ChunkConfig of(Config root) {
     Config config = root.getConfig("oncefs.chunkserver");
-    String address = required(root, "oncefs.chunkserver.address");
     String bind = config.getString("bind");
     String http = config.getString("http");
+    HostPort address =
+        advertised(root, "oncefs.chunkserver.address", http.isEmpty() ? HTTP_PORT_ABOVE + 1 : 1);
+    HostPort httpAddress =
+        http.isEmpty()
+            ? address.above(HTTP_PORT_ABOVE)
+            : advertised(root, "oncefs.chunkserver.http", 1);
     NodeSettings node =
         new NodeSettings(
-            List.of(required(root, "oncefs.masters").split(",", -1)),
-            address,
-            http.isEmpty() ? HostPort.parse(address).above(HTTP_PORT_ABOVE).toString() : http,
+            masters(root),
+            address.toString(),
+            httpAddress.toString(),
             config.getString("rack"),
             config.getDuration("heartbeat").toNanos(),
             new EngineSettings(
@@ -55,11 +62,31 @@ public record ChunkConfig(
                 config.getDuration("scrub-gap").toNanos()));
     return new ChunkConfig(
         node,
-        bind.isEmpty() ? HostPort.parse(address).host() : bind,
+        bind.isEmpty()
+            ? address.host()
+            : parsed("oncefs.chunkserver.bind", bind, HostPort::parseHost),
         Path.of(required(root, "oncefs.chunkserver.dir")),
         config.getString("store"),
         new StoreSettings(
             config.getBytes("memory"), config.getBytes("reserve"), config.getBytes("capacity")));
+  }
+
+  private static List<String> masters(Config root) {
+    return Stream.of(required(root, "oncefs.masters").split(",", -1))
+        .map(each -> parsed("oncefs.masters", each.strip(), HostPort::parse).toString())
+        .toList();
+  }
+
+  private static HostPort advertised(Config root, String key, int ports) {
+    return parsed(key, required(root, key), text -> HostPort.parseAdvertised(text, ports));
+  }
+
+  private static <T> T parsed(String key, String value, Function<String, T> parser) {
+    try {
+      return parser.apply(value);
+    } catch (IllegalArgumentException malformed) {
+      throw new IllegalArgumentException(key + ": " + malformed.getMessage(), malformed);
+    }
   }
 
   private static String required(Config root, String key) {

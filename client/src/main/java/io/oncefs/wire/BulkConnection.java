@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
+import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.CallFailure;
@@ -68,7 +69,7 @@ final class BulkConnection extends BulkWire implements Deadlines.Watched {
   @SuppressWarnings("FutureReturnValueIgnored")
   private void connect() {
     try {
-      Address server = Address.parse(address);
+      HostPort server = HostPort.parse(address).above(PORT_ABOVE);
       Bootstrap bootstrap =
           new Bootstrap()
               .group(network.threads())
@@ -80,7 +81,7 @@ final class BulkConnection extends BulkWire implements Deadlines.Watched {
                   ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RECEIVED_BYTES))
               .handler(this);
       ChannelFuture connecting =
-          bootstrap.connect(new InetSocketAddress(server.host(), server.port() + PORT_ABOVE));
+          bootstrap.connect(new InetSocketAddress(server.host(), server.port()));
       // A channel that could not even be made, for want of a file descriptor, is never closed.
       connecting.addListener(
           connected -> {
@@ -89,7 +90,7 @@ final class BulkConnection extends BulkWire implements Deadlines.Watched {
             }
           });
       connecting.channel().closeFuture().addListener(closed -> end("the connection broke"));
-    } catch (Unreachable | RuntimeException noAddress) {
+    } catch (RuntimeException noAddress) {
       end(String.valueOf(noAddress.getMessage()));
     }
   }

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import io.oncefs.common.HostPort;
 import io.oncefs.protocol.ChunkService;
 import java.io.IOException;
 import java.util.Set;
@@ -42,7 +43,7 @@ public final class BulkServer implements AutoCloseable {
       throws CannotListen {
     BindAddress bind =
         new BindAddress(beside.host(), beside.port() + PORT_ABOVE, beside.configKey());
-    if (bind.port() > Address.PORT_MAX) {
+    if (bind.port() > HostPort.PORT_MAX) {
       throw new CannotListen(bind, new IOException("there is no such port"));
     }
     Handlers handlers = new Handlers(network.host().faults());

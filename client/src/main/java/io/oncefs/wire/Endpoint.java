@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.oncefs.common.HostPort;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -119,8 +120,8 @@ final class Endpoint {
   }
 
   private ManagedChannel connect() throws Unreachable {
-    Address server = Address.parse(address);
     try {
+      HostPort server = HostPort.parse(address);
       return NettyChannelBuilder.forAddress(server.host(), server.port())
           .usePlaintext()
           .eventLoopGroup(network.threads())
@@ -139,7 +140,7 @@ final class Endpoint {
           .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
           .build();
     } catch (IllegalArgumentException noName) {
-      throw new Unreachable("'" + address + "' is no host:port: " + noName.getMessage());
+      throw new Unreachable(String.valueOf(noName.getMessage()));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.wire;
 
 import io.grpc.Status;
+import io.oncefs.common.HostPort;
 import java.util.Locale;
 
 /**
@@ -47,11 +48,9 @@ final class Strangers {
   }
 
   private static String guess(String address, int above) {
-    int colon = address.lastIndexOf(':');
     try {
-      int port = Integer.parseInt(address.substring(colon + 1)) - above;
-      return port > 0 ? "; for that master try " + address.substring(0, colon + 1) + port : "";
-    } catch (NumberFormatException noPort) {
+      return "; for that master try " + HostPort.parse(address).above(-above);
+    } catch (IllegalArgumentException noPort) {
       return "";
     }
   }

@@ -16,7 +16,7 @@ public final class ChunkserverPorts {
 
   /** Of the chunkserver whose gRPC service is there. */
   public static String http(String grpc) {
-    return HostPort.parse(grpc).above(HTTP).toString();
+    return HostPort.parse(grpc).requireRoomFor(COUNT).above(HTTP).toString();
   }
 
   /** The port for large reads of the chunkserver whose gRPC service has this one. */

@@ -17,12 +17,12 @@ public final class MasterPorts {
 
   /** Of the master whose gRPC service is there. */
   public static String raft(String grpc) {
-    return shifted(grpc, RAFT);
+    return HostPort.parse(grpc).requireRoomFor(COUNT).above(RAFT).toString();
   }
 
   /** Of the master whose gRPC service is there. */
   public static String http(String grpc) {
-    return shifted(grpc, HTTP);
+    return HostPort.parse(grpc).requireRoomFor(COUNT).above(HTTP).toString();
   }
 
   /** Of the master whose log is there. */

@@ -22,6 +22,7 @@ enum Library {
       "master.rpc",
       "master.log",
       "storage.rocksdb"),
+  GUAVA_NET("com.google.common.net", "common"),
   RATIS("org.apache.ratis", "master.ratis"),
   ROCKSDB("org.rocksdb", "storage.rocksdb", "master.tables.rocksdb"),
   CAFFEINE("com.github.benmanes.caffeine", "master.tables", "master.rpc", "storage.rocksdb"),

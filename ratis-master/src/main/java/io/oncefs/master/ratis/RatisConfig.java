@@ -1,6 +1,7 @@
 package io.oncefs.master.ratis;
 
 import io.oncefs.common.Checks;
+import io.oncefs.common.HostPort;
 
 /**
  * How a master's log is run.
@@ -17,6 +18,7 @@ public record RatisConfig(
   public RatisConfig {
     Checks.argument(
         quorum.at(self.address()).isPresent(), "%s is not among %s", self, quorum.members());
+    bindHost = HostPort.parseHost(bindHost);
   }
 
   /** With everything at its default, listening on the member's own address only. */

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.bootstrap;
 
+import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -72,9 +73,11 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     if (firstPort != null) {
       Within.check("--port", firstPort, 1, LocalPorts.FIRST_MAX);
     }
+    String advertised = host == null ? null : OwnAddresses.advertised("--host", host);
     Quorum quorum = where.quorum();
     DeploymentHome home = where.home();
-    return Alone.in(home, () -> run(home, new LocalChunkservers(home, quorum, host, options)));
+    return Alone.in(
+        home, () -> run(home, new LocalChunkservers(home, quorum, advertised, options)));
   }
 
   private int run(DeploymentHome home, LocalChunkservers servers)
@@ -139,6 +142,9 @@ public final class AddChunkserverCommand implements Callable<Integer> {
           "only if they are lost: the same line without --existing");
     }
     Integer asked = firstPort;
+    if (asked != null && count > 0) {
+      Within.check("--port", asked, 1, HostPort.PORT_MAX + 1 - count * ChunkserverPorts.COUNT);
+    }
     while (made.size() < count) {
       made.add(servers.make(asked == null ? null : asked + made.size() * ChunkserverPorts.COUNT));
     }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.bootstrap;
 
+import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cluster.Await;
@@ -54,16 +55,23 @@ final class OwnAddresses {
   }
 
   /**
-   * Fails for an address that stands for all of a machine: whoever is told it looks for the server
-   * on its own.
+   * Parses the host by which others are to reach this machine.
+   *
+   * @param option where the user typed it
+   * @return the host as it is written before {@code :port}
    */
-  static void requireOne(String host) throws CommandFailure {
-    if (EVERYWHERE.contains(host)) {
+  static String advertised(String option, String typed) throws CommandFailure {
+    try {
+      return HostPort.parseAdvertisedHost(typed);
+    } catch (IllegalArgumentException unusable) {
       throw new CommandFailure(
-          ExitCode.USAGE,
-          host + " is every address of this machine, and none that others reach it by",
-          "hostname -I");
+          ExitCode.USAGE, option + " " + unusable.getMessage(), "hostname -I", unusable);
     }
+  }
+
+  /** Fails for a host that does not identify this machine to others, such as a wildcard. */
+  static void requireOne(String host) throws CommandFailure {
+    advertised("the host", host);
   }
 
   /**

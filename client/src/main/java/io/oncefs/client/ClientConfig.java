@@ -4,7 +4,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.oncefs.client.core.WriterTerms;
 import io.oncefs.client.session.SessionSettings;
+import io.oncefs.common.config.ClientRules;
+import io.oncefs.common.config.Finding;
+import io.oncefs.common.config.Validated;
 import java.time.Duration;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The keys under {@code oncefs.client}, each explained in {@code reference.conf}. */
 record ClientConfig(
@@ -14,10 +20,36 @@ record ClientConfig(
     Duration rebind,
     boolean polls) {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ClientConfig.class);
+
   /** From system properties over application.conf over reference.conf. */
   static ClientConfig load() {
-    Config client =
-        ConfigFactory.load(ClientConfig.class.getClassLoader()).getConfig("oncefs.client");
+    return of(ConfigFactory.load(ClientConfig.class.getClassLoader()), LOG::warn);
+  }
+
+  /**
+   * Reads {@code oncefs.client} and ignores all other keys, which belong to the application.
+   *
+   * @param warn is told of settings that are usable but probably not intended
+   * @throws IllegalArgumentException for a value that cannot be used, with its file and line
+   */
+  static ClientConfig of(Config root, Consumer<String> warn) {
+    Config reference = ConfigFactory.defaultReference(ClientConfig.class.getClassLoader());
+    Validated checked = Validated.of(root, reference, ClientRules.ALL);
+    Validated.leaves(root)
+        .forEach(
+            (key, value) -> {
+              if (key.startsWith(ClientRules.PREFIX) && !ClientRules.ALL.containsKey(key)) {
+                warn.accept("unknown key " + key + " (" + Finding.origin(value) + ") is ignored");
+              }
+            });
+    for (Finding each : checked.findings()) {
+      if (each.error()) {
+        throw new IllegalArgumentException(each.message());
+      }
+      warn.accept(each.message());
+    }
+    Config client = checked.config().getConfig("oncefs.client");
     Config append = client.getConfig("append");
     WriterTerms terms =
         new WriterTerms(

@@ -2,26 +2,26 @@ package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.SessionEvents;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.GrpcChunkCalls;
 import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.Network;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /** Says how to talk to a cluster, then connects. What is not said comes from reference.conf. */
 public final class OnceFsBuilder {
-  private static final int MASTER_PORT = 9640;
-  private static final int PORT_MAX = 65_535;
-
   private final List<String> masters;
   private ClientConfig config = ClientConfig.load();
   private ClientEvents events = ClientEvents.NONE;
 
   OnceFsBuilder(String masters) {
-    this.masters = parse(masters);
+    this.masters =
+        MasterList.parse(Objects.requireNonNull(masters, "masters")).stream()
+            .map(MasterList::withPort)
+            .toList();
   }
 
   /**
@@ -74,30 +74,5 @@ public final class OnceFsBuilder {
     ShortWaits waits =
         config.polls() ? new ShortWaits.Awake(host.clock(), network::alert) : ShortWaits.ASLEEP;
     return new OnceFs(host, session, waits, config, List.of(chunkCalls, masterCalls, network));
-  }
-
-  private static List<String> parse(String masters) {
-    List<String> addresses = new ArrayList<>();
-    for (String each : Objects.requireNonNull(masters, "masters").split(",", -1)) {
-      String address = each.strip();
-      if (address.isEmpty()) {
-        throw new IllegalArgumentException(
-            "masters are host:port,host:port,...; got '" + masters + "'");
-      }
-      boolean hasPort = address.lastIndexOf(':') > address.lastIndexOf(']');
-      addresses.add(hasPort ? checked(address) : address + ":" + MASTER_PORT);
-    }
-    return addresses;
-  }
-
-  private static String checked(String address) {
-    String port = address.substring(address.lastIndexOf(':') + 1);
-    if (port.matches("\\d{1,5}")
-        && Integer.parseInt(port) >= 1
-        && Integer.parseInt(port) <= PORT_MAX) {
-      return address;
-    }
-    throw new IllegalArgumentException(
-        "master '" + address + "' has no port from 1 to " + PORT_MAX);
   }
 }

@@ -48,8 +48,12 @@ final class Endings<T> {
   }
 
   /** The first record's deadline has passed. */
-  Failure outOfTime(PendingRecord<T> first, String lastProblem) {
-    String problem = "no outcome within the delivery timeout; last problem: " + lastProblem;
+  Failure outOfTime(PendingRecord<T> first, long deliveryNanos, String lastProblem) {
+    String problem =
+        "no outcome within the delivery timeout of "
+            + Failures.duration(deliveryNanos)
+            + "; last problem: "
+            + lastProblem;
     Failure failure =
         first.wasSent()
             ? outcomeUnknown(first, problem)

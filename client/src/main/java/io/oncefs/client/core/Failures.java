@@ -105,4 +105,22 @@ public final class Failures {
         };
     return Failure.of(kind, failed.message());
   }
+
+  /**
+   * Names the time that an operation had, such as "within the request timeout of 30 s".
+   *
+   * @param allowedNanos from its start to its deadline, which was computed a moment earlier
+   */
+  public static String within(long allowedNanos, long requestNanos) {
+    long shorter = requestNanos - allowedNanos;
+    return shorter >= 0 && shorter <= Math.max(requestNanos / 100, 200_000_000)
+        ? "within the request timeout of " + duration(requestNanos)
+        : "within " + duration(Math.max(0, allowedNanos));
+  }
+
+  /** Formats a timeout in seconds if they are whole, and otherwise in milliseconds. */
+  static String duration(long nanos) {
+    long millis = (nanos + 999_999) / 1_000_000;
+    return millis > 0 && millis % 1_000 == 0 ? millis / 1_000 + " s" : millis + " ms";
+  }
 }

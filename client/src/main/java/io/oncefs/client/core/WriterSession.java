@@ -290,7 +290,7 @@ public final class WriterSession<T> {
     PendingRecord<T> first = window.first();
     if (first != null && stopped == null) {
       if (first.deadlineNanos() <= nowNanos) {
-        stopped = endings.outOfTime(first, lastProblem);
+        stopped = endings.outOfTime(first, terms.deliveryNanos(), lastProblem);
       } else if (!suspended) {
         advance(first, nowNanos);
       }

@@ -138,7 +138,12 @@ final class ChunkRecords {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              "no replica of " + question.chunk() + " could be asked: " + lastProblem));
+              "no replica of "
+                  + question.chunk()
+                  + " answered "
+                  + context.within(context.settings().requestNanos())
+                  + ": "
+                  + lastProblem));
       return;
     }
     context.stalls().met(lastProblem, answer);

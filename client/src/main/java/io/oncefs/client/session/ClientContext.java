@@ -1,6 +1,7 @@
 package io.oncefs.client.session;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
@@ -48,6 +49,11 @@ record ClientContext(
 
   long deadline() {
     return now() + settings.requestNanos();
+  }
+
+  /** Names the time that an operation had, for its timeout message. */
+  String within(long allowedNanos) {
+    return Failures.within(allowedNanos, settings.requestNanos());
   }
 
   long seed() {

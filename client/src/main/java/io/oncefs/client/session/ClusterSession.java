@@ -58,7 +58,14 @@ public final class ClusterSession implements AutoCloseable {
     this.loop = host.newLoop("oncefs-client");
     Stalls stalls = new Stalls(host.clock(), loop, events);
     this.masters =
-        new MasterLink(host, loop, masterCalls, masters, settings.masterAttemptNanos(), stalls);
+        new MasterLink(
+            host,
+            loop,
+            masterCalls,
+            masters,
+            settings.masterAttemptNanos(),
+            settings.requestNanos(),
+            stalls);
     this.context =
         new ClientContext(
             host,

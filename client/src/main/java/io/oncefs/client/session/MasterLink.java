@@ -34,6 +34,7 @@ public final class MasterLink {
   private final MasterCalls calls;
   private final List<String> masters;
   private final long attemptNanos;
+  private final long requestNanos;
   private final Stalls stalls;
   private final Id128 client;
   private final AtomicLong requests = new AtomicLong();
@@ -45,6 +46,7 @@ public final class MasterLink {
   /**
    * @param masters host:port of each, in the order to try
    * @param attemptNanos how long one of them may take
+   * @param requestNanos the configured request timeout, for messages
    */
   MasterLink(
       Host host,
@@ -52,12 +54,14 @@ public final class MasterLink {
       MasterCalls calls,
       List<String> masters,
       long attemptNanos,
+      long requestNanos,
       Stalls stalls) {
     Checks.argument(!masters.isEmpty(), "name at least one master");
     this.host = host;
     this.loop = loop;
     this.masters = List.copyOf(masters);
     this.attemptNanos = attemptNanos;
+    this.requestNanos = requestNanos;
     this.stalls = stalls;
     this.client = host.entropy().nextId();
     this.cursor = host.entropy().nextInt(masters.size());
@@ -119,6 +123,7 @@ public final class MasterLink {
   private final class Ask<R extends MasterReply> {
     private final MasterRequest request;
     private final Class<R> expected;
+    private final long beganNanos = host.clock().nanos();
     private final long deadlineNanos;
     private final CompletableFuture<R> answer;
     private final boolean anywhere;
@@ -312,8 +317,10 @@ public final class MasterLink {
       Failure.Kind kind = inDoubt ? Failure.Kind.DEADLINE_EXCEEDED : Failure.Kind.UNAVAILABLE;
       String message =
           (inDoubt ? "it may or may not have happened" : "not done")
-              + ": no answer in time from the masters "
+              + ": no answer from the masters "
               + String.join(",", masters)
+              + " "
+              + Failures.within(deadlineNanos - beganNanos, requestNanos)
               + "; last problem: "
               + lastProblem
               + "; see `oncefs raft status`";

@@ -28,6 +28,7 @@ final class OpenChunkAsk<R extends ChunkReply> {
   private final ClientContext context;
   private final ChunkRequest question;
   private final Class<R> expected;
+  private final long beganNanos;
   private final long deadlineNanos;
   private final Backoff backoff;
   private final CompletableFuture<Answered<R>> answer = new CompletableFuture<>();
@@ -46,6 +47,7 @@ final class OpenChunkAsk<R extends ChunkReply> {
     this.chunk = chunk;
     this.question = question;
     this.expected = expected;
+    this.beganNanos = context.now();
     this.deadlineNanos = deadlineNanos;
     this.backoff = new Backoff(BACKOFF_FIRST_NANOS, BACKOFF_CAP_NANOS, context.seed());
   }
@@ -68,7 +70,14 @@ final class OpenChunkAsk<R extends ChunkReply> {
   private void attempt() {
     long left = deadlineNanos - context.now();
     if (left <= 0) {
-      fail(Failure.of(Failure.Kind.UNAVAILABLE, chunkId() + " not answered: " + lastProblem));
+      fail(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              chunkId()
+                  + " not answered "
+                  + context.within(deadlineNanos - beganNanos)
+                  + ": "
+                  + lastProblem));
       return;
     }
     context.call(

@@ -72,7 +72,10 @@ final class PrimaryAsk<R extends ChunkReply> {
   private void sendWhenDue(Tail to) {
     long now = context.now();
     if (now >= deadlineNanos) {
-      fail(Failure.of(Failure.Kind.UNAVAILABLE, "not answered in time: " + lastProblem));
+      fail(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              "no answer " + context.within(deadlineNanos - beganNanos) + ": " + lastProblem));
     } else if (retries.retryNanos() > now) {
       long pause = Math.min(retries.retryNanos(), deadlineNanos) - now;
       context.loop().after(pause, () -> sendWhenDue(to));

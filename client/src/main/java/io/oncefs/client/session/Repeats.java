@@ -73,7 +73,12 @@ final class Repeats {
                 context.fail(
                     ticket.outcome(),
                     Failures.outcomeUnknown(
-                        writer, sequence, "it was not found in time; " + ifAbsent.message())));
+                        writer,
+                        sequence,
+                        "it was not found "
+                            + context.within(context.settings().requestNanos())
+                            + "; "
+                            + ifAbsent.message())));
   }
 
   /** Looks the seq up; one that was never recorded failed thus. */

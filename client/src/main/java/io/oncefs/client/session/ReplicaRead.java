@@ -272,6 +272,7 @@ final class ReplicaRead {
                   + offset
                   + " of "
                   + source.chunks().file()
+                  + (tooLate ? " " + context.within(context.settings().requestNanos()) : "")
                   + ": "
                   + latest()));
     } else {

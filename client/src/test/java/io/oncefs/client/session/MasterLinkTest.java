@@ -48,6 +48,7 @@ class MasterLinkTest {
           },
           MASTERS,
           2 * SECOND,
+          30 * SECOND,
           new Stalls(host.clock(), loop, SessionEvents.NONE));
 
   @Test
@@ -81,7 +82,7 @@ class MasterLinkTest {
           scheduler.after(who ? 100_000 : 1_000_000, () -> listener.onReply(reply));
         };
     Stalls stalls = new Stalls(host.clock(), loop, SessionEvents.NONE);
-    MasterLink reader = new MasterLink(host, loop, calls, MASTERS, SECOND, stalls);
+    MasterLink reader = new MasterLink(host, loop, calls, MASTERS, SECOND, 30 * SECOND, stalls);
     for (int i = 0; i < 30; i++) {
       CompletableFuture<Deleted> answer = new CompletableFuture<>();
       long deadline = host.clock().nanos() + SECOND;

@@ -2,27 +2,20 @@ package io.oncefs.ops.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The configuration file that says which cluster this is; any command takes it with --config. */
 public final class ClusterFile {
-  private static final Pattern CLUSTER = Pattern.compile("(?m)^oncefs\\.cluster = \"([^\"]+)\"$");
-  private static final Pattern MASTERS = Pattern.compile("(?m)^oncefs\\.masters = \"([^\"]+)\"$");
-
   private ClusterFile() {}
 
   public static void write(Path file, Quorum quorum) throws IOException {
     String text =
-        "# Written by bootstrap-quorum. oncefs config print lists everything that can be set"
-            + " here.\n"
+        "# Written by bootstrap-quorum. To list every key: oncefs config print\n"
             + "oncefs.cluster = \""
             + quorum.cluster()
             + "\"\n"
@@ -32,24 +25,17 @@ public final class ClusterFile {
     DurableFiles.write(file, text.getBytes(UTF_8));
   }
 
-  /** What it says; empty if it is missing, or a crash left nothing in it. */
+  /** Reads the file; empty if it is missing, or if a crash left it blank. */
   public static Optional<Quorum> find(Path file) throws IOException {
-    boolean written = Files.exists(file) && !Files.readString(file).trim().isEmpty();
+    boolean written =
+        Files.exists(file) && !new String(Files.readAllBytes(file), UTF_8).trim().isEmpty();
     return written ? Optional.of(read(file)) : Optional.empty();
   }
 
   public static Quorum read(Path file) throws IOException {
-    String text = Files.readString(file);
-    return new Quorum(
-        ClusterId.parse(value(file, text, CLUSTER)),
-        List.of(value(file, text, MASTERS).split(",", -1)));
-  }
-
-  private static String value(Path file, String text, Pattern key) throws IOException {
-    Matcher found = key.matcher(text);
-    if (!found.find()) {
-      throw new IOException(file + " lacks a line that matches " + key.pattern());
+    if (!Files.exists(file)) {
+      throw new NoSuchFileException(file.toString());
     }
-    return found.group(1);
+    return FileConfig.quorum(file);
   }
 }

@@ -167,6 +167,7 @@ class BadInputTest {
             "-Doncefs.client.append.delivery-timeout=3s");
     assertTrue(ran.exit() == 11 || ran.exit() == 12, ran.exit() + ran.err());
     assertTrue(ran.err().contains("chunkserver"), ran.err());
+    assertTrue(ran.err().contains("within the delivery timeout of 3 s"), ran.err());
     assertFalse(ran.err().contains("bootstrap-quorum"), ran.err());
     Ran health = cluster.run("cluster", "health", "-o", "json");
     assertEquals(10, health.exit(), health.out());

@@ -93,6 +93,7 @@ class CommandLineTest {
       String impatient = "-Doncefs.client.request-timeout=1s";
       Ran move = Ran.command("mv", "--force", "/log", "/log.1", "-m", master, impatient);
       assertEquals(12, move.exit(), move.err());
+      assertTrue(move.err().contains("within the request timeout of 1 s"), move.err());
       assertTrue(move.err().contains("next: look whether it happened"), move.err());
       assertEquals(11, Ran.command("ls", "/", "-m", master, impatient).exit());
     }
@@ -144,7 +145,7 @@ class CommandLineTest {
   void valuesBeyondTheirLimitAreUsage() {
     Ran wrong = Ran.command("ls", "/", "-Doncefs.client.request-timeout=2h");
     assertEquals(2, wrong.exit(), wrong.err());
-    assertTrue(wrong.err().contains("a request timeout is up to 10 minutes"), wrong.err());
+    assertTrue(wrong.err().contains("the maximum is 10 minutes"), wrong.err());
   }
 
   @Test

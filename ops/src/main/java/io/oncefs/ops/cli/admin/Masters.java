@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Failures;
@@ -24,7 +25,7 @@ public final class Masters {
    * @param masters host:port of their gRPC services, comma separated
    */
   public Masters(String masters) {
-    this.addresses = List.of(masters.strip().split("\\s*,\\s*"));
+    this.addresses = MasterList.parse(masters);
   }
 
   public List<String> addresses() {

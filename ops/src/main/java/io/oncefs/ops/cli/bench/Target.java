@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.bench;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.bench.AppendBench;
 import io.oncefs.ops.bench.Processes;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -112,8 +113,7 @@ final class Target {
       implements AutoCloseable {
     /** Where the chunks of a file begin. */
     long[] chunkStarts(String path) throws IOException, InterruptedException {
-      try (ChunkInquiry inquiry =
-          ChunkInquiry.connect(List.of(masters.strip().split("\\s*,\\s*", -1)))) {
+      try (ChunkInquiry inquiry = ChunkInquiry.connect(MasterList.parse(masters))) {
         LongStream.Builder starts = LongStream.builder();
         inquiry.forEachChunk(
             inquiry.stat(path).file(), each -> starts.add(each.description().start()));

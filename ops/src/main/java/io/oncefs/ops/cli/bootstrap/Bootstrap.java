@@ -4,6 +4,8 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
@@ -62,6 +64,9 @@ final class Bootstrap {
 
   private boolean run(List<String> here) throws IOException, InterruptedException, CommandFailure {
     requireSameMasters();
+    if (Files.exists(home.configuration())) {
+      ConfigOptions.check(home.configuration(), Section.MASTER, options::say);
+    }
     try (MasterAsk masters = new MasterAsk()) {
       run(new LocalMasters(home, here, options), masters);
     }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.bootstrap;
 
+import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -108,7 +109,7 @@ public final class BootstrapCommand implements Callable<Integer> {
       return Quorum.local(count, LocalPorts.first(home, count, port, options::say));
     }
     if (!existing && count == null && port == null && name != null && !hosts.isEmpty()) {
-      return checked(hosts);
+      return checked(MasterList.parse(String.join(",", hosts)));
     }
     throw new CommandFailure(
         ExitCode.USAGE,

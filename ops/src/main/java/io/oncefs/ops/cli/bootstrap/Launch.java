@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.http.MasterPorts;
@@ -21,7 +22,7 @@ record Launch(String name, String flags, List<String> arguments, String http) {
       throws CommandFailure {
     return new Launch(
         name,
-        ConfigOptions.of(configuration).javaOptions("master"),
+        ConfigOptions.of(configuration, Section.MASTER).javaOptions("master"),
         arguments("master", configuration, address, home.data(name)),
         MasterPorts.http(address));
   }
@@ -30,7 +31,7 @@ record Launch(String name, String flags, List<String> arguments, String http) {
       throws CommandFailure {
     return new Launch(
         name,
-        ConfigOptions.of(home.configuration()).javaOptions("chunkserver"),
+        ConfigOptions.of(home.configuration(), Section.CHUNKSERVER).javaOptions("chunkserver"),
         arguments("chunkserver", home.configuration(), address, home.data(name)),
         ChunkserverPorts.http(address));
   }

@@ -6,6 +6,8 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.ChunkStores;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
@@ -182,6 +184,10 @@ final class LocalChunkservers {
    */
   Set<String> start(List<String> names, Attempts attempts)
       throws IOException, InterruptedException {
+    if (!attempts.succeeds(
+        () -> ConfigOptions.check(home.configuration(), Section.CHUNKSERVER, options::say))) {
+      return Set.of();
+    }
     awaitAddresses(names);
     List<Launch> launches = new ArrayList<>();
     for (String each : names) {

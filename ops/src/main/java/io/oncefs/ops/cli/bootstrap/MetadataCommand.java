@@ -14,6 +14,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cli.command.Within;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.MasterAsk;
 import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.ops.http.MasterPorts;
@@ -84,7 +85,7 @@ public final class MetadataCommand {
       options.say(OLD_SNAPSHOT + place.master() + " is a master of another cluster");
       return;
     }
-    String token = ConfigOptions.of(place.configuration()).adminToken();
+    String token = ConfigOptions.of(place.configuration(), Section.SHARED).adminToken();
     long index;
     try {
       index = new QuorumChanges(new Masters(place.quorum().line()), token).snapshot(place.master());

@@ -5,6 +5,7 @@ import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class ReplaceMasterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     MasterPlace place = MasterPlace.of(directory, file, self, options);
-    String token = ConfigOptions.of(place.configuration()).adminToken();
+    String token = ConfigOptions.of(place.configuration(), Section.SHARED).adminToken();
     Replacement.Done done =
         Alone.in(place.home(), () -> new Replacement(place, token, options).run());
     Grid grid = Grid.of("master", "id", "replaced", "voters", "quarantined", "done");

@@ -9,6 +9,7 @@ import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Quorum;
@@ -80,7 +81,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
       wanted.removeAll(left);
     }
     requireNone(down, wanted);
-    String token = ConfigOptions.of(home.configuration()).adminToken();
+    String token = ConfigOptions.of(home.configuration(), Section.SHARED).adminToken();
     QuorumChanges changes = new QuorumChanges(masters, token);
     Grid grid = Grid.of("server", "pid", "done");
     for (String each : leaderLast(quorum, changes)) {

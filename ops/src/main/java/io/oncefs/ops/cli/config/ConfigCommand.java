@@ -16,11 +16,11 @@ public final class ConfigCommand {
   @Command(
       name = "print",
       mixinStandardHelpOptions = true,
-      description = "Every key, its value now, and where the value came from.")
+      description = "Validates the configuration and lists every key, its value and its source.")
   int print(@Mixin ConfigOptions configuration, @Mixin OutputOptions options)
       throws CommandFailure {
     Grid grid = Grid.of("key", "value", "origin");
-    for (Settings.Value each : configuration.load().values()) {
+    for (Settings.Value each : configuration.load(Section.ALL).values()) {
       grid.row(each.key(), each.value(), each.origin());
     }
     options.output().print(grid);
@@ -36,7 +36,7 @@ public final class ConfigCommand {
       @Mixin ConfigOptions configuration,
       @Mixin OutputOptions options)
       throws CommandFailure {
-    options.output().print(configuration.load().explain(key));
+    options.output().print(configuration.load(Section.NONE).explain(key));
     return 0;
   }
 }

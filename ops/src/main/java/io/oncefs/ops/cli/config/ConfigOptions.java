@@ -1,12 +1,19 @@
 package io.oncefs.ops.cli.config;
 
 import io.oncefs.ops.cli.command.CommandFailure;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
 
 /** The options that say where configuration comes from. */
 public final class ConfigOptions {
@@ -23,9 +30,14 @@ public final class ConfigOptions {
       description = "Sets one key, over environment and file; oncefs config print lists them.")
   private Map<String, String> defined = new HashMap<>();
 
-  /** Loads what the options, the environment and the file say. */
-  public Settings load() throws CommandFailure {
-    return load(Map.of());
+  @Spec(Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+  /** Loads and validates what the options, the environment and the file say. */
+  public Settings load(Section used) throws CommandFailure {
+    return load(used, Map.of());
   }
 
   /**
@@ -33,15 +45,34 @@ public final class ConfigOptions {
    *
    * @param given keys that win over everything else
    */
-  public Settings load(Map<String, String> given) throws CommandFailure {
+  public Settings load(Section used, Map<String, String> given) throws CommandFailure {
     Map<String, String> all = new HashMap<>(defined);
     all.putAll(given);
-    return SettingsLoader.load(file == null ? usual(System.getenv()) : file, all, System.getenv());
+    Settings settings =
+        SettingsLoader.load(file == null ? usual(System.getenv()) : file, all, System.getenv());
+    settings.check(used, this::warn);
+    return settings;
   }
 
-  /** What that file and the environment say, whatever file is the usual one. */
-  public static Settings of(Path file) throws CommandFailure {
-    return SettingsLoader.load(file, Map.of(), System.getenv());
+  private void warn(String warning) {
+    if (warned.add(warning)) {
+      PrintWriter err = command.commandLine().getErr();
+      err.println("oncefs: warning: " + warning);
+      err.flush();
+    }
+  }
+
+  /** Loads this file and the environment, without warnings. */
+  public static Settings of(Path file, Section used) throws CommandFailure {
+    Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
+    settings.check(used, warning -> {});
+    return settings;
+  }
+
+  /** Validates the file of servers that are about to start, and tells of doubtful values. */
+  public static void check(Path file, Section used, Consumer<String> say) throws CommandFailure {
+    SettingsLoader.load(file, Map.of(), System.getenv())
+        .check(used, warning -> say.accept("warning: " + warning));
   }
 
   private static @Nullable Path usual(Map<String, String> environment) {

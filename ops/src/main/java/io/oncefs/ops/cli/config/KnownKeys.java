@@ -1,16 +1,19 @@
 package io.oncefs.ops.cli.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueType;
+import io.oncefs.common.config.Finding;
+import io.oncefs.common.config.Validated;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** The keys that the modules' {@code reference.conf} files list: no other key means anything. */
 final class KnownKeys {
@@ -23,25 +26,7 @@ final class KnownKeys {
   }
 
   static KnownKeys of(Config reference) {
-    return new KnownKeys(leaves(reference));
-  }
-
-  /** Every key under {@code oncefs}, also those without a value. */
-  static SortedMap<String, ConfigValue> leaves(Config config) {
-    SortedMap<String, ConfigValue> leaves = new TreeMap<>();
-    ConfigValue ours = config.root().get(ROOT);
-    if (ours != null) {
-      collect(ROOT, ours, leaves);
-    }
-    return leaves;
-  }
-
-  private static void collect(String path, ConfigValue value, Map<String, ConfigValue> into) {
-    if (value instanceof ConfigObject object && !object.isEmpty()) {
-      object.forEach((name, child) -> collect(path + "." + name, child, into));
-    } else {
-      into.put(path, value);
-    }
+    return new KnownKeys(Validated.leaves(reference));
   }
 
   /**
@@ -55,22 +40,51 @@ final class KnownKeys {
     return keys.keySet();
   }
 
-  boolean isList(String key) {
-    ConfigValue value = keys.get(key);
-    return value != null && value.valueType() == ConfigValueType.LIST;
+  /** Refuses a file that sets an unknown key under {@code oncefs}. */
+  void check(Config file) throws CommandFailure {
+    for (Map.Entry<String, ConfigValue> each : Validated.leaves(file).entrySet()) {
+      check(each.getKey(), "in " + Finding.origin(each.getValue()));
+    }
   }
 
   /**
-   * Refuses a layer that sets a key nobody reads.
+   * Finds keys outside {@code oncefs} that look like a known key whose prefix is missing or
+   * misspelled. Other keys there are legal: a file may define variables for substitutions.
    *
-   * @param source names the layer to the person who wrote it
+   * @param file unresolved
+   * @param effective all sources, resolved
    */
-  void check(Config layer, String source) throws CommandFailure {
-    for (Map.Entry<String, ConfigValue> each : leaves(layer).entrySet()) {
-      if (!keys.containsKey(each.getKey())) {
-        throw unknown(each.getKey(), source + ", line " + each.getValue().origin().lineNumber());
+  List<Finding> misplaced(Config file, Config effective) {
+    String substitutions = file.root().render(ConfigRenderOptions.concise()).replace("${?", "${");
+    Map<String, ConfigValue> values = Validated.leaves(effective);
+    List<Finding> findings = new ArrayList<>();
+    for (Map.Entry<String, ConfigValue> each : effective.withoutPath(ROOT).entrySet()) {
+      String key = each.getKey();
+      if (!file.root().containsKey(ConfigUtil.splitPath(key).get(0))
+          || substitutions.contains("${" + key + "}")) {
+        continue;
+      }
+      String lower = key.toLowerCase(Locale.ROOT);
+      List<String> meant =
+          keys.keySet().stream()
+              .filter(known -> known.endsWith("." + lower) || distance(known, lower) <= 2)
+              .toList();
+      if (!meant.isEmpty()
+          && meant.stream().map(values::get).allMatch(v -> v != null && Settings.isDefault(v))) {
+        String problem = "this key has no effect; write " + String.join(" or ", meant);
+        // Going on would send the command to whichever cluster has the default ports.
+        boolean otherMasters =
+            meant.contains(Settings.MASTERS)
+                && !effective
+                    .getString(Settings.MASTERS)
+                    .startsWith(String.valueOf(each.getValue().unwrapped()));
+        findings.add(
+            otherMasters
+                ? Finding.error(key, each.getValue(), problem)
+                : Finding.warning(key, each.getValue(), problem));
       }
     }
+    return findings;
   }
 
   void check(String key, String source) throws CommandFailure {

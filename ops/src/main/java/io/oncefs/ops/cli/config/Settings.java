@@ -9,10 +9,14 @@ import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.client.ClientEvents;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.config.ClientRules;
+import io.oncefs.common.config.Finding;
+import io.oncefs.common.config.Validated;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cluster.DaemonLogging;
+import io.oncefs.ops.cluster.FileConfig;
 import io.oncefs.ops.http.BuildVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,18 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** The effective configuration. */
 public final class Settings {
-  private static final Pattern SECRET = Pattern.compile(".*(secret|password|token).*");
-
-  private static final String CLIENT = "oncefs.client.";
-
-  static final String MASTERS = "oncefs.masters";
-  static final String CLUSTER = "oncefs.cluster";
+  static final String MASTERS = FileConfig.MASTERS;
+  static final String CLUSTER = FileConfig.CLUSTER;
 
   private final Config config;
+  private final List<Finding> findings;
   private final boolean mastersOverruleCluster;
 
   /**
@@ -43,9 +43,51 @@ public final class Settings {
    * @param mastersOverruleCluster whether the masters are named by a stronger source than the
    *     cluster is
    */
-  Settings(Config config, boolean mastersOverruleCluster) {
+  Settings(Config config, List<Finding> findings, boolean mastersOverruleCluster) {
     this.config = config;
+    this.findings = List.copyOf(findings);
     this.mastersOverruleCluster = mastersOverruleCluster;
+  }
+
+  /**
+   * Reports the mistakes in the configuration. A bad value in a section that the command does not
+   * use is only a warning, so that a mistake in a client setting cannot keep a server down.
+   *
+   * @throws CommandFailure for a bad value that the command uses; it carries the other such values
+   */
+  void check(Section used, Consumer<String> warn) throws CommandFailure {
+    CommandFailure first = null;
+    for (Finding each : findings) {
+      boolean matters = uses(used, each.key());
+      if (each.error() != matters) {
+        warn.accept(each.message());
+      }
+      if (!each.error() || !matters) {
+        continue;
+      }
+      CommandFailure failure =
+          new CommandFailure(
+              ExitCode.USAGE,
+              "configuration: " + each.message(),
+              Rules.ALL.containsKey(each.key()) ? "oncefs config explain " + each.key() : null);
+      if (first == null) {
+        first = failure;
+      } else {
+        first.addSuppressed(failure);
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  private boolean uses(Section section, String key) {
+    boolean ignored =
+        key.equals(CLUSTER)
+            && mastersOverruleCluster
+            && section != Section.MASTER
+            && section != Section.ALL;
+    return section.uses(key) && !ignored;
   }
 
   /** One key as it stands. */
@@ -62,20 +104,16 @@ public final class Settings {
     if (id.isEmpty() || mastersOverruleCluster) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(ClusterId.parse(id));
-    } catch (IllegalArgumentException wrong) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "configuration: " + CLUSTER + " = " + id + " is no cluster's id",
-          "oncefs config explain " + CLUSTER,
-          wrong);
-    }
+    return Optional.of(ClusterId.parse(id));
+  }
+
+  static boolean isDefault(ConfigValue value) {
+    return value.origin().description().contains("reference.conf");
   }
 
   /** Whether nobody said who they are. */
   public boolean mastersAreDefault() {
-    return WrongValue.isReference(config.getValue(MASTERS));
+    return isDefault(config.getValue(MASTERS));
   }
 
   /** What a change over the admin HTTP has to show; empty if none is set. */
@@ -94,12 +132,12 @@ public final class Settings {
 
   /** What a master is started with. */
   public MasterConfig master() throws CommandFailure {
-    return read("oncefs.master.", () -> MasterConfig.of(config, BuildVersion.current()));
+    return read(() -> MasterConfig.of(config, BuildVersion.current()));
   }
 
   /** What a chunkserver is started with. */
   public ChunkConfig chunkserver() throws CommandFailure {
-    return read("oncefs.chunkserver.", () -> ChunkConfig.of(config));
+    return read(() -> ChunkConfig.of(config));
   }
 
   /** Logging as a server does it, to where {@code oncefs.log.file} says. */
@@ -112,11 +150,11 @@ public final class Settings {
     }
   }
 
-  private <T> T read(String prefix, Supplier<T> typed) throws CommandFailure {
+  private <T> T read(Supplier<T> typed) throws CommandFailure {
     try {
       return typed.get();
     } catch (ConfigException wrong) {
-      throw WrongValue.of(config, prefix, wrong).orElseGet(() -> failure(wrong));
+      throw failure(wrong);
     } catch (IllegalArgumentException wrong) {
       throw new CommandFailure(
           ExitCode.USAGE, "configuration: " + wrong.getMessage(), "oncefs config print", wrong);
@@ -142,7 +180,7 @@ public final class Settings {
     changed.forEach(System::setProperty);
     ConfigFactory.invalidateCaches();
     try {
-      return read(CLIENT, () -> OnceFs.builder(masters).events(events).connect());
+      return read(() -> OnceFs.builder(masters).events(events).connect());
     } finally {
       changed.keySet().forEach(System::clearProperty);
       ConfigFactory.invalidateCaches();
@@ -152,10 +190,10 @@ public final class Settings {
   private Map<String, String> changedForClients() {
     Config reference = ConfigFactory.defaultReference();
     Map<String, String> changed = new HashMap<>();
-    KnownKeys.leaves(config)
+    Validated.leaves(config)
         .forEach(
             (key, value) -> {
-              if (key.startsWith(CLIENT) && !value.equals(reference.getValue(key))) {
+              if (key.startsWith(ClientRules.PREFIX) && !value.equals(reference.getValue(key))) {
                 changed.put(key, value.unwrapped().toString());
               }
             });
@@ -165,9 +203,9 @@ public final class Settings {
   /** Every key with its value and where that came from; secrets are shown as stars. */
   public List<Value> values() {
     List<Value> values = new ArrayList<>();
-    for (Map.Entry<String, ConfigValue> each : KnownKeys.leaves(config).entrySet()) {
+    for (Map.Entry<String, ConfigValue> each : Validated.leaves(config).entrySet()) {
       String value =
-          SECRET.matcher(each.getKey()).matches()
+          Finding.isSecret(each.getKey())
               ? "***"
               : each.getValue().render(ConfigRenderOptions.concise());
       values.add(new Value(each.getKey(), value, each.getValue().origin().description()));
@@ -179,7 +217,7 @@ public final class Settings {
   public Map<String, String> explain(String key) throws CommandFailure {
     Config reference = ConfigFactory.defaultReferenceUnresolved();
     KnownKeys.of(reference).check(key, "asked for");
-    ConfigValue standard = KnownKeys.leaves(reference).get(key);
+    ConfigValue standard = Validated.leaves(reference).get(key);
     Map<String, String> parts = new LinkedHashMap<>();
     for (Value each : values()) {
       if (each.key().equals(key) && standard != null) {
@@ -212,11 +250,10 @@ public final class Settings {
   }
 
   private String text(String key) throws CommandFailure {
-    return read("", () -> config.getString(key));
+    return read(() -> config.getString(key));
   }
 
   static CommandFailure failure(ConfigException wrong) {
-    return new CommandFailure(
-        ExitCode.USAGE, "configuration: " + wrong.getMessage(), "oncefs config print", wrong);
+    return new CommandFailure(ExitCode.USAGE, "configuration: " + wrong.getMessage(), null, wrong);
   }
 }

@@ -3,13 +3,18 @@ package io.oncefs.ops.cli.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValueFactory;
+import io.oncefs.common.config.Finding;
+import io.oncefs.common.config.Validated;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Failures;
 import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cluster.FileConfig;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +27,7 @@ public final class SettingsLoader {
   private SettingsLoader() {}
 
   /**
-   * Reads all sources.
+   * Reads all sources and validates every value; {@link Settings#check} reports the result.
    *
    * @param file null for none
    * @param defined keys given as {@code -Dkey=value}
@@ -35,17 +40,21 @@ public final class SettingsLoader {
       Config reference = ConfigFactory.defaultReferenceUnresolved();
       KnownKeys known = KnownKeys.of(reference);
       Config fromFile = file == null ? ConfigFactory.empty() : parse(file);
-      known.check(fromFile, "in " + file);
+      known.check(fromFile);
       for (String key : defined.keySet()) {
         known.check(key, "given with -D");
       }
       List<Config> sources =
-          List.of(
-              layer(defined, known, "-D"), environment(environment, known), fromFile, reference);
+          List.of(layer(defined, "-D"), environment(environment, known), fromFile, reference);
       Config merged =
           sources.stream().reduce(ConfigFactory.empty(), Config::withFallback).resolve();
+      Validated checked = Rules.check(merged, reference);
+      List<Finding> findings = new ArrayList<>(known.misplaced(fromFile, merged));
+      findings.addAll(checked.findings());
       return new Settings(
-          merged, strongest(sources, Settings.MASTERS) < strongest(sources, Settings.CLUSTER));
+          checked.config(),
+          findings,
+          strongest(sources, Settings.MASTERS) < strongest(sources, Settings.CLUSTER));
     } catch (ConfigException wrong) {
       throw Settings.failure(wrong);
     }
@@ -53,7 +62,7 @@ public final class SettingsLoader {
 
   /** The place of the first source that has the key. */
   private static long strongest(List<Config> sources, String key) {
-    return sources.stream().takeWhile(each -> !KnownKeys.leaves(each).containsKey(key)).count();
+    return sources.stream().takeWhile(each -> !Validated.leaves(each).containsKey(key)).count();
   }
 
   private static Config parse(Path file) throws CommandFailure {
@@ -63,8 +72,11 @@ public final class SettingsLoader {
           "configuration file " + file + " cannot be read",
           "ls -l " + Quoted.of(file));
     }
-    return ConfigFactory.parseFile(
-        file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false));
+    try {
+      return FileConfig.parse(file);
+    } catch (IOException unreadable) {
+      throw Failures.of(unreadable);
+    }
   }
 
   private static Config environment(Map<String, String> environment, KnownKeys known) {
@@ -73,24 +85,22 @@ public final class SettingsLoader {
       String variable = KnownKeys.variable(key);
       String value = environment.get(variable);
       if (value != null) {
-        config = with(config, known, key, value, "environment variable " + variable);
+        config = with(config, key, value, "environment variable " + variable);
       }
     }
     return config;
   }
 
-  private static Config layer(Map<String, String> values, KnownKeys known, String origin) {
+  private static Config layer(Map<String, String> values, String origin) {
     Config config = ConfigFactory.empty();
     for (Map.Entry<String, String> each : values.entrySet()) {
-      config = with(config, known, each.getKey(), each.getValue(), origin);
+      config = with(config, each.getKey(), each.getValue(), origin);
     }
     return config;
   }
 
-  /** Texts: the typed getters turn them into numbers, sizes and durations. Commas part a list. */
-  private static Config with(
-      Config config, KnownKeys known, String key, String value, String origin) {
-    Object parsed = known.isList(key) ? List.of(value.split(",", -1)) : value;
-    return config.withValue(key, ConfigValueFactory.fromAnyRef(parsed, origin));
+  /** Values are text: the typed getters turn them into numbers, sizes and durations. */
+  private static Config with(Config config, String key, String value, String origin) {
+    return config.withValue(key, ConfigValueFactory.fromAnyRef(value, origin));
   }
 }

@@ -5,6 +5,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.UntilAsked;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.RunningChunkserver;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -29,7 +30,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Settings settings = configuration.load();
+    Settings settings = configuration.load(Section.CHUNKSERVER);
     settings.startLogging();
     CountDownLatch ended = new CountDownLatch(1);
     CompletableFuture<String> rejection = new CompletableFuture<>();

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.daemon;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.StoreId;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.master.ratis.MasterIdentity;
 import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -69,7 +70,6 @@ public final class FormatCommand {
       @Option(
               names = "--masters",
               required = true,
-              split = ",",
               paramLabel = "HOST:PORT,...",
               description = "Every master of the quorum.")
           List<String> masters,
@@ -81,8 +81,8 @@ public final class FormatCommand {
           String self,
       @Mixin OutputOptions options)
       throws IOException, CommandFailure {
-    Quorum quorum = new Quorum(membership.id(), masters);
-    if (!masters.contains(self)) {
+    Quorum quorum = new Quorum(membership.id(), MasterList.parse(String.join(",", masters)));
+    if (!quorum.masters().contains(self)) {
       throw new CommandFailure(
           ExitCode.USAGE, "--self " + self + " is not among --masters " + quorum.line());
     }

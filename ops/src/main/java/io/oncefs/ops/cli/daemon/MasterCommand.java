@@ -4,6 +4,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.UntilAsked;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.ops.cluster.RunningMaster;
@@ -38,7 +39,7 @@ public final class MasterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Settings settings = configuration.load();
+    Settings settings = configuration.load(Section.MASTER);
     settings.startLogging();
     masters = settings.master().masters();
     CountDownLatch ended = new CountDownLatch(1);
@@ -77,7 +78,7 @@ public final class MasterCommand implements Callable<Integer> {
    */
   private synchronized boolean isOfAMaster(InetAddress caller) {
     try {
-      masters = configuration.load().master().masters();
+      masters = configuration.load(Section.MASTER).master().masters();
     } catch (CommandFailure | IllegalArgumentException unreadable) {
       LOG.warn("going by the masters known before: {}", unreadable.getMessage());
     }

@@ -3,12 +3,14 @@ package io.oncefs.ops.cli.file;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Unavailable;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ErrorReport;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.MastersOrigin;
 import io.oncefs.ops.cli.command.Terminal;
 import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.ChunkInquiry;
 import io.oncefs.ops.cluster.MasterAsk;
@@ -39,33 +41,33 @@ public final class ClusterOptions implements MastersOrigin {
 
   /** host:port of the masters, comma separated; fails if they are of another cluster. */
   public String masters() throws CommandFailure {
-    return checkedSettings().masters();
+    return checkedSettings(Section.SHARED).masters();
   }
 
   /** What a change over the admin HTTP has to show; empty if none is set. */
   public String adminToken() throws CommandFailure {
-    return settings().adminToken();
+    return settings(Section.SHARED).adminToken();
   }
 
   @Override
   public boolean isDefault() {
     try {
-      return settings().mastersAreDefault();
+      return settings(Section.SHARED).mastersAreDefault();
     } catch (CommandFailure unreadable) {
       return false;
     }
   }
 
-  private Settings settings() throws CommandFailure {
-    return configuration.load(masters == null ? Map.of() : Map.of("oncefs.masters", masters));
+  private Settings settings(Section used) throws CommandFailure {
+    return configuration.load(used, masters == null ? Map.of() : Map.of("oncefs.masters", masters));
   }
 
   /** Another cluster may have the ports of one that was stopped, and no client would notice. */
-  private Settings checkedSettings() throws CommandFailure {
-    Settings settings = settings();
+  private Settings checkedSettings(Section used) throws CommandFailure {
+    Settings settings = settings(used);
     Optional<ClusterId> expected = settings.expectedCluster();
     if (expected.isPresent()) {
-      requireOf(expected.get(), addresses(settings.masters()));
+      requireOf(expected.get(), MasterList.parse(settings.masters()));
     }
     return settings;
   }
@@ -90,18 +92,14 @@ public final class ClusterOptions implements MastersOrigin {
     }
   }
 
-  private static List<String> addresses(String line) {
-    return List.of(line.strip().split("\\s*,\\s*", -1));
-  }
-
   /** A client of that cluster; the caller closes it. */
   public OnceFs connect() throws CommandFailure {
-    return checkedSettings().connect(this::sayWhyItWaits);
+    return checkedSettings(Section.CLIENT).connect(this::sayWhyItWaits);
   }
 
   /** Asks its masters what the client has no need of, and single servers; the caller closes it. */
   public ChunkInquiry inquire() throws CommandFailure {
-    return ChunkInquiry.connect(addresses(masters()), this::sayWhyItWaits);
+    return ChunkInquiry.connect(MasterList.parse(masters()), this::sayWhyItWaits);
   }
 
   /** On a thread of its own: a terminal that was stopped must not stop the client, too. */

@@ -1,0 +1,41 @@
+package io.oncefs.common.config;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Respells the unit of a duration or size as HOCON requires, so that units ignore case. */
+final class Units {
+  private static final Pattern QUANTITY = Pattern.compile("(.*?)[\\s\\h]*(\\p{L}+)");
+
+  private Units() {}
+
+  static String duration(String text) {
+    Matcher parts = QUANTITY.matcher(text.strip());
+    if (!parts.matches()) {
+      return text.strip();
+    }
+    String unit = parts.group(2).toLowerCase(Locale.ROOT);
+    return parts.group(1)
+        + switch (unit) {
+          case "msec", "msecs" -> "ms";
+          case "sec", "secs" -> "s";
+          case "min", "mins" -> "m";
+          case "hr", "hrs" -> "h";
+          default -> unit;
+        };
+  }
+
+  /** As in HOCON, {@code MB} is a power of ten, and {@code M} and {@code MiB} a power of two. */
+  static String size(String text) {
+    Matcher parts = QUANTITY.matcher(text.strip());
+    if (!parts.matches()) {
+      return text.strip();
+    }
+    String unit = parts.group(2).toLowerCase(Locale.ROOT);
+    if (unit.matches("[mgtpe]b|[kmgtpe]ib?")) {
+      unit = unit.toUpperCase(Locale.ROOT).replace('I', 'i');
+    }
+    return parts.group(1) + (unit.equals("kb") ? "kB" : unit);
+  }
+}

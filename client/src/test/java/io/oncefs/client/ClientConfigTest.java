@@ -1,0 +1,74 @@
+package io.oncefs.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import io.oncefs.common.config.MasterList;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClientConfigTest {
+  private final List<String> warnings = new ArrayList<>();
+
+  private ClientConfig load(String text) {
+    return ClientConfig.of(
+        ConfigFactory.parseString(
+                text, ConfigParseOptions.defaults().setOriginDescription("application.conf"))
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve(),
+        warnings::add);
+  }
+
+  @Test
+  void unitsIgnoreCase() {
+    ClientConfig config =
+        load("oncefs.client { request-timeout = 45S, append.max-unacked = 1gb, poll = OFF }");
+    assertEquals(45_000_000_000L, config.session().requestNanos());
+    assertEquals(1_000_000_000L, config.appender().maxUnacked());
+    assertEquals(false, config.polls());
+    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void aBareNumberStaysMillisecondsAndASmallOneIsNamed() {
+    assertEquals(
+        5_000_000_000L, load("oncefs.client.request-timeout = 5000").session().requestNanos());
+    assertEquals(List.of(), warnings);
+    assertEquals(30_000_000L, load("oncefs.client.request-timeout = 30").session().requestNanos());
+    assertEquals(
+        List.of(
+            "oncefs.client.request-timeout = 30 (application.conf, line 1): a number without a unit"
+                + " means milliseconds; for seconds write 30s"),
+        warnings);
+  }
+
+  @Test
+  void aBadValueIsNamedWithItsFileAndLine() {
+    IllegalArgumentException refused =
+        assertThrows(
+            IllegalArgumentException.class, () -> load("oncefs.client {\nread-ahead = banana\n}"));
+    assertEquals(
+        "oncefs.client.read-ahead = banana (application.conf, line 2): expected a size such as"
+            + " 64MiB",
+        refused.getMessage());
+  }
+
+  @Test
+  void onlyUnknownKeysOfTheClientAreNamed() {
+    load("masters = mine\noncefs.bucket = mine\noncefs.client.read-ahed = 1MiB");
+    assertEquals(
+        List.of("unknown key oncefs.client.read-ahed (application.conf, line 3) is ignored"),
+        warnings);
+  }
+
+  @Test
+  void mastersAreSeparatedByCommasOrSpaces() {
+    for (String each : List.of("a:1,b:2", "a:1 b:2", " a:1 , b:2, ", "a:1\n\tb:2")) {
+      assertEquals(List.of("a:1", "b:2"), MasterList.parse(each));
+    }
+    assertThrows(IllegalArgumentException.class, () -> OnceFs.builder("a:1 b:port"));
+  }
+}

@@ -21,10 +21,12 @@
   <!-- Each module may use only the ones above it; the architecture test in ops keeps packages to the same rule. -->
   <modules>
     <module>client</module>
+    <module>client/shaded</module>
     <module>ratis-master</module>
     <module>chunkserver</module>
     <module>storage-rocksdb</module>
     <module>ops</module>
+    <module>ops/packaging</module>
   </modules>
 
   <properties>
@@ -40,6 +42,8 @@
     <grpc.version>1.83.1</grpc.version>
     <!-- Generated code runs on a newer runtime but never on an older one: compiler and runtime share this pin. -->
     <protobuf.version>3.25.9</protobuf.version>
+    <!-- The version that gRPC depends on. -->
+    <guava.version>33.6.0-android</guava.version>
     <caffeine.version>3.3.1</caffeine.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- 4.2.40 is published without some of its files. -->
@@ -68,6 +72,9 @@
     <errorprone.off>-Xep:ImmutableEnumChecker:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</errorprone.off>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
+
+    <!-- Whether to skip what only a release needs: the shaded client, sources, Javadoc and the archive. -->
+    <release.skip>false</release.skip>
 
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
@@ -123,6 +130,11 @@
         <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
@@ -362,6 +374,47 @@
           <version>3.4.2</version>
         </plugin>
         <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>3.5.4</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.1</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+          <configuration>
+            <skipSource>${release.skip}</skipSource>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <skip>${release.skip}</skip>
+            <doclint>all,-missing</doclint>
+            <quiet>true</quiet>
+            <notimestamp>true</notimestamp>
+            <legacyMode>true</legacyMode>
+            <detectOfflineLinks>false</detectOfflineLinks>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
@@ -476,6 +529,7 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
+        <release.skip>true</release.skip>
       </properties>
       <build>
         <directory>${project.basedir}/target/quick</directory>

@@ -171,23 +171,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeArtifactIds>rocksdbjni</excludeArtifactIds>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -200,18 +183,6 @@
               <skip>${test.processes.skip}</skip>
               <target>
                 <ant antfile="${project.basedir}/packaging/test-processes.xml" inheritRefs="true"/>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>assemble</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="${project.basedir}/packaging/assemble.xml"/>
               </target>
             </configuration>
           </execution>

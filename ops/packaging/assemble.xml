@@ -1,14 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Completes target/dist, the directory that bin/oncefs runs from and that can be copied to other hosts as it is:
-    lib/     the jars, oncefs-ops.jar naming all others in its Class-Path, and what the compilers are told
+  Builds the directory that bin/oncefs runs from, and the release archive of it:
+    lib/     the jars; oncefs-ops.jar names the others in its Class-Path
     bin/     the launcher and the scripts
-    native/  the native libraries of this platform, so that no process unpacks any at start
-    built    when
-  Files are deleted before they are written: a running server keeps the ones it has open.
+    native/  the native libraries of this platform, so that no process has to unpack them
+    built    marks the time of the build
+  Jars are deleted before they are written, so a running server keeps the ones it has open.
 -->
 <project name="assemble" default="assemble">
-  <property name="dist" location="${project.build.directory}/dist"/>
+  <property name="dist" location="${dist.directory}"/>
+  <property name="root" location="${basedir}/../.."/>
 
   <condition property="musl">
     <resourcecount when="greater" count="0">
@@ -49,15 +50,55 @@
   </condition>
   <property name="rocksdb.jar" location="${dist}/lib/rocksdbjni-${rocksdb.version}.jar"/>
 
-  <target name="assemble" depends="natives, whole-jar">
-    <delete file="${dist}/lib/oncefs-ops.jar"/>
-    <copy file="${project.build.directory}/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
-    <copy file="${basedir}/packaging/compiler-commands" todir="${dist}/lib"/>
+  <!-- The platform in the name of the archive, with the architecture as `uname -m` prints it on Linux. -->
+  <condition property="platform.arch" value="aarch64" else="x86_64">
+    <os arch="aarch64"/>
+  </condition>
+  <condition property="platform.os" value="macos" else="linux${libc}">
+    <os family="mac"/>
+  </condition>
+  <condition property="platform" value="${platform.os}-${platform.arch}" else="generic">
+    <isset property="rocksdb.native"/>
+  </condition>
+
+  <target name="assemble" depends="libraries, natives, whole-jar, scripts, archive"/>
+
+  <target name="libraries">
+    <delete>
+      <fileset dir="${dist}/lib" includes="*.jar" erroronmissingdir="false"/>
+    </delete>
+    <copy todir="${dist}/lib" flatten="true">
+      <restrict>
+        <path refid="maven.runtime.classpath"/>
+        <name regex="\.jar$"/>
+        <not>
+          <name regex="rocksdbjni-[0-9.]+\.jar$"/>
+        </not>
+      </restrict>
+    </copy>
+    <move file="${dist}/lib/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
+    <copy file="${basedir}/compiler-commands" todir="${dist}/lib"/>
+  </target>
+
+  <target name="scripts">
     <copy todir="${dist}/bin">
-      <fileset dir="${basedir}/bin"/>
+      <fileset dir="${root}/ops/bin"/>
     </copy>
     <chmod dir="${dist}/bin" perm="755" includes="*"/>
     <touch file="${dist}/built"/>
+  </target>
+
+  <target name="archive" unless="${release.skip}">
+    <property name="top" value="oncefs-${project.version}"/>
+    <delete>
+      <fileset dir="${dist}/.." includes="oncefs-*.tar.gz"/>
+    </delete>
+    <tar destfile="${dist}/../${top}-${platform}.tar.gz" compression="gzip" longfile="posix">
+      <tarfileset dir="${dist}" includes="bin/*" prefix="${top}" filemode="755"/>
+      <tarfileset dir="${dist}" includes="built lib/* native/*" excludes="lib/*.jsa*" prefix="${top}"/>
+      <tarfileset dir="${basedir}" includes="conf/*" prefix="${top}"/>
+      <tarfileset dir="${root}" includes="LICENSE NOTICE README.md ops/docs/**/*.*" prefix="${top}"/>
+    </tar>
   </target>
 
   <!-- RocksDB brings 15 natives, 92 MB packed: only this platform's is kept, outside the jar. -->

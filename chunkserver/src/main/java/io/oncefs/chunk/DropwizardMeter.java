@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Counts what a chunkserver does, by stage where an append passes several. */
-final class DropwizardMeter implements EngineMeter {
+public final class DropwizardMeter implements EngineMeter {
   private static final String PREFIX = "chunkserver.";
 
   private final MetricRegistry registry;
@@ -27,7 +27,7 @@ final class DropwizardMeter implements EngineMeter {
   private final Meter duplicates;
   private final Meter forgotten;
 
-  DropwizardMeter(MetricRegistry registry) {
+  public DropwizardMeter(MetricRegistry registry) {
     this.registry = registry;
     this.appendTotal = registry.timer(PREFIX + "append.total");
     this.appendQueued = registry.timer(PREFIX + "append.queued");

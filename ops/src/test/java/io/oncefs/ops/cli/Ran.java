@@ -9,6 +9,11 @@ import picocli.CommandLine;
  */
 public record Ran(int exit, String out, String err) {
 
+  /** The command line with all its commands. */
+  public static CommandLine allCommands() {
+    return Main.commandLine(Commands.in());
+  }
+
   /** Runs the command line. */
   public static Ran command(String... arguments) {
     StringWriter out = new StringWriter();

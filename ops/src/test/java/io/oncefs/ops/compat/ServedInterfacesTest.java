@@ -1,0 +1,209 @@
+package io.oncefs.ops.compat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.codahale.metrics.MetricRegistry;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.oncefs.chunk.DropwizardMeter;
+import io.oncefs.client.metrics.MeteredClient;
+import io.oncefs.master.lead.MasterMetrics;
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.http.AdminClient;
+import io.oncefs.protocol.ChunkReply.Refused;
+import io.oncefs.protocol.MasterRequest.SealReason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A running cluster still has every listed metric, HTTP route and JSON field. What it shows depends
+ * on its state, so a line that is not listed is no failure.
+ */
+class ServedInterfacesTest {
+  private static final List<String> PAGES =
+      List.of("/", "/livez", "/readyz", "/metrics", "/config", "/threads", "/version");
+  private static final List<String> MASTER_PAGES =
+      List.of(
+          "/raft/status",
+          "/raft/status?scope=cluster",
+          "/raft/leader",
+          "/raft/is-leader",
+          "/v1/servers",
+          "/v1/chunks/summary",
+          "/v1/cluster/health");
+  private static final List<String> MASTER_ACTIONS =
+      List.of("/v1/raft/snapshot", "/v1/raft/transfer", "/v1/raft/step-down", "/v1/raft/voters");
+
+  @TempDir private static Path directory;
+  private static LocalCluster cluster;
+  private static String local;
+
+  private final AdminClient http = new AdminClient();
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = LocalCluster.start(new DeploymentHome(directory.resolve("cluster")), 3, 3);
+    local = Files.writeString(directory.resolve("local"), "line\n").toString();
+    run("append /log LOCAL --writer w --sequence 1");
+    run("cat /log");
+    run("append /deleted LOCAL");
+    run("rm /deleted");
+    succeed("cluster health");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private static Ran run(String line) {
+    List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
+    arguments.replaceAll(each -> each.equals("LOCAL") ? local : each);
+    if (!line.startsWith("config")) {
+      arguments.addAll(List.of("--masters", cluster.masters()));
+    }
+    return Ran.command(arguments.toArray(String[]::new));
+  }
+
+  /** Repeats the command while the cluster is still settling. */
+  private static Ran succeed(String line) {
+    return Awaitility.await(line)
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> run(line), ran -> ran.exit() == 0);
+  }
+
+  private static String master() throws Exception {
+    return cluster.endpoints().get(cluster.leader()).http();
+  }
+
+  private static String chunkserver() {
+    return cluster.endpoints().get(3).http();
+  }
+
+  @Test
+  void metrics() throws Exception {
+    List<String> lines = new ArrayList<>();
+    for (LocalCluster.Endpoint server : cluster.endpoints()) {
+      http.get(server.http(), "/metrics")
+          .body()
+          .lines()
+          .filter(line -> !line.startsWith("#"))
+          .map(line -> line.replaceAll("=\"[^\"]*\"", "").replaceFirst(" .*", ""))
+          // These are named after the JVM's garbage collector and memory pools.
+          .filter(
+              name -> !name.toLowerCase(Locale.ROOT).matches("(oncefs_)?jvm_(gc|memory_pools)_.*"))
+          .forEach(lines::add);
+    }
+    lines.addAll(metricsOfRareEvents());
+    Listing.named("metrics").assertNothingRemoved(lines);
+  }
+
+  /** These appear only after their first event, so they are listed by their registry names. */
+  private static Set<String> metricsOfRareEvents() {
+    MetricRegistry registry = new MetricRegistry();
+    var unused = new MeteredClient(registry);
+    MasterMetrics master = new MasterMetrics(registry);
+    master.alarm();
+    master.badReplica();
+    master.tailOpened(false);
+    DropwizardMeter chunkserver = new DropwizardMeter(registry);
+    for (SealReason reason : SealReason.values()) {
+      master.sealed(reason, 1);
+      chunkserver.sealAsked(reason);
+    }
+    Stream.of(Refused.Code.values()).forEach(chunkserver::refused);
+    return registry.getNames();
+  }
+
+  @Test
+  void httpRoutesAndTheirJsonFields() throws Exception {
+    List<String> lines = new ArrayList<>();
+    for (String page : PAGES) {
+      describe("chunkserver", chunkserver(), page, lines);
+      describe("master", master(), page, lines);
+    }
+    for (String page : MASTER_PAGES) {
+      describe("master", master(), page, lines);
+    }
+    // A follower changes nothing about the quorum, and answers otherwise than for an unknown path.
+    String follower = cluster.endpoints().get((cluster.leader() + 1) % 3).http();
+    int unknown = http.post(follower, "/v1/raft/unknown", "").status();
+    for (String action : MASTER_ACTIONS) {
+      if (http.post(follower, action, "").status() != unknown) {
+        lines.add("master POST " + action);
+      }
+    }
+    Listing.named("http").assertNothingRemoved(lines);
+  }
+
+  private void describe(String kind, String server, String page, List<String> lines)
+      throws Exception {
+    AdminClient.Reply reply = http.get(server, page);
+    assertEquals(200, reply.status(), page);
+    lines.add(kind + " GET " + page);
+    if (reply.body().matches("(?s)[{\\[].*")) {
+      fields(reply.json(), kind + " GET " + page + " ", lines);
+    }
+  }
+
+  @Test
+  void jsonFieldsOfCommands() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (String line :
+        List.of(
+            "append /log LOCAL --writer w --sequence 1",
+            "put LOCAL /file",
+            "ls /",
+            "stat /log",
+            "du /",
+            "checksum /log",
+            "writer ls /log",
+            "writer show /log w",
+            "chunk ls /log",
+            "fsck /",
+            "undelete --list",
+            "raft status",
+            "server ls",
+            "cluster health",
+            "balance status",
+            "config print")) {
+      Ran ran = succeed(line + " -o json");
+      try (MappingIterator<JsonNode> documents =
+          new ObjectMapper()
+              .readerFor(JsonNode.class)
+              .readValues(new ObjectMapper().createParser(ran.out()))) {
+        documents.forEachRemaining(each -> fields(each, "oncefs " + line + " ", lines));
+      }
+    }
+    Listing.named("cli-json").assertNothingRemoved(lines);
+  }
+
+  /** Problems come and go, so their fields are not listed. */
+  private static void fields(JsonNode node, String path, List<String> lines) {
+    if (node.isArray() && !path.endsWith(".problems")) {
+      node.forEach(each -> fields(each, path + "[]", lines));
+    }
+    node.properties()
+        .forEach(
+            field -> {
+              lines.add(path + "." + field.getKey());
+              fields(field.getValue(), path + "." + field.getKey(), lines);
+            });
+  }
+}

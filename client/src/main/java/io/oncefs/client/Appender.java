@@ -40,6 +40,7 @@ public final class Appender implements AutoCloseable {
 
   private final ClusterSession cluster;
   private final FileId file;
+  private final long recordBytesMax;
   private final AppendSession session;
   private final Callbacks callbacks;
   private final ByteBudget budget;
@@ -54,12 +55,14 @@ public final class Appender implements AutoCloseable {
   Appender(
       ClusterSession cluster,
       FileId file,
+      long chunkBytes,
       AppendSession session,
       Callbacks callbacks,
       ByteBudget clients,
       AppenderSettings settings) {
     this.cluster = cluster;
     this.file = file;
+    this.recordBytesMax = Math.min(Limits.RECORD_BYTES_MAX, chunkBytes);
     this.session = session;
     this.callbacks = callbacks;
     this.budget = new ByteBudget(settings.maxUnacked(), clients);
@@ -274,13 +277,13 @@ public final class Appender implements AutoCloseable {
     return sequence;
   }
 
-  private static Slice copy(byte[] bytes) throws LimitExceeded {
+  private Slice copy(byte[] bytes) throws LimitExceeded {
     Objects.requireNonNull(bytes, "bytes");
     checkLength(bytes.length);
     return Slice.copyOf(bytes, 0, bytes.length);
   }
 
-  private static Slice join(List<byte[]> parts) throws LimitExceeded {
+  private Slice join(List<byte[]> parts) throws LimitExceeded {
     long length = 0;
     for (byte[] each : Objects.requireNonNull(parts, "parts")) {
       length += Objects.requireNonNull(each, "a part").length;
@@ -295,15 +298,16 @@ public final class Appender implements AutoCloseable {
     return Slice.of(joined);
   }
 
-  private static void checkLength(long length) throws LimitExceeded {
-    if (length > Limits.RECORD_BYTES_MAX) {
+  private void checkLength(long length) throws LimitExceeded {
+    if (length > recordBytesMax) {
       throw new LimitExceeded(
-          "one append takes up to "
-              + Limits.RECORD_BYTES_MAX
-              + " bytes, got "
+          "not written: the record has "
               + length
+              + " bytes, but the limit is "
+              + recordBytesMax
+              + (recordBytesMax < Limits.RECORD_BYTES_MAX ? " (the file's chunk size)" : "")
               + "; append it in parts",
-          Limits.RECORD_BYTES_MAX);
+          recordBytesMax);
     }
   }
 }

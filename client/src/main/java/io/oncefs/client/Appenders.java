@@ -3,6 +3,7 @@ package io.oncefs.client;
 import io.oncefs.client.session.AppendSession;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.FileId;
+import io.oncefs.protocol.FileStatus;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DaemonPool;
 import java.util.concurrent.CompletableFuture;
@@ -58,12 +59,12 @@ final class Appenders implements AutoCloseable {
    */
   Appender open(String path, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
-    return AtPath.go(
-        () -> namespace.existingOrNew(path), there -> open(there.file(), writer, settings));
+    return AtPath.go(() -> namespace.existingOrNew(path), there -> open(there, writer, settings));
   }
 
-  private Appender open(FileId file, @Nullable String writer, AppenderSettings settings)
+  private Appender open(FileStatus status, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
+    FileId file = status.file();
     CompletableFuture<AppendSession> opened =
         writer == null
             ? session.appender(file, settings.terms())
@@ -71,6 +72,7 @@ final class Appenders implements AutoCloseable {
     return new Appender(
         session,
         file,
+        status.options().chunkBytes(),
         Exceptions.await(opened, session::close),
         new Callbacks(callbacks, besideCallbacks, faults, UNTOLD_FUTURES_MAX),
         unacked,

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 
 /** What one writer may rely on. */
 @Timeout(60)
@@ -53,6 +54,28 @@ class AppenderTest {
     try (Appender log = fs.appender(LOG).open()) {
       AppendResult result = log.appendAll(List.of(bytes("head"), bytes("body")));
       assertEquals(new AppendResult(0, 8, 1, false), result);
+    }
+  }
+
+  @Test
+  void aRecordLargerThanTheChunkSizeIsRefusedAndTheAppenderGoesOn() throws Exception {
+    int chunkBytes = 1 << 20;
+    byte[] oversized = new byte[chunkBytes + 1];
+    try (Appender log = fs.appender(LOG).open()) {
+      List<Executable> appends =
+          List.of(
+              () -> log.append(oversized),
+              () -> log.append(7, oversized),
+              () -> log.append(oversized, ifLength(0)),
+              () -> log.appendAll(List.of(new byte[chunkBytes], new byte[1])),
+              () -> log.appendAsync(oversized).cancel(false),
+              () -> log.appendAsync(7, oversized).cancel(false),
+              () -> log.tryAppend(oversized),
+              () -> fs.append(LOG, oversized));
+      for (Executable each : appends) {
+        assertEquals(chunkBytes, assertThrows(LimitExceeded.class, each).limit());
+      }
+      assertEquals(new AppendResult(0, chunkBytes, 1, false), log.append(new byte[chunkBytes]));
     }
   }
 

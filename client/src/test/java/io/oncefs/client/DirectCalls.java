@@ -36,6 +36,7 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
   private final TreeMap<String, FileStatus> paths = new TreeMap<>();
   private final List<Runnable> held = new ArrayList<>();
   private long files;
+  private long chunkBytes = 1 << 20;
   private boolean holding;
   private boolean unreachable;
   private boolean losing;
@@ -67,6 +68,11 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
     holding = false;
     held.forEach(Runnable::run);
     held.clear();
+  }
+
+  /** The chunk size that the masters report for files created from now on. */
+  synchronized void setChunkBytes(long bytes) {
+    chunkBytes = bytes;
   }
 
   synchronized void cutOff() {
@@ -166,9 +172,9 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
         : new MasterReply.Status(found);
   }
 
-  private static FileStatus file(String path, long id) {
+  private FileStatus file(String path, long id) {
     return new FileStatus(
-        path, new FileId(id), false, 0, id == 1, 1, 5, 6, new FileOptions(3, 2, 1 << 20));
+        path, new FileId(id), false, 0, id == 1, 1, 5, 6, new FileOptions(3, 2, chunkBytes));
   }
 
   private static FileStatus directory() {

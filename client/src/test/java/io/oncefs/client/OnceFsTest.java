@@ -129,6 +129,7 @@ class OnceFsTest {
 
   @Test
   void failuresAreNamed() {
+    client.calls.setChunkBytes(64 << 20);
     assertThrows(NotFound.class, () -> fs.open("/logs/none"));
     assertThrows(IsADirectory.class, () -> fs.open("/logs"));
     LimitExceeded tooLarge =

@@ -19,6 +19,9 @@ final class Endings<T> {
   private final Window<T> window;
   private final List<WriterEffect<T>> effects;
 
+  /** Whether an append has failed because the session ended. */
+  private boolean causeReported;
+
   Endings(WriterId writer, Window<T> window, List<WriterEffect<T>> effects) {
     this.writer = writer;
     this.window = window;
@@ -85,10 +88,11 @@ final class Endings<T> {
   /** An earlier copy may have been committed before: the idempotency records know. */
   private Failure searchAll(Failure failure) {
     for (PendingRecord<T> each : window.clear()) {
-      effects.add(
-          each.wasSent()
-              ? new Search<>(each.ticket(), each.sequence(), failure)
-              : new Fail<>(each.ticket(), failure));
+      if (each.wasSent()) {
+        effects.add(new Search<>(each.ticket(), each.sequence(), failure));
+      } else {
+        fail(each.ticket(), failure);
+      }
     }
     return failure;
   }
@@ -115,9 +119,27 @@ final class Endings<T> {
 
   private Failure failAll(Failure failure, Function<PendingRecord<T>, Failure> failureOf) {
     for (PendingRecord<T> each : window.clear()) {
-      effects.add(new Fail<>(each.ticket(), failureOf.apply(each)));
+      fail(each.ticket(), failureOf.apply(each));
     }
     return failure;
+  }
+
+  /**
+   * Fails an append that was offered after the end. A session can end without failing an append,
+   * when none was pending or the search found them all. The next append then gets the cause itself.
+   */
+  void offeredAfter(T ticket, Failure cause) {
+    fail(ticket, causeReported ? Failures.notSentAfter(cause) : cause);
+  }
+
+  void onSearchFailed(Failure failure) {
+    // A failed precondition is the append's own outcome and says nothing about the session.
+    causeReported |= failure.kind() != Kind.PRECONDITION_FAILED;
+  }
+
+  private void fail(T ticket, Failure failure) {
+    causeReported = true;
+    effects.add(new Fail<>(ticket, failure));
   }
 
   private Failure outcomeUnknown(PendingRecord<T> record, String problem) {

@@ -1,7 +1,6 @@
 package io.oncefs.client.core;
 
 import io.oncefs.client.core.Failure.Kind;
-import io.oncefs.client.core.WriterEffect.Fail;
 import io.oncefs.client.core.WriterEffect.NeedTail;
 import io.oncefs.client.core.WriterEffect.Send;
 import io.oncefs.client.core.WriterEffect.Stalled;
@@ -131,7 +130,7 @@ public final class WriterSession<T> {
       T ticket, long sequence, Slice bytes, int crc32c, long ifLength, long offeredNanos) {
     Checks.argument(sequence > lastOffered, "%s does not follow %s", sequence, lastOffered);
     if (stopped != null) {
-      effects.add(new Fail<>(ticket, Failures.notSentAfter(stopped)));
+      endings.offeredAfter(ticket, stopped);
       return;
     }
     AppendRecord record = new AppendRecord(sequence, bytes, crc32c, ifLength);
@@ -253,6 +252,11 @@ public final class WriterSession<T> {
     if (request != null && stopped == null) {
       onTrouble(request, Trouble.of(failure), failure + ": " + detail, nowNanos);
     }
+  }
+
+  /** The append of a {@link WriterEffect.Search} has failed. */
+  public void onSearchFailed(Failure failure) {
+    endings.onSearchFailed(failure);
   }
 
   /** Sends nothing until {@link #resume}: the writer's epoch is about to change. */

@@ -400,6 +400,7 @@ public final class AppendSession {
 
     @Override
     public void search(WriterEffect.Search<AppendTicket> effect) {
+      context.when(effect.ticket().outcome(), found -> {}, session::onSearchFailed);
       repeats.searchSent(effect.ticket(), effect.sequence(), effect.ifAbsent());
     }
   }

@@ -52,6 +52,15 @@ class DeletedFileTest {
         world.await(appender.append(2, bytes("b"), AppendRecord.ANY_LENGTH)));
   }
 
+  @Test
+  void theFirstAppendToFailGetsTheRealCause() {
+    AppendSession appender = world.random();
+    world.await(appender.append(bytes("a")));
+    world.await(appendUnheard(appender, "b"));
+    world.awaitFailure(Kind.NOT_FOUND, appender.append(bytes("c")));
+    world.awaitFailure(Kind.APPENDER_STOPPED, appender.append(bytes("d")));
+  }
+
   /** Its copy may still be on its way to a chunk that is open, and the file be taken back. */
   @Test
   void whatIsSaidNotToBeWrittenCannotComeInAnyMore() {

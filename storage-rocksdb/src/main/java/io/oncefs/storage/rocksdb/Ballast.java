@@ -7,6 +7,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.SplittableRandom;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -53,11 +54,12 @@ final class Ballast {
     long before = bytes;
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      ByteBuffer zeros = ByteBuffer.allocate(BLOCK_BYTES);
+      byte[] block = new byte[BLOCK_BYTES];
       long goal = Math.min(size, before + STEP_BYTES);
       for (long at = before; at < goal; at = channel.size()) {
-        zeros.clear().limit((int) Math.min(BLOCK_BYTES, goal - at));
-        channel.write(zeros, at);
+        // A file system that compresses or deduplicates would reserve no space for zeros.
+        new SplittableRandom(((long) file.hashCode() << Integer.SIZE) + at).nextBytes(block);
+        channel.write(ByteBuffer.wrap(block, 0, (int) Math.min(BLOCK_BYTES, goal - at)), at);
       }
       channel.force(true);
       bytes = channel.size();

@@ -42,11 +42,17 @@ final class DirectFile {
 
   /**
    * Opens a file that is there, so that every write returns when it is durable; null where the file
-   * system has no such files.
+   * system or the operating system has no such files. The caller then writes and forces.
    */
   static @Nullable FileChannel open(Path file) throws IOException {
-    return open(
-        file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT);
+    return openOn(System.getProperty("os.name", ""), file);
+  }
+
+  /** Only Linux is trusted to flush the drive's cache for O_DSYNC. macOS does not. */
+  static @Nullable FileChannel openOn(String system, Path file) throws IOException {
+    return system.equals("Linux")
+        ? open(file, StandardOpenOption.WRITE, StandardOpenOption.DSYNC, ExtendedOpenOption.DIRECT)
+        : null;
   }
 
   /**

@@ -9,9 +9,13 @@ import org.rocksdb.Status;
  * though the free space of the disk does not show it, and RocksDB has no code for it.
  */
 final class NoRoom {
-  /** What the system says, where it speaks English (ENOSPC, EDQUOT). */
+  /** The English texts of ENOSPC, and of EDQUOT in glibc, musl and macOS. */
   private static final List<String> SAID =
-      List.of("No space left on device", "Disk quota exceeded");
+      List.of(
+          "No space left on device",
+          "Disk quota exceeded",
+          "Quota exceeded",
+          "Disc quota exceeded");
 
   private NoRoom() {}
 

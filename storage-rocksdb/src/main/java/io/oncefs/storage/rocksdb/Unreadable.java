@@ -16,11 +16,11 @@ import org.rocksdb.Status;
  */
 final class Unreadable {
   /**
-   * What the system says, where it speaks English, of a device that does not give back a block, and
-   * of a file system that found itself damaged (EIO, EUCLEAN, EBADMSG).
+   * The English texts of EIO, EUCLEAN and EBADMSG in glibc, musl and macOS: the device cannot read
+   * a block, or the file system found itself damaged. Java does not expose the error number.
    */
   private static final List<String> DAMAGED =
-      List.of("Input/output error", "Structure needs cleaning", "Bad message");
+      List.of("Input/output error", "I/O error", "Structure needs cleaning", "Bad message");
 
   /** What RocksDB says of the same; its code is that of any read and write that fails. */
   private static final String BLOCK_FAILED = "While pread";
@@ -61,7 +61,7 @@ final class Unreadable {
   }
 
   private static boolean saysDamaged(String message) {
-    return DAMAGED.stream().anyMatch(message::endsWith);
+    return DAMAGED.stream().anyMatch(text -> message.equals(text) || message.endsWith(": " + text));
   }
 
   private static boolean isDamage(@Nullable Status status, String message) {

@@ -5,10 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -48,6 +55,21 @@ class BallastTest {
         };
     assertEquals("started", ballast.giveUpFor(start));
     assertEquals(List.of(SIZE, 0L), tries);
+  }
+
+  @Test
+  void neitherCompressionNorDeduplicationShrinksIt() throws Exception {
+    grown();
+    byte[] content = Files.readAllBytes(directory.resolve(Ballast.FILE));
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (OutputStream out = new DeflaterOutputStream(compressed)) {
+      out.write(content);
+    }
+    assertTrue(compressed.size() >= SIZE, compressed.size() + " bytes");
+    Set<ByteBuffer> blocks = new HashSet<>();
+    for (int at = 0; at < SIZE; at += 4_096) {
+      assertTrue(blocks.add(ByteBuffer.wrap(content, at, 4_096)), "block at " + at);
+    }
   }
 
   @Test

@@ -38,6 +38,15 @@ class UnreadableTest {
   }
 
   @Test
+  void theErrorTextsOfMuslAndMacOsAreRecognized() {
+    assertTrue(Unreadable.isDamage(new IOException("I/O error")));
+    assertTrue(Unreadable.isDamage(new FileSystemException("/s/a", null, "I/O error")));
+    assertFalse(Unreadable.isDamage(new IOException("Remote I/O error")));
+    assertTrue(NoRoom.isCauseOf(new IOException("Quota exceeded")));
+    assertTrue(NoRoom.isCauseOf(new FileSystemException("/s/a", null, "Disc quota exceeded")));
+  }
+
+  @Test
   void whatThisServerLacksIsNoDamage() {
     assertFalse(Unreadable.isDamage(new FileSystemException("/s/a", null, "Too many open files")));
     assertFalse(Unreadable.isDamage(new IOException("Cannot allocate memory")));

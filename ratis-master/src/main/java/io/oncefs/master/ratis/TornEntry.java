@@ -17,9 +17,11 @@ import org.slf4j.LoggerFactory;
  * them; when power fails during the sync of one, some of its sectors may hold it and others still
  * zeros. Ratis overlooks an entry that ends with the file, but calls this one damage.
  *
- * <p>It is none: an entry counts for this master only after its sync. But it is the last one. The
- * next entry is sent only when this one was decided, so that with another one behind it this one
- * was on the disk, and is damaged.
+ * <p>An entry is acknowledged only after its sync, so such an entry is removed, provided that no
+ * whole entry follows it. A follower syncs several entries at once, so a power cut can also leave a
+ * hole before a whole entry. The log does not record where a sync ended, and that case looks the
+ * same as damage to an acknowledged entry. Nothing is removed then, and the master refuses to
+ * start.
  *
  * <pre>
  * file  = header *entry *%x00

@@ -1,5 +1,6 @@
 package io.oncefs.master.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -290,6 +291,18 @@ class RecoveryTest {
   void anEntryWhoseEndNeverReachedTheDiskIsLeftOut() throws Exception {
     leave(unsynced().withoutLastPage());
     assertEverythingIsThere();
+  }
+
+  /** A batch that was torn looks the same as damage to an entry that was acknowledged. */
+  @Test
+  void aHoleBeforeAWholeEntryIsRefusedAndNothingIsCut() throws Exception {
+    Path current = node.raftGroup().resolve("current");
+    int begin = UnsyncedLog.behind(current, 3 * UnsyncedLog.PAGE).begin();
+    byte[] batch = UnsyncedLog.behind(current, 100).bytes();
+    Arrays.fill(batch, begin, begin + UnsyncedLog.PAGE, (byte) 0);
+    Path file = Files.write(LogRange.open(current).orElseThrow(), batch);
+    assertRefused(Reason.LOG_DAMAGED);
+    assertArrayEquals(batch, Files.readAllBytes(file));
   }
 
   @Test

@@ -63,4 +63,15 @@ class TornEntryTest {
       assertEquals(OptionalInt.empty(), TornEntry.in(left), "" + sector);
     }
   }
+
+  @Test
+  void aBatchThatLostItsEndIsCutAtItsFirstIncompleteEntry() throws IOException {
+    UnsyncedLog batch = UnsyncedLog.of(directory.resolve("log_inprogress_0"), 1, 2, 1_300);
+    for (int sector = 1; sector * SECTOR < batch.end(); sector++) {
+      byte[] left = batch.bytes();
+      Arrays.fill(left, sector * SECTOR, left.length, (byte) 0);
+      int begin = sector * SECTOR < batch.begin() ? log.begin() : batch.begin();
+      assertEquals(OptionalInt.of(begin), TornEntry.in(left), "" + sector);
+    }
+  }
 }

@@ -1,8 +1,10 @@
 package io.oncefs.master;
 
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.ratis.Backup;
+import io.oncefs.master.ratis.MasterDirectory;
 import io.oncefs.master.ratis.MasterIdentity;
 import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.master.ratis.Salvage;
@@ -81,7 +83,7 @@ public final class MetadataRestore {
       throw new IOException(
           source + " is of another cluster (expected " + cluster + ", found " + found + ")");
     }
-    Path work = target.resolveSibling(target.getFileName() + ".work");
+    Path work = MasterDirectory.scratch(target, "work");
     DurableFiles.deleteTree(work);
     try {
       return MasterStorage.identityIn(source).isPresent()
@@ -93,7 +95,7 @@ public final class MetadataRestore {
   }
 
   private Restored fromMaster(Path source, Path work, Path target) throws IOException {
-    DurableFiles.copyTree(source.toRealPath(), work);
+    copyData(source, work);
     MasterStorage remains = Salvage.remains(work);
     try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
       MasterState state = new MasterState(tables);
@@ -105,8 +107,8 @@ public final class MetadataRestore {
   private Restored fromSnapshot(Path source, Path work, Path target) throws IOException {
     Path real = source.toRealPath();
     // Under its name, which may be all that says where it ends.
-    Path copy = Files.createDirectories(work.resolve("backup")).resolve(real.getFileName());
-    DurableFiles.copyTree(real, copy);
+    Path copy = work.resolve("backup").resolve(real.getFileName());
+    copyData(real, copy);
     try (TableStore tables = RocksTables.open(work, RocksMemory.small())) {
       try {
         new Backup(copy).restoreTo(tables);
@@ -120,6 +122,13 @@ public final class MetadataRestore {
       }
       return found(
           tables, new MasterState(tables), new Salvage.Extent(tables.applied(), 0), target);
+    }
+  }
+
+  private static void copyData(Path directory, Path copy) throws IOException {
+    Files.createDirectories(copy);
+    for (Path each : DataDirectory.entries(directory)) {
+      DurableFiles.copyTree(each.toRealPath(), copy.resolve(each.getFileName()));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.DirectoryKind;
 import io.oncefs.common.Id128;
 import io.oncefs.master.core.Fixture;
 import io.oncefs.master.core.MasterState;
@@ -45,6 +46,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** From a backup of two files to the directory of a new master; none runs. */
 class MetadataRestoreTest {
@@ -96,6 +99,22 @@ class MetadataRestoreTest {
     Path renamed = Files.move(backup, backup.resolveSibling("snapshot-2026-12"));
     Path link = Files.createSymbolicLink(directory.resolve("latest"), renamed);
     assertEquals(END, at(NOW_MILLIS).restore(link, directory.resolve("new")).position());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void backupAndRestoreWorkFromAndIntoRealDirectories(DirectoryKind kind) throws IOException {
+    Path first = kind.create(directory, "first");
+    at(NOW_MILLIS).restore(backup, first);
+    Path second = kind.create(directory, "second");
+    at(NOW_MILLIS).restore(first, second);
+    Backup copy =
+        Backup.make(
+            second,
+            kind.create(directory, "shelf"),
+            below -> RocksTables.open(below, RocksMemory.small()));
+    Path third = restore(copy.directory(), NOW_MILLIS);
+    assertInstanceOf(Result.Refused.class, look(third, tables -> create(tables, "/b")));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.oncefs.master.ratis;
 
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.NodeId;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -42,7 +42,8 @@ public final class MasterStorage {
   private final Member self;
 
   private MasterStorage(Path directory, MasterIdentity identity, Member self) {
-    this.directory = directory;
+    // Ratis cannot send a snapshot from a relative path.
+    this.directory = directory.toAbsolutePath();
     this.identity = identity;
     this.self = self;
   }
@@ -121,13 +122,14 @@ public final class MasterStorage {
       }
     }
     content.addTo(raft.resolve(identity.group().toString()));
-    DurableFiles.forceTree(directory);
+    DurableFiles.forceTree(raft);
+    DurableFiles.force(directory);
     DurableFiles.forceParent(directory);
     MetaFile.write(directory, identity);
   }
 
   private static void requireEmpty(Path directory, MasterIdentity wanted) throws IOException {
-    if (isEmpty(directory)) {
+    if (DataDirectory.isEmpty(directory)) {
       return;
     }
     if (!MetaFile.existsIn(directory)) {
@@ -175,7 +177,8 @@ public final class MasterStorage {
    */
   public static MasterStorage open(Path directory, MasterQuorum quorum, Member self)
       throws IOException {
-    if (isEmpty(directory)) {
+    DataDirectory.requireNoDanglingLink(directory);
+    if (DataDirectory.isEmpty(directory)) {
       throw new StorageRefused(
           Reason.NOT_FORMATTED,
           directory,
@@ -241,15 +244,6 @@ public final class MasterStorage {
           expected.toString(),
           found.toString(),
           "start the " + what + " it belongs to, or choose another --dir");
-    }
-  }
-
-  private static boolean isEmpty(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return true;
-    }
-    try (Stream<Path> children = Files.list(directory)) {
-      return children.findAny().isEmpty();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.oncefs.master.tables;
 
+import io.oncefs.common.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -71,6 +72,7 @@ public final class DurableFiles {
    * filled where it is.
    */
   public static void make(Path directory, Filling filling) throws IOException {
+    DataDirectory.requireNoDanglingLink(directory);
     if (Files.exists(directory)) {
       filling.into(directory);
       return;

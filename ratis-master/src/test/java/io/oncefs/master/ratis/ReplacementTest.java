@@ -51,7 +51,7 @@ class ReplacementTest {
     return TestQuorum.start(size, directory, ReplacementTest::purging);
   }
 
-  private static RatisConfig purging(RatisConfig config) {
+  static RatisConfig purging(RatisConfig config) {
     return config.withSnapshots(new SnapshotPolicy(40, 10)).withSizes(SMALL_FILES);
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Nodes on loopback in this process, with timing for tests. */
@@ -52,7 +53,13 @@ final class TestQuorum implements AutoCloseable {
    */
   static TestQuorum start(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {
-    TestQuorum quorum = formatted(size, directory, change);
+    return start(below(directory, size), change);
+  }
+
+  /** Starts one node in each of the directories. */
+  static TestQuorum start(List<Path> directories, UnaryOperator<RatisConfig> change)
+      throws IOException {
+    TestQuorum quorum = formatted(directories, change);
     for (TestNode node : quorum.nodes) {
       node.start();
     }
@@ -62,12 +69,21 @@ final class TestQuorum implements AutoCloseable {
 
   static TestQuorum formatted(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {
+    return formatted(below(directory, size), change);
+  }
+
+  private static List<Path> below(Path directory, int size) {
+    return IntStream.range(0, size).mapToObj(i -> directory.resolve("m" + i)).toList();
+  }
+
+  private static TestQuorum formatted(List<Path> directories, UnaryOperator<RatisConfig> change)
+      throws IOException {
+    int size = directories.size();
     MasterQuorum quorum = MasterQuorum.of(CLUSTER, freeAddresses(size));
     TestQuorum formatted = new TestQuorum();
     for (int i = 0; i < size; i++) {
       RatisConfig config = RatisConfig.standard(quorum, quorum.members().get(i)).withTiming(TIMING);
-      TestNode node =
-          new TestNode(change.apply(config), directory.resolve("m" + i), formatted::ask);
+      TestNode node = new TestNode(change.apply(config), directories.get(i), formatted::ask);
       node.format();
       formatted.nodes.add(node);
     }

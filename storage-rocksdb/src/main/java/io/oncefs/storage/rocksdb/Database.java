@@ -97,7 +97,7 @@ final class Database implements AutoCloseable {
 
   /** The directory of the store that this is the database of. */
   Path store() {
-    return directory.resolveSibling(".").normalize();
+    return Objects.requireNonNull(directory.toAbsolutePath().getParent());
   }
 
   RocksDB rocks() {

@@ -5,13 +5,14 @@ import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.common.StoreId;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
 import org.rocksdb.RocksDBException;
 
 /** Stores in RocksDB databases, by the name of {@code rocksdb}. */
@@ -25,7 +26,7 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
   public void format(Path directory, ClusterId cluster, StoreId store) throws StoreUnusable {
     NativeLibrary.load();
     try {
-      Files.createDirectories(directory);
+      DataDirectory.create(directory);
       checkEmpty(directory);
       create(directory, new MetaRows.Identity(store, cluster));
       new StoreProperties(cluster, store).write(directory);
@@ -53,24 +54,23 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
   }
 
   private static void checkEmpty(Path directory) throws IOException {
-    try (Stream<Path> names = Files.list(directory)) {
-      if (names.findAny().isEmpty()) {
-        return;
-      }
+    List<Path> entries = DataDirectory.entries(directory);
+    if (entries.isEmpty()) {
+      return;
     }
-    String holds = "something that is no finished store";
+    String advice =
+        "Format another directory, or set its content aside first: " + Advice.setAside(directory);
+    String holds;
     if (Files.exists(directory.resolve(StoreProperties.FILE))) {
       StoreProperties there = StoreProperties.read(directory);
       holds = "store " + there.store() + " of cluster " + there.cluster();
+    } else if (Files.exists(directory.resolve(OpenedDatabase.DATABASE))) {
+      holds = "an incomplete store";
+    } else {
+      holds = entries.get(0).getFileName() + ", which is not part of a store";
+      advice = "Format an empty directory";
     }
-    throw new StoreUnusable(
-        directory
-            + " is not empty, it holds "
-            + holds
-            + ". Start that store, or format another directory, or remove this one first: `rm -r "
-            + directory
-            + "`",
-        null);
+    throw new StoreUnusable(directory + " is not empty, it holds " + holds + ". " + advice, null);
   }
 
   @Override

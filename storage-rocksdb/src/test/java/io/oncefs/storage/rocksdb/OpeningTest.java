@@ -1,6 +1,7 @@
 package io.oncefs.storage.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,12 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreRig;
 import io.oncefs.chunk.store.StoreUnusable;
+import io.oncefs.common.DirectoryKind;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is refused at the door, and what the message tells to do. */
 class OpeningTest {
@@ -100,7 +105,46 @@ class OpeningTest {
     StoreUnusable refused =
         assertThrows(
             StoreUnusable.class, () -> provider.format(directory, StoreRig.CLUSTER, OTHER));
-    assertTrue(refused.getMessage().contains("rm -r " + directory), refused.getMessage());
+    assertFalse(refused.getMessage().contains("rm "), refused.getMessage());
+    runAdvice(refused);
+    assertTrue(Files.exists(temporary.resolve("a.old").resolve(OpenedDatabase.DATABASE)));
+    provider.format(directory, StoreRig.CLUSTER, OTHER);
+  }
+
+  /** Runs the command in the message, with a stand-in for {@code oncefs} that checks its --dir. */
+  private static void runAdvice(StoreUnusable refused) throws Exception {
+    String command = refused.getMessage().split("`", -1)[1];
+    Process shell =
+        new ProcessBuilder("sh", "-c", "oncefs() { test $# = 6; }; " + command).inheritIO().start();
+    assertEquals(0, shell.waitFor(), command);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aStoreIsFormattedAndReplacedAsAdvisedOnTheSameDisk(DirectoryKind kind) throws Exception {
+    Path directory = kind.create(temporary, "it's a store");
+    Path disk = directory.toRealPath();
+    for (int round = 0; round < 2; round++) {
+      provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+      try (ChunkStore running = provider.open(directory, StoreRig.SETTINGS)) {
+        running.retire("a later start is registered");
+      }
+      assertTrue(Files.exists(disk.resolve(StoreProperties.FILE)));
+      runAdvice(
+          assertThrows(
+              StoreUnusable.class, () -> provider.open(directory, StoreRig.SETTINGS).close()));
+    }
+    try (Stream<Path> all = Files.walk(temporary)) {
+      assertEquals(2, all.filter(each -> each.endsWith(StoreProperties.FILE)).count());
+    }
+    assertEquals(kind == DirectoryKind.MOUNT_POINT, Files.exists(disk.resolve("lost+found")));
+  }
+
+  @Test
+  void aDanglingLinkIsNotFormatted() throws Exception {
+    Files.createSymbolicLink(temporary.resolve("a"), temporary.resolve("unmounted"));
+    StoreUnusable refused = assertThrows(StoreUnusable.class, () -> formatted("a", OTHER));
+    assertTrue(refused.getMessage().contains("which does not exist"), refused.getMessage());
   }
 
   @Test

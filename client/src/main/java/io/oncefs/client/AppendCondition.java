@@ -1,6 +1,9 @@
 package io.oncefs.client;
 
-/** What must hold for an append to be made. */
+/**
+ * A condition for {@link Appender#append(byte[], AppendCondition)}. It is checked atomically with
+ * the append.
+ */
 public final class AppendCondition {
   private final long length;
 
@@ -9,8 +12,10 @@ public final class AppendCondition {
   }
 
   /**
-   * The file is exactly so long. Whether it is gets recorded with the append: every retry hears the
-   * same, and the sequence is used up either way.
+   * Requires the file to have exactly this length in bytes. The result of the check is recorded, so
+   * every retry gets the same answer. The sequence is used up whether or not the condition holds.
+   *
+   * @throws IllegalArgumentException if the length is negative
    */
   public static AppendCondition ifLength(long length) {
     if (length < 0) {

@@ -1,12 +1,12 @@
 package io.oncefs.client;
 
 /**
- * Where an append is. It is on the disks of every replica, and it stays there, once.
+ * The position of an acknowledged record, which is durable and is in the file exactly once.
  *
- * @param offset file offset of its first byte
- * @param length its bytes
- * @param sequence its number in its writer's order
- * @param duplicate whether it had been recorded before this call: by an attempt whose
- *     acknowledgement was lost, or by an earlier incarnation of the writer
+ * @param offset the file offset of the record's first byte
+ * @param length the record's length in bytes
+ * @param sequence the record's sequence within its writer
+ * @param duplicate whether the record was already there, from an attempt whose acknowledgement was
+ *     lost or from an earlier append of the same sequence
  */
 public record AppendResult(long offset, int length, long sequence, boolean duplicate) {}

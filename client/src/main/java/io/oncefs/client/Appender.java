@@ -18,22 +18,43 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to one file as one writer: each record once, in the order of the calls, durable on every
- * replica when it is acknowledged. Bound to the file, not to its path: a rename is not noticed, and
- * a deletion after a second or so; what was acknowledged until then is in the trash with the file,
- * what fails with {@link NotFound} is not. For any number of threads.
+ * Appends records to one file as one writer. Each record is written once, in the order of the
+ * calls, and is durable on every replica of its chunk when it is acknowledged. An appender is
+ * thread-safe. It copies the bytes before a call returns.
  *
- * <p>What is acknowledged has no holes: once an append has failed with anything but {@link
- * PreconditionFailed} (or an explicit sequence was refused), later ones fail with {@link
- * AppenderStopped} and were not written.
+ * <p>An appender is bound to the file, not to its path, so it continues across renames. It notices
+ * a deletion after about a second. Records acknowledged until then are in the trash with the file.
+ * A record that fails with {@link NotFound} is not.
  *
- * <p>Futures complete in order, on threads of the client, with the exceptions the blocking methods
- * throw. What hangs on them may block, and wait for futures that it asks for itself: as long as it
- * runs, these complete beside it. The appender's other futures are held up meanwhile, so it must
- * not wait for those; and so are those of others once this happens at 16 appenders of the client.
+ * <h2>Failures</h2>
+ *
+ * <p>These failures affect one call only, and the appender continues:
+ *
+ * <ul>
+ *   <li>a record that is rejected before it is queued: {@link LimitExceeded} for its size, {@link
+ *       InvalidArgument} for its sequence, and {@link Unavailable} or {@link Interrupted} while
+ *       waiting for buffer space;
+ *   <li>{@link PreconditionFailed};
+ *   <li>{@link SequenceReused} or {@link OutOfSequence} for a repeated sequence;
+ *   <li>{@link Interrupted} while waiting for the acknowledgement; the record stays queued.
+ * </ul>
+ *
+ * <p>Any other failure of a queued record stops the appender, so that the acknowledged records have
+ * no gaps. The first append to fail throws the cause, such as {@link NotFound}, {@link
+ * WriterFenced}, {@link WriterExpired}, {@link Unavailable} or {@link OutcomeUnknown}. Records that
+ * were already queued each fail with what is known about them. Later appends throw {@link
+ * AppenderStopped}. Open a new appender to continue.
+ *
+ * <h2>Futures and callbacks</h2>
+ *
+ * <p>Futures complete in order on the client's threads, and fail with the exceptions that the
+ * blocking methods throw. A callback may block. It may also wait for appends that it started
+ * itself. It must not wait for the appender's other futures, because they do not complete until it
+ * returns. If callbacks block on 16 appenders of a client at once, the futures of the other
+ * appenders are delayed too.
  */
 public final class Appender implements AutoCloseable {
-  /** The highest sequence that can be asked for: as many can follow. */
+  /** The highest sequence that a caller may specify: 2<sup>62</sup>. */
   public static final long SEQUENCE_MAX = 1L << 62;
 
   private static final long NEXT = 0;
@@ -69,65 +90,93 @@ public final class Appender implements AutoCloseable {
     this.maxBlock = settings.maxBlock();
   }
 
-  /** The writer's name, or its random id. */
+  /** Returns the writer's name, or the random id of an anonymous writer. */
   public String writer() {
     return session.writer().text();
   }
 
   /**
-   * The highest sequence known to be recorded: by earlier incarnations when this one was opened, or
-   * acknowledged since. A source that resumes goes on after it. 0 if there is none.
+   * Returns the highest sequence known to be recorded for this writer, or 0 if there is none. It
+   * includes the records of earlier appenders with the same name, so a restarted producer continues
+   * after it.
    */
   public long lastSequence() {
     return session.lastSequence();
   }
 
   /**
-   * Appends under the next sequence; returns when it is acknowledged.
+   * Appends a record under the next sequence and waits for its acknowledgement.
    *
-   * @param bytes up to 8 MiB; none is a record too
+   * @param bytes the record, which may be empty; at most 8 MiB or the file's chunk size, whichever
+   *     is smaller
+   * @throws LimitExceeded if the record is too large, or if the file has too many writers
+   * @throws OutcomeUnknown if the record may or may not be in the file; see {@link #resolve}
+   * @throws OnceFsException for the other failures in the class description
    */
   public AppendResult append(byte[] bytes) throws OnceFsException {
     return await(NEXT, copy(bytes), AppendRecord.ANY_LENGTH);
   }
 
   /**
-   * Appends under this sequence; one at or below the last is a repetition and gets the original's
-   * result.
+   * Appends a record under the given sequence and waits for its acknowledgement. Repeating a
+   * recorded sequence with the same bytes writes nothing and returns the original offset, marked as
+   * a {@linkplain AppendResult#duplicate duplicate}.
    *
-   * @param sequence from 1 to {@link #SEQUENCE_MAX}; may leave gaps
+   * @param sequence from 1 to {@link #SEQUENCE_MAX}; gaps are allowed
+   * @param bytes as for {@link #append(byte[])}
+   * @throws InvalidArgument if the sequence is out of range
+   * @throws SequenceReused if the sequence was used for different bytes
+   * @throws OutOfSequence if the sequence was never recorded and the writer is already past it
    */
   public AppendResult append(long sequence, byte[] bytes) throws OnceFsException {
     return await(checked(sequence), copy(bytes), AppendRecord.ANY_LENGTH);
   }
 
-  /** Appends if the condition holds, else throws {@link PreconditionFailed}. */
+  /**
+   * Appends like {@link #append(byte[])}, but only if the condition holds.
+   *
+   * @throws PreconditionFailed if it does not hold; the sequence is used up
+   */
   public AppendResult append(byte[] bytes, AppendCondition condition) throws OnceFsException {
     return await(NEXT, copy(bytes), Objects.requireNonNull(condition, "condition").length());
   }
 
-  /** Appends all parts as one record: all of them are in the file, back to back, or none. */
+  /**
+   * Appends the concatenation of the parts as one record, so that all of them are written or none.
+   * The size limit of {@link #append(byte[])} applies to their total.
+   */
   public AppendResult appendAll(List<byte[]> parts) throws OnceFsException {
     return await(NEXT, join(parts), AppendRecord.ANY_LENGTH);
   }
 
   /**
-   * Like {@link #append(byte[])}; returns at once, unless too much is unacknowledged, or 65,536
-   * futures of this appender wait for what hangs on earlier ones.
+   * Queues a record under the next sequence and returns without waiting for its acknowledgement.
+   * Blocks for up to {@link AppenderBuilder#maxBlock} while {@linkplain AppenderBuilder#maxUnacked
+   * too many bytes} are unacknowledged or 65,536 futures of this appender are waiting behind
+   * callbacks. If this method throws, the record was not queued.
+   *
+   * @param bytes as for {@link #append(byte[])}
+   * @throws LimitExceeded if the record is too large
+   * @throws Unavailable if the wait timed out
    */
   public CompletableFuture<AppendResult> appendAsync(byte[] bytes) throws OnceFsException {
     return follow(NEXT, takeForFuture(copy(bytes)));
   }
 
-  /** Like {@link #append(long, byte[])}; returns at once, unless too much is unacknowledged. */
+  /**
+   * Queues a record under the given sequence. Sequences work as in {@link #append(long, byte[])},
+   * and blocking as in {@link #appendAsync(byte[])}.
+   */
   public CompletableFuture<AppendResult> appendAsync(long sequence, byte[] bytes)
       throws OnceFsException {
     return follow(checked(sequence), takeForFuture(copy(bytes)));
   }
 
   /**
-   * Like {@link #appendAsync(byte[])}, but never blocks: empty if too much is unacknowledged, or
-   * others wait for room.
+   * Queues a record like {@link #appendAsync(byte[])}, but never blocks.
+   *
+   * @return empty if the call would have to wait; the record is then not queued
+   * @throws LimitExceeded if the record is too large
    */
   public Optional<CompletableFuture<AppendResult>> tryAppend(byte[] bytes) throws OnceFsException {
     Slice copy = copy(bytes);
@@ -142,11 +191,11 @@ public final class Appender implements AutoCloseable {
   }
 
   /**
-   * Waits until everything appended so far has its outcome, and what hangs on the futures of {@code
-   * appendAsync} and {@code tryAppend} has run.
+   * Waits until every record queued so far has succeeded or failed, and the callbacks of their
+   * futures have run.
    *
-   * @throws OnceFsException the first failure of any {@code appendAsync} or {@code tryAppend} of
-   *     this appender, at every flush from then on, so that no thread has to look at each future
+   * @throws OnceFsException the first failure of any future of this appender; every later flush
+   *     throws it again
    */
   public void flush() throws OnceFsException {
     Exceptions.await(session.flush());
@@ -162,13 +211,16 @@ public final class Appender implements AutoCloseable {
   }
 
   /**
-   * Finds out what became of a sequence, for good: earlier attempts of it, by this incarnation or
-   * others, can not come in any more. Also works after this appender has stopped.
+   * Determines whether a sequence is in the file. For a named writer this first raises the epoch,
+   * so that no earlier attempt can be written afterwards and the answer is final. It also works
+   * after the appender has stopped.
    *
-   * @throws OutcomeUnknown if it is not there and the writer has no name: then nothing keeps an
-   *     earlier attempt from coming in
-   * @throws NotFound if the file was deleted; that says nothing of the sequence, which can be
-   *     resolved once the file was taken back
+   * @param sequence from 1 to {@link #SEQUENCE_MAX}
+   * @throws InvalidArgument if the sequence is out of range or is still pending in this appender
+   * @throws OutcomeUnknown if the writer is anonymous and the record is not there; an earlier
+   *     attempt could still arrive
+   * @throws WriterFenced if the writer's name has since been opened by another appender, or fenced
+   * @throws NotFound if the file was deleted; the sequence can be resolved after an undelete
    */
   public Resolution resolve(long sequence) throws OnceFsException {
     Optional<Appended> found = Exceptions.await(session.resolve(checked(sequence)));
@@ -178,8 +230,11 @@ public final class Appender implements AutoCloseable {
   }
 
   /**
-   * Flushes, then ends the writer's session. What fails to be flushed is thrown. If the thread is
-   * interrupted, what has no outcome yet is given up: its futures say whether it was sent.
+   * Flushes and then closes the appender, even if the flush fails. If the thread is interrupted,
+   * pending records fail with {@link OutcomeUnknown} if they were sent, and otherwise with {@link
+   * ClientClosed}.
+   *
+   * @throws OnceFsException as for {@link #flush}
    */
   @Override
   public void close() throws OnceFsException {

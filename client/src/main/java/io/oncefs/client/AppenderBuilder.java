@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Says how to append, then opens. */
+/**
+ * Configures and opens an {@link Appender}. Settings default to those of the client. A builder is
+ * not thread-safe.
+ */
 public final class AppenderBuilder {
   private final Appenders appenders;
   private final String path;
@@ -19,8 +22,12 @@ public final class AppenderBuilder {
   }
 
   /**
-   * A stable name: whoever opens the file under it later goes on where this one stopped, and fences
-   * it. Without one the writer is this appender alone.
+   * Sets the writer's name. Opening the file under a name fences the previous appender with that
+   * name and continues after its last sequence. Without a name the writer is anonymous and ends
+   * with the appender.
+   *
+   * @param name 1 to 255 bytes in UTF-8, without control characters
+   * @throws IllegalArgumentException if the name is invalid
    */
   public AppenderBuilder writer(String name) {
     this.writer = WriterId.named(Objects.requireNonNull(name, "name")).text();
@@ -28,26 +35,35 @@ public final class AppenderBuilder {
   }
 
   /**
-   * Bytes that may be unacknowledged before {@code append*} blocks. All appenders of a client
-   * together have no more than a quarter of the heap.
+   * Sets how many bytes may be unacknowledged before an append blocks. The default is 64 MiB. Each
+   * record counts 128 bytes more than its length, and a larger record is admitted when nothing else
+   * is pending. All appenders of a client together are also limited to a quarter of the maximum
+   * heap size.
    *
-   * @param bytes at least 1
+   * @throws IllegalArgumentException if {@code bytes} is less than 1
    */
   public AppenderBuilder maxUnacked(long bytes) {
     settings = settings.withMaxUnacked(bytes);
     return this;
   }
 
-  /** No copy of a record is sent later than this after it was appended. At most 30 minutes. */
+  /**
+   * Sets how long a record is retried after it was queued. The default is 2 minutes. After that the
+   * append fails with {@link OutcomeUnknown} if it was sent, and otherwise with {@link
+   * Unavailable}.
+   *
+   * @throws IllegalArgumentException if the timeout is not positive or exceeds 30 minutes
+   */
   public AppenderBuilder deliveryTimeout(Duration timeout) {
     settings = settings.withDeliveryTimeout(timeout);
     return this;
   }
 
   /**
-   * How long {@code append*} blocks while too much is unacknowledged.
+   * Sets how long an append waits for buffer space before it throws {@link Unavailable}. The
+   * default is 1 minute, and zero means no waiting.
    *
-   * @param duration 0 for not at all
+   * @throws IllegalArgumentException if the duration is negative
    */
   public AppenderBuilder maxBlock(Duration duration) {
     settings = settings.withMaxBlock(duration);
@@ -55,9 +71,11 @@ public final class AppenderBuilder {
   }
 
   /**
-   * Opens the file, creating it and its directories if they are missing.
+   * Opens the appender. Creates the file and its parent directories if they are missing.
    *
-   * @throws WriterExpired if the name was removed from the file by an operator
+   * @throws IsADirectory if the path is a directory
+   * @throws WriterExpired if the name was {@linkplain FileWriters#remove removed} from the file
+   * @throws LimitExceeded if the name is new and the file has too many writers
    */
   public Appender open() throws OnceFsException {
     return appenders.open(path, writer, settings);

@@ -1,12 +1,13 @@
 package io.oncefs.client;
 
 /**
- * Not written, because an earlier append of the same appender failed: what is acknowledged has no
- * holes.
+ * Thrown when a record was not written because an earlier append stopped the appender. {@link
+ * #getCause} returns that earlier failure. Open a new appender to continue.
  */
 public final class AppenderStopped extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public AppenderStopped(String message) {
     super(message);
   }
@@ -21,6 +22,7 @@ public final class AppenderStopped extends OnceFsException {
     initCause(first);
   }
 
+  /** Returns true: the record can be appended through a new appender. */
   @Override
   public boolean isRetriable() {
     return true;

@@ -1,29 +1,41 @@
 package io.oncefs.client;
 
 /**
- * Hears what a client goes through, for metrics. Called on threads of the client, those that carry
- * its connections among them; must not block.
+ * Receives client events, typically for metrics. Methods are called on the client's threads,
+ * including its network threads, and must not block. Exceptions that they throw are ignored, and
+ * the first one is logged.
  */
 public interface ClientEvents {
-  /** For those who do not want to know. */
+  /** Ignores all events. */
   ClientEvents NONE = new ClientEvents() {};
 
-  /** An append was acknowledged, so long after it was asked for. */
+  /**
+   * Called when a record that this client sent is acknowledged.
+   *
+   * @param nanos the time since the record was queued, in nanoseconds
+   * @param bytes the record's length
+   * @param duplicate see {@link AppendResult#duplicate}
+   */
   default void appended(long nanos, int bytes, boolean duplicate) {}
 
-  /** An append failed for good. */
+  /**
+   * Called when a queued record fails and will not be retried. It is not called for a record whose
+   * failure is established by searching the file, such as a repeated sequence.
+   */
   default void appendFailed() {}
 
-  /** A primary gave no outcome, and what was sent is sent again. */
+  /** Called when an append request fails or is refused. Its records are usually sent again. */
   default void requestRepeated() {}
 
-  /** A file went on in another chunk. */
+  /** Called when the client learns that a file continues in a new chunk. */
   default void tailChanged() {}
 
   /**
-   * Something that was asked for has not been done for seconds, for this reason: the cluster is
-   * full, say, or nobody leads it. It is tried again until its deadline. Said every ten seconds at
-   * most, and logged as a warning.
+   * Called when an operation has been retrying for at least 2 seconds, for example because the
+   * cluster is full or has no leader. Retries continue until the deadline. The event occurs at most
+   * once every 10 seconds and is also logged as a warning.
+   *
+   * @param problem a description of the cause, for people to read
    */
   default void stalled(String problem) {}
 }

@@ -1,12 +1,13 @@
 package io.oncefs.client;
 
 /**
- * Time ran out before a change of the namespace was answered; it may have happened all the same.
- * Look before asking again.
+ * Thrown when a namespace change timed out and may or may not have taken effect. Check the result
+ * before repeating the change.
  */
 public final class DeadlineExceeded extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public DeadlineExceeded(String message) {
     super(message);
   }

@@ -1,12 +1,15 @@
 package io.oncefs.client;
 
 /**
- * Something deleted that can be taken back with {@link OnceFs#undelete(String)}.
+ * An entry of the trash, which {@link OnceFs#undelete(String)} can restore.
  *
- * @param path where it was; may occur more than once, the latest deletion comes last
- * @param length of a file, in bytes, as far as it was sealed when this was asked
- * @param deletedMillis milliseconds since the epoch, by the clock of the master that led then
- * @param leftMillis until it is gone for good
+ * @param path the path that was deleted; if it was deleted more than once, the latest entry is
+ *     listed last
+ * @param directory whether it is a directory
+ * @param length the bytes in a file's sealed chunks, which can be less than its full length
+ * @param deletedMillis the time of the deletion in milliseconds since the Unix epoch, by the
+ *     leading master's clock
+ * @param leftMillis the milliseconds until the entry expires
  */
 public record DeletedInfo(
     String path, boolean directory, long length, long deletedMillis, long leftMillis) {}

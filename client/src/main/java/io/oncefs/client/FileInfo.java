@@ -1,18 +1,24 @@
 package io.oncefs.client;
 
 /**
- * A file or directory.
+ * The status of a file or directory. The replication and chunk settings have no meaning for a
+ * directory.
  *
- * @param length committed bytes; 0 for a directory
- * @param lengthExact false only in listings, where the end of a file that is being appended to
- *     could not be asked: then {@code length} is what is surely there
- * @param open whether an appender may be at it
- * @param chunks how many chunks it has
- * @param createdMillis milliseconds since the epoch, by the clock of the master that led then
- * @param modifiedMillis likewise; when a chunk was opened or sealed, or it was touched
- * @param replication replicas of each chunk
- * @param minimumReplicas fewer live servers than this and it cannot be appended to
- * @param chunkBytes size at which it goes on in a new chunk
+ * @param path the absolute path
+ * @param directory whether it is a directory
+ * @param length the committed length in bytes; 0 for a directory
+ * @param lengthExact false if {@code length} is only a lower bound, because the length of the last
+ *     chunk was not obtained; this can happen in listings and in the result of an undelete
+ * @param open whether the last chunk is unsealed; this does not imply that an appender is open
+ * @param chunks the number of chunks
+ * @param createdMillis the creation time in milliseconds since the Unix epoch, by the leading
+ *     master's clock
+ * @param modifiedMillis the modification time, on the same clock; it changes on {@link
+ *     OnceFs#touch}, when a chunk is sealed, and when a directory's entries change, but not on
+ *     every append
+ * @param replication see {@link FileSettings#replication}
+ * @param minimumReplicas see {@link FileSettings#minimumReplicas}
+ * @param chunkBytes see {@link FileSettings#chunkBytes}
  */
 public record FileInfo(
     String path,
@@ -26,7 +32,7 @@ public record FileInfo(
     int replication,
     int minimumReplicas,
     long chunkBytes) {
-  /** The last part of the path. */
+  /** Returns the last component of the path, or the empty string for the root directory. */
   public String name() {
     return path.substring(path.lastIndexOf('/') + 1);
   }

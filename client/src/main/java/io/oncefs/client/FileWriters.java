@@ -13,7 +13,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Looks after the writers of one file, for operators: applications open an {@link Appender}. */
+/**
+ * Lists, fences and removes the writers of one file. This is an administrative interface;
+ * applications use {@link Appender}. It stays bound to the file across renames. Its methods throw
+ * {@link IllegalArgumentException} for a {@linkplain AppenderBuilder#writer malformed name}.
+ */
 public final class FileWriters {
   private final ClusterSession session;
   private final FileId file;
@@ -23,7 +27,10 @@ public final class FileWriters {
     this.file = file;
   }
 
-  /** All of them: named ones and those without a name, each group in order. */
+  /**
+   * Returns all writers that the file remembers. Named and anonymous writers are grouped, and each
+   * group is sorted.
+   */
   public List<WriterInfo> list() throws OnceFsException {
     List<WriterInfo> all = new ArrayList<>();
     WriterId from = null;
@@ -35,18 +42,19 @@ public final class FileWriters {
     return all;
   }
 
-  /** The named writer; empty if the file does not know it. */
+  /** Returns the writer with this name, or empty if the file has none. */
   public Optional<WriterInfo> find(String name) throws OnceFsException {
     WriterRow row = row(name);
     return row == null ? Optional.empty() : Optional.of(info(row));
   }
 
   /**
-   * Fences whoever appends under this name now; what it has sent and not been told may be in the
-   * file or not. The next to open the file under the name goes on.
+   * Fences the appender that currently uses this name. Its unacknowledged records may or may not be
+   * in the file. The name can be opened again.
    *
-   * @throws NotFound if the file does not know the name
-   * @throws WriterFenced if it was opened anew at the same time
+   * @return the writer's state after the fence
+   * @throws NotFound if the file has no writer with this name
+   * @throws WriterFenced if the name was opened concurrently
    */
   public WriterInfo fence(String name) throws OnceFsException {
     WriterRow row = known(name);
@@ -54,10 +62,10 @@ public final class FileWriters {
   }
 
   /**
-   * Ends the name for this file, for ever: whoever uses it gets {@link WriterExpired}. What it has
-   * appended stays.
+   * Permanently bars this name from the file. Later use of it throws {@link WriterExpired}. The
+   * records that it appended stay in the file.
    *
-   * @throws NotFound if the file does not know the name
+   * @throws NotFound if the file has no writer with this name
    */
   public void remove(String name) throws OnceFsException {
     Exceptions.await(session.removeWriter(file, known(name).writer()));

@@ -1,9 +1,13 @@
 package io.oncefs.client;
 
-/** The waiting thread was interrupted; what it waited for may still happen. */
+/**
+ * Thrown when the calling thread is interrupted while it waits. The thread's interrupt status stays
+ * set. The operation may still take effect, unless the message says that it was not written.
+ */
 public final class Interrupted extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public Interrupted(String message) {
     super(message);
   }

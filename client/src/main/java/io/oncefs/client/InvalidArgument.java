@@ -1,9 +1,13 @@
 package io.oncefs.client;
 
-/** What was asked breaks a rule; asking again gets the same. */
+/**
+ * Thrown when an argument, such as a path, sequence or offset, is invalid. The operation had no
+ * effect.
+ */
 public final class InvalidArgument extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public InvalidArgument(String message) {
     super(message);
   }

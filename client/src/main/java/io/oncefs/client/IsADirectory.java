@@ -1,9 +1,10 @@
 package io.oncefs.client;
 
-/** A file was expected, and it is a directory. */
+/** Thrown when an operation needs a file but the path is a directory. */
 public final class IsADirectory extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public IsADirectory(String message) {
     super(message);
   }

@@ -1,12 +1,13 @@
 package io.oncefs.client;
 
 /**
- * There is no such file or directory. An append that fails with it was not written: it is not in
- * the file that was deleted either, should that be taken back.
+ * Thrown when a file, directory, trash entry or writer does not exist. A record that fails with
+ * this exception was not written, and does not appear if the file is undeleted.
  */
 public final class NotFound extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public NotFound(String message) {
     super(message);
   }

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A OnceFS cluster.
+ * A client of a OnceFS cluster. It is thread-safe, and one instance is enough for an application.
  *
  * <pre>{@code
  * try (var fs = OnceFs.connect("m1:9640,m2:9640,m3:9640")) {
@@ -24,8 +24,23 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * Methods block, retry inside under one deadline, and throw a subclass of {@link OnceFsException}.
- * Paths are absolute and separated by {@code /}. One client serves any number of threads.
+ * <p>A path is absolute and separated by {@code /}. It has at most 4,096 bytes in UTF-8 and 256
+ * components of at most 255 bytes each. It has no control characters and no empty, {@code .} or
+ * {@code ..} components.
+ *
+ * <p>Methods block and retry internally. Each request is limited by the {@linkplain
+ * OnceFsBuilder#requestTimeout request timeout}, and each append by the {@linkplain
+ * AppenderBuilder#deliveryTimeout delivery timeout}. Besides the exceptions that it lists, a method
+ * that contacts the cluster can throw:
+ *
+ * <ul>
+ *   <li>{@link InvalidArgument} if a path breaks the rules above;
+ *   <li>{@link NotADirectory} if an ancestor in a path is a file;
+ *   <li>{@link Unavailable} if the operation timed out and had no effect;
+ *   <li>{@link DeadlineExceeded} if a namespace change timed out and may have taken effect;
+ *   <li>{@link Interrupted} if the thread is interrupted;
+ *   <li>{@link ClientClosed} if the client is closed.
+ * </ul>
  */
 public final class OnceFs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OnceFs.class);
@@ -61,84 +76,135 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
-   * Connects.
+   * Creates a client with the default settings. No server is contacted before the first operation.
    *
-   * @param masters {@code host:port,host:port,...}
+   * @param masters the addresses of the masters as {@code host:port}, separated by commas or
+   *     spaces; the port defaults to 9640
+   * @throws IllegalArgumentException if an address is malformed
    */
   public static OnceFs connect(String masters) {
     return builder(masters).connect();
   }
 
-  /** Connects with other than the default settings. */
+  /**
+   * Returns a builder for a client with other settings.
+   *
+   * @param masters as for {@link #connect}
+   * @throws IllegalArgumentException if an address is malformed
+   */
   public static OnceFsBuilder builder(String masters) {
     return new OnceFsBuilder(masters);
   }
 
   /**
-   * Appends, exactly once, creating the file and its directories if they are missing. All calls of
-   * this client for one path share a writer. The path is looked up again every few seconds; what
-   * this client creates, moves, deletes or takes back there is noticed at once.
+   * Appends a record exactly once and waits until it is durable. Creates the file and its parent
+   * directories if they are missing.
    *
-   * @param bytes up to 8 MiB
+   * <p>All calls of this client for one path share an anonymous writer. If this client creates,
+   * renames, deletes or undeletes the path, the next call goes to the file that is there
+   * afterwards. Such changes by other clients are noticed when the path is looked up again, every 5
+   * seconds by default ({@code oncefs.client.append.rebind}).
+   *
+   * @param bytes the record; at most 8 MiB or the file's chunk size, whichever is smaller
+   * @throws LimitExceeded if the record is too large or the file has too many writers
+   * @throws IsADirectory if the path is a directory
+   * @throws OutcomeUnknown if the record may or may not be in the file; appending it again could
+   *     duplicate it
    */
   public AppendResult append(String path, byte[] bytes) throws OnceFsException {
     return shared.append(
         Objects.requireNonNull(path, "path"), Objects.requireNonNull(bytes, "bytes"));
   }
 
-  /** Appends as a writer of one's own. */
+  /**
+   * Returns a builder for an {@link Appender}, which offers named writers and asynchronous and
+   * conditional appends.
+   */
   public AppenderBuilder appender(String path) {
     return appenders.at(Objects.requireNonNull(path, "path"));
   }
 
   /**
-   * Creates an empty file, and the directories above it.
+   * Creates an empty file with the cluster's default settings, and any missing parent directories.
    *
-   * @throws AlreadyExists if there is something at the path
+   * @throws AlreadyExists if the path exists
    */
   public void create(String path) throws OnceFsException {
     create(path, FileSettings.DEFAULT);
   }
 
-  /** Creates an empty file that is kept in a way of its own. */
+  /**
+   * Creates an empty file with the given settings, and any missing parent directories.
+   *
+   * @throws AlreadyExists if the path exists
+   * @throws InvalidArgument if a setting is out of range
+   */
   public void create(String path, FileSettings settings) throws OnceFsException {
     Objects.requireNonNull(settings, "settings");
     shared.forgetAfter(() -> namespace.create(path, settings, true), path);
   }
 
-  /** Creates a directory, and those above it; one that exists is fine. */
+  /**
+   * Creates a directory and any missing parents. Does nothing if the directory exists.
+   *
+   * @throws AlreadyExists if the path is a file
+   */
   public void mkdirs(String path) throws OnceFsException {
     namespace.makeDirectories(path);
   }
 
-  /** What is in a directory, by name. */
+  /**
+   * Returns all entries of a directory, sorted by name. A large directory is fetched in pages, so
+   * the result is not an atomic snapshot.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws NotADirectory if the path is a file
+   */
   public List<FileInfo> list(String path) throws OnceFsException {
     List<FileInfo> entries = new ArrayList<>();
     forEachEntry(path, entries::add);
     return entries;
   }
 
-  /** Hands on what is in a directory, by name, for those with more than should be kept. */
+  /**
+   * Passes each entry of a directory to the visitor, sorted by name, on the calling thread. Unlike
+   * {@link #list(String)}, it keeps only one page in memory.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws NotADirectory if the path is a file
+   */
   public void forEachEntry(String path, Consumer<FileInfo> visitor) throws OnceFsException {
     listing.forEach(path, visitor);
   }
 
   /**
-   * A page of what is in a directory, by name.
+   * Returns one page of a directory's entries, sorted by name. An empty page marks the end.
    *
-   * @param startAfter the last name of the page before; empty for the first
-   * @param max at most so many, up to 1,000
+   * @param startAfter the last {@linkplain FileInfo#name name} of the previous page, or the empty
+   *     string for the first page
+   * @param max the largest number of entries to return, at least 1; values above 1,000 are treated
+   *     as 1,000
+   * @throws NotFound if the path does not exist
+   * @throws NotADirectory if the path is a file
    */
   public List<FileInfo> list(String path, String startAfter, int max) throws OnceFsException {
     return listing.page(path, startAfter, max);
   }
 
-  /** What is at a path, with its exact length. */
+  /**
+   * Returns the status of a file or directory, including the exact length of a file.
+   *
+   * @throws NotFound if the path does not exist
+   */
   public FileInfo stat(String path) throws OnceFsException {
     return namespace.stat(path);
   }
 
-  /** Whether there is something at a path. */
+  /**
+   * Returns whether a file or directory exists at the path.
+   *
+   * @throws NotADirectory if an ancestor in the path is a file
+   */
   public boolean exists(String path) throws OnceFsException {
     try {
       namespace.status(path);
@@ -149,49 +215,79 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
-   * The file's committed length: everything acknowledged before this call counts, whoever appended
-   * it.
+   * Returns the committed length of a file in bytes. It includes every append that was acknowledged
+   * to any client before this call.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
    */
   public long length(String path) throws OnceFsException {
     return namespace.length(path);
   }
 
-  /** Moves a file or directory; the target must not exist, its parent must. Appenders go on. */
+  /**
+   * Moves a file or directory atomically. Open appenders and readers continue with the moved file.
+   *
+   * @throws NotFound if {@code from} or the parent of {@code to} does not exist
+   * @throws AlreadyExists if {@code to} exists
+   * @throws InvalidArgument if {@code from} is the root directory, or a directory that contains
+   *     {@code to}
+   */
   public void rename(String from, String to) throws OnceFsException {
     shared.forgetAfter(() -> namespace.move(from, to, false), from, to);
   }
 
   /**
-   * Moves a file to where another one may be, which is deleted in the same step: whoever looks
-   * finds the one or the other there, never nothing.
+   * Moves a file atomically, replacing the file at {@code to} if there is one. The replaced file
+   * goes to the trash. Readers of {@code to} find either the old file or the new one. If {@code to}
+   * does not exist, this is the same as {@link #rename}.
    *
-   * @throws IsADirectory if the target is a directory
+   * @throws NotFound if {@code from} or the parent of {@code to} does not exist
+   * @throws IsADirectory if the paths differ, {@code to} exists, and either is a directory
    */
   public void replace(String from, String to) throws OnceFsException {
     shared.forgetAfter(() -> namespace.move(from, to, true), from, to);
   }
 
   /**
-   * Deletes a file or directory.
+   * Moves a file or a directory tree to the trash in one atomic step. {@link #undelete(String)} can
+   * restore it until it expires, after 24 hours by default.
    *
-   * @return how many files and directories went
+   * @param recursive whether to delete a directory that has entries
+   * @return the number of trash entries created, which is always 1; the files and directories
+   *     inside a deleted directory are not counted
+   * @throws NotFound if the path does not exist
+   * @throws DirectoryNotEmpty if the directory has entries and {@code recursive} is false
+   * @throws InvalidArgument if the path is the root directory
    */
   public long delete(String path, boolean recursive) throws OnceFsException {
     return shared.forgetAfter(() -> namespace.delete(path, recursive), path);
   }
 
-  /** Takes back the latest deletion of what was at a path; fails if something is there now. */
+  /**
+   * Restores the most recent deletion of a path to the same path. See {@link #undelete(String,
+   * String)}.
+   */
   public FileInfo undelete(String path) throws OnceFsException {
     return undelete(path, path);
   }
 
-  /** The same, to another place: it must not exist, its parent must. */
+  /**
+   * Restores the most recent deletion of a path from the trash.
+   *
+   * @param path the path that was deleted; an entry inside a deleted directory cannot be restored
+   *     on its own
+   * @param to where to restore it
+   * @return the restored entry; its length may be {@linkplain FileInfo#lengthExact inexact}
+   * @throws NotFound if {@code path} is not in the trash or the parent of {@code to} does not exist
+   * @throws AlreadyExists if {@code to} exists
+   */
   public FileInfo undelete(String path, String to) throws OnceFsException {
     FileStatus status = shared.forgetAfter(() -> namespace.undelete(path, to), to);
     return Listing.info(status, status.sealedLength(), !status.openTail());
   }
 
-  /** What was deleted and can be taken back, by path. */
+  /** Returns all entries of the trash, sorted by path. */
   public List<DeletedInfo> deleted() throws OnceFsException {
     List<DeletedInfo> deleted = new ArrayList<>();
     forEachDeleted("/", deleted::add);
@@ -199,72 +295,100 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
-   * Hands on what was deleted at a path or below it and can be taken back, by path, for those with
-   * more than should be kept.
+   * Passes each trash entry that was deleted at or below a path to the visitor, sorted by path, on
+   * the calling thread. It keeps only one page in memory.
    *
-   * @param path the root directory for all that was deleted
+   * @param path {@code "/"} for the whole trash
    */
   public void forEachDeleted(String path, Consumer<DeletedInfo> visitor) throws OnceFsException {
     trash.forEach(path, visitor);
   }
 
   /**
-   * Gives up now what was deleted at a path or below it, so that its space comes back; it cannot be
-   * taken back any more, nor read on by who has it open. If this fails, some of it may have gone.
+   * Permanently removes the trash entries that were deleted at or below a path. Their space is
+   * reclaimed in the background, and open readers of those files may fail with {@link NotFound}. If
+   * this method fails, some entries may already have been removed.
    *
-   * @param path the root directory for all that was deleted
-   * @return how many deletions could be taken back until then
+   * @param path {@code "/"} for the whole trash
+   * @return the number of entries removed; a directory tree counts as one
    */
   public long emptyTrash(String path) throws OnceFsException {
     return trash.empty(path);
   }
 
-  /** Sets the modification time to now, by the leading master's clock; creates no file. */
+  /**
+   * Sets the modification time of a file or directory to the leading master's current time.
+   *
+   * @throws NotFound if the path does not exist; no file is created
+   */
   public void touch(String path) throws OnceFsException {
     namespace.touch(path);
   }
 
-  /** The writers of a file, for operators. */
+  /**
+   * Returns a handle for listing, fencing and removing the writers of a file.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
   public FileWriters writers(String path) throws OnceFsException {
     return new FileWriters(session, namespace.file(path).file());
   }
 
   /**
-   * Reads a file from its start to the length it has now. If it is replaced or deleted meanwhile,
-   * it is the old file that is read, to its end, as long as that lies in the trash: for a day,
-   * unless the masters are set otherwise. After that a read may throw {@link NotFound}. Until it is
-   * closed, read to its end, or garbage, it keeps what it read ahead, and others may read ahead
-   * less.
+   * Opens a stream over a file, from its start to its current length.
+   *
+   * <p>If the file is deleted or replaced, the stream keeps reading the old file while that is in
+   * the trash. After that a read may throw {@link NotFound}. A read can also throw {@link
+   * Unavailable}, {@link Corrupt} or {@link RolledBack}.
+   *
+   * <p>The stream's read-ahead buffer counts against a budget that all readers of this client
+   * share. It is released when the stream is closed, read to its end or garbage-collected.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
    */
   public InputStream open(String path) throws OnceFsException {
     return readers.stream(path);
   }
 
   /**
-   * Reads a file at any position; {@code size()} is its committed length at that moment. One that
-   * is replaced or deleted meanwhile is read on as with {@link #open}.
+   * Opens a file for random access. A file that is deleted or replaced stays readable as described
+   * for {@link #open}.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
    */
   public ReadChannel channel(String path) throws OnceFsException {
     return readers.channel(path);
   }
 
   /**
-   * Follows a file: reads every byte from an offset on, once and in order, and waits for more at
-   * the end. It never ends by itself; closing it, from any thread, ends a read that waits. What
-   * moves the file moves the reader with it; once the file was replaced or deleted, what it had is
-   * read to its end, and then a read throws {@link NotFound}. After an exception that {@link
-   * OnceFsException#isRetriable can be retried} the next read goes on at the same byte.
+   * Opens a stream that follows a file. It returns every byte from an offset on, once and in order,
+   * and blocks at the end of the file until more is appended. It never returns end-of-stream.
+   * Closing it from any thread ends a blocked read with {@link ClientClosed}.
    *
-   * @param from at most the file's length. Who looks into the file to find it opens a {@link
-   *     #channel} and {@linkplain ReadChannel#tail follows that}: the path may lead to another file
-   *     by then
-   * @throws InvalidArgument if the file is not that long
+   * <p>The stream follows the file across renames. If the file is deleted or replaced, the stream
+   * returns the remaining bytes and then throws {@link NotFound}. After a {@linkplain
+   * OnceFsException#isRetriable retriable} exception, the next read continues at the same byte.
+   *
+   * <p>To choose the offset by reading the file, open a {@link #channel} and call {@link
+   * ReadChannel#tail}. That guarantees that both refer to the same file.
+   *
+   * @param from the offset of the first byte, from 0 to the file's length
+   * @throws InvalidArgument if {@code from} is out of range
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
    */
   public InputStream tail(String path, long from) throws OnceFsException {
     return readers.tail(path, from);
   }
 
-  /** Ends what is under way and leaves the cluster. Idempotent. */
+  /**
+   * Closes the client, its appenders and its connections. Pending appends are not flushed: they
+   * fail with {@link OutcomeUnknown} if they were sent, and otherwise with {@link ClientClosed}.
+   * Waits up to 2 seconds for the servers to be notified. Closing again has no effect.
+   */
   @Override
   public void close() {
     CompletableFuture<Void> ended = session.end();

@@ -11,7 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** Says how to talk to a cluster, then connects. What is not said comes from reference.conf. */
+/**
+ * Configures and creates a {@link OnceFs} client. A setting that is not made here comes from the
+ * keys under {@code oncefs.client}: system properties first, then {@code application.conf}, then
+ * the defaults. A builder is not thread-safe.
+ */
 public final class OnceFsBuilder {
   private final List<String> masters;
   private ClientConfig config = ClientConfig.load();
@@ -25,41 +29,52 @@ public final class OnceFsBuilder {
   }
 
   /**
-   * Overall deadline of everything but appends, retries included. At most 10 minutes: so long the
-   * masters surely know a change that is repeated.
+   * Sets the deadline of each request other than an append, including its retries. For a long read
+   * or listing it applies to each piece. The default is 30 seconds.
+   *
+   * @throws IllegalArgumentException if the timeout is not positive or exceeds 10 minutes
    */
   public OnceFsBuilder requestTimeout(Duration timeout) {
     config = config.withRequestTimeout(timeout);
     return this;
   }
 
-  /** What appenders begin with; see {@link AppenderBuilder#deliveryTimeout}. */
+  /**
+   * Sets the default for {@link AppenderBuilder#deliveryTimeout}. It also applies to {@link
+   * OnceFs#append}.
+   */
   public OnceFsBuilder deliveryTimeout(Duration timeout) {
     config = config.withAppender(config.appender().withDeliveryTimeout(timeout));
     return this;
   }
 
-  /** What appenders begin with; see {@link AppenderBuilder#maxUnacked}. */
+  /**
+   * Sets the default for {@link AppenderBuilder#maxUnacked}. It also applies to {@link
+   * OnceFs#append}.
+   */
   public OnceFsBuilder maxUnacked(long bytes) {
     config = config.withAppender(config.appender().withMaxUnacked(bytes));
     return this;
   }
 
-  /** What appenders begin with; see {@link AppenderBuilder#maxBlock}. */
+  /**
+   * Sets the default for {@link AppenderBuilder#maxBlock}. It also applies to {@link
+   * OnceFs#append}.
+   */
   public OnceFsBuilder maxBlock(Duration duration) {
     config = config.withAppender(config.appender().withMaxBlock(duration));
     return this;
   }
 
-  /** Hears of what the client goes through. */
+  /** Sets the listener for client events. The default is {@link ClientEvents#NONE}. */
   public OnceFsBuilder events(ClientEvents listener) {
     this.events = Objects.requireNonNull(listener, "listener");
     return this;
   }
 
   /**
-   * Starts the client. Nobody is asked yet: a cluster that cannot be reached shows in the first
-   * call.
+   * Creates the client, which the caller must close. No server is contacted yet, so an unreachable
+   * cluster is reported by the first operation.
    */
   public OnceFs connect() {
     BrokenClient broken = new BrokenClient();

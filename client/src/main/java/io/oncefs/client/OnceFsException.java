@@ -3,17 +3,22 @@ package io.oncefs.client;
 import java.io.IOException;
 
 /**
- * Something was not done. The subclasses say what; the message says what to do next. Retries have
- * been made already, inside the client: wrapping it in more of them is never needed.
+ * The base class of the client's failures. The subclass identifies the cause. The client has
+ * already retried transient errors until its timeout when it throws one of these.
  */
 public class OnceFsException extends IOException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public OnceFsException(String message) {
     super(message);
   }
 
-  /** Whether the same call may succeed later without anything else being changed. */
+  /**
+   * Returns whether the operation had no effect and can succeed if it is repeated later. This is
+   * true for {@link Unavailable} and {@link AppenderStopped}. An appender that has stopped must be
+   * reopened first.
+   */
   public boolean isRetriable() {
     return false;
   }

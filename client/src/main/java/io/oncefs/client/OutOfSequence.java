@@ -1,17 +1,21 @@
 package io.oncefs.client;
 
-/** The sequence was never recorded, and the writer is past it. Not written. */
+/**
+ * Thrown when a sequence was never recorded and the writer is already past it. The record was not
+ * written.
+ */
 public final class OutOfSequence extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
   private final long lastSequence;
 
+  /** Creates the exception with a message and the value of {@link #lastSequence()}. */
   public OutOfSequence(String message, long lastSequence) {
     super(message);
     this.lastSequence = lastSequence;
   }
 
-  /** The last one recorded: go on after it. */
+  /** Returns the writer's highest recorded sequence. Continue with a higher one. */
   public long lastSequence() {
     return lastSequence;
   }

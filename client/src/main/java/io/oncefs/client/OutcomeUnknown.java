@@ -1,8 +1,8 @@
 package io.oncefs.client;
 
 /**
- * The append may or may not be in the file, and it could not be found out in time. A named writer
- * can ask with {@link Appender#resolve}.
+ * Thrown when the client could not determine whether a record was written. Appending it again under
+ * another sequence could duplicate it. A named writer can find out with {@link Appender#resolve}.
  */
 public final class OutcomeUnknown extends OnceFsException {
   private static final long serialVersionUID = 1L;
@@ -10,18 +10,19 @@ public final class OutcomeUnknown extends OnceFsException {
   private final String writer;
   private final long sequence;
 
+  /** Creates the exception with a message and the record's writer and sequence. */
   public OutcomeUnknown(String message, String writer, long sequence) {
     super(message);
     this.writer = writer;
     this.sequence = sequence;
   }
 
-  /** The writer's name, or its random id. */
+  /** Returns the writer's name, or the random id of an anonymous writer. */
   public String writer() {
     return writer;
   }
 
-  /** The append's sequence. */
+  /** Returns the record's sequence. */
   public long sequence() {
     return sequence;
   }

@@ -1,17 +1,21 @@
 package io.oncefs.client;
 
-/** The file had another length than asked for. Not written, and every retry hears the same. */
+/**
+ * Thrown when an {@link AppendCondition} does not hold. The record was not written, its sequence is
+ * used up, and the appender continues.
+ */
 public final class PreconditionFailed extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
   private final long length;
 
+  /** Creates the exception with a message and the value of {@link #length()}. */
   public PreconditionFailed(String message, long length) {
     super(message);
     this.length = length;
   }
 
-  /** The file's length then. */
+  /** Returns the file's length in bytes when the condition was checked. */
   public long length() {
     return length;
   }

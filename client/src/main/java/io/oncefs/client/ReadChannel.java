@@ -9,7 +9,11 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.SeekableByteChannel;
 
-/** A file at any position; it stays the same file, whatever its path leads to by now. */
+/**
+ * A read-only, seekable channel over one file. It stays bound to that file when the path is renamed
+ * or replaced, and it sees data that is appended after it was opened. It is thread-safe, but reads
+ * run one at a time.
+ */
 public final class ReadChannel implements SeekableByteChannel {
   private static final int READ_BYTES_MAX = 8 << 20;
 
@@ -37,6 +41,16 @@ public final class ReadChannel implements SeekableByteChannel {
     this.readAheadBytes = readAheadBytes;
   }
 
+  /**
+   * Reads up to 8 MiB at the current position and advances the position.
+   *
+   * @return the number of bytes read; 0 if the buffer is full; -1 at or beyond the current end of
+   *     the file
+   * @throws Unavailable if no replica answered in time
+   * @throws Corrupt if no replica has intact data
+   * @throws NotFound if the file was deleted and has left the trash
+   * @throws RolledBack if a metadata restore removed data that this channel had seen
+   */
   @Override
   public synchronized int read(ByteBuffer target) throws ClosedChannelException, OnceFsException {
     checkOpen();
@@ -58,7 +72,7 @@ public final class ReadChannel implements SeekableByteChannel {
     return count;
   }
 
-  /** The committed length at some instant during this call. */
+  /** Returns the file's committed length in bytes at some instant during this call. */
   @Override
   public synchronized long size() throws ClosedChannelException, OnceFsException {
     checkOpen();
@@ -67,9 +81,11 @@ public final class ReadChannel implements SeekableByteChannel {
   }
 
   /**
-   * Follows this file from an offset on, as {@link OnceFs#tail} does; to be closed by itself.
+   * Opens a stream that follows this file, as {@link OnceFs#tail} does. The stream is independent
+   * of the channel and must be closed separately.
    *
-   * @throws InvalidArgument if the file is not that long
+   * @param from the offset of the first byte, from 0 to the file's length
+   * @throws InvalidArgument if {@code from} is out of range
    */
   public synchronized InputStream tail(long from) throws OnceFsException {
     if (from > knownLength) {
@@ -82,12 +98,18 @@ public final class ReadChannel implements SeekableByteChannel {
     return new TailStream(Exceptions.await(session.follow(file.file(), from, readAheadBytes)));
   }
 
+  /** Returns the offset of the next byte to be read. */
   @Override
   public synchronized long position() throws ClosedChannelException {
     checkOpen();
     return position;
   }
 
+  /**
+   * Sets the offset of the next byte to be read. It may be beyond the end of the file.
+   *
+   * @throws IllegalArgumentException if it is negative
+   */
   @Override
   public synchronized SeekableByteChannel position(long newPosition) throws ClosedChannelException {
     checkOpen();
@@ -98,11 +120,13 @@ public final class ReadChannel implements SeekableByteChannel {
     return this;
   }
 
+  /** Always throws {@link NonWritableChannelException}. */
   @Override
   public int write(ByteBuffer source) {
     throw new NonWritableChannelException();
   }
 
+  /** Always throws {@link NonWritableChannelException}. */
   @Override
   public SeekableByteChannel truncate(long size) {
     throw new NonWritableChannelException();
@@ -113,6 +137,7 @@ public final class ReadChannel implements SeekableByteChannel {
     return !closed;
   }
 
+  /** Closes the channel. A read in progress is not interrupted. */
   @Override
   public void close() {
     closed = true;

@@ -1,10 +1,15 @@
 package io.oncefs.client;
 
-/** What became of an append, for good. */
+/** The final outcome of an append, as determined by {@link Appender#resolve}. */
 public sealed interface Resolution {
-  /** It is in the file. */
+  /**
+   * The record is in the file.
+   *
+   * @param offset the file offset of its first byte
+   * @param length its length in bytes
+   */
   record Committed(long offset, int length) implements Resolution {}
 
-  /** It is not, and no attempt made so far will ever put it there. */
+  /** The record is not in the file, and no attempt made so far can put it there. */
   record Never() implements Resolution {}
 }

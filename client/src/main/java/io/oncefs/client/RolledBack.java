@@ -1,13 +1,14 @@
 package io.oncefs.client;
 
 /**
- * The masters were restored from an earlier state, in which the file had less than this reader knew
- * of it. Other bytes may be there now, so it does not go on; who opens the file again reads what it
- * has now.
+ * Thrown when the masters were restored to an earlier state in which the file is shorter than this
+ * reader has seen it. The same offsets may now hold different bytes, so the reader cannot continue.
+ * Open the file again.
  */
 public final class RolledBack extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public RolledBack(String message) {
     super(message);
   }

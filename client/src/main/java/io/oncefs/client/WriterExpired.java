@@ -1,9 +1,13 @@
 package io.oncefs.client;
 
-/** The file does not know the writer any more. Not written. */
+/**
+ * Thrown when the file no longer accepts a writer: its name was {@linkplain FileWriters#remove
+ * removed}, or it is anonymous and was closed or idle for too long. The record was not written.
+ */
 public final class WriterExpired extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates the exception with a message. */
   public WriterExpired(String message) {
     super(message);
   }

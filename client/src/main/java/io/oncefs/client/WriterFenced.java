@@ -1,17 +1,21 @@
 package io.oncefs.client;
 
-/** A newer incarnation of the writer has taken over. Not written. */
+/**
+ * Thrown when the writer's name was opened by another appender or {@linkplain FileWriters#fence
+ * fenced}. The record was not written.
+ */
 public final class WriterFenced extends OnceFsException {
   private static final long serialVersionUID = 1L;
 
   private final long epoch;
 
+  /** Creates the exception with a message and the value of {@link #epoch()}. */
   public WriterFenced(String message, long epoch) {
     super(message);
     this.epoch = epoch;
   }
 
-  /** The epoch of who took over. */
+  /** Returns the newer epoch that fenced this appender. */
   public long epoch() {
     return epoch;
   }

@@ -1,23 +1,26 @@
 package io.oncefs.client;
 
 /**
- * What a file remembers of one of its writers.
+ * The state that a file keeps for one of its writers.
  *
- * @param writer its name, or its random id
- * @param epoch how often the file's named writers had been opened when this one was opened last; 0
- *     without a name
- * @param lastSequence the highest one on record; 0 if none
- * @param idleMillis how long, at least, nothing of it has been recorded
+ * @param writer the writer's name, or the random id of an anonymous writer
+ * @param named whether the writer has a name
+ * @param state whether the writer can still append
+ * @param epoch the writer's current epoch, taken from a counter that all named writers of the file
+ *     share; 0 for an anonymous writer
+ * @param lastSequence the highest recorded sequence, or 0 if there is none
+ * @param idleMillis a lower bound on the milliseconds since anything was recorded for the writer
  */
 public record WriterInfo(
     String writer, boolean named, State state, long epoch, long lastSequence, long idleMillis) {
 
-  /** What becomes of it. */
+  /** Whether a writer can still append. */
   public enum State {
+    /** The writer can append. This does not imply that an appender is open. */
     ACTIVE,
-    /** It has no name and has said goodbye; it is forgotten an hour later. */
+    /** An anonymous writer that was closed. The file forgets it after about an hour. */
     CLOSED,
-    /** It was removed: whoever opens the file under its name gets {@link WriterExpired}. */
+    /** A named writer that was removed. Opening it throws {@link WriterExpired}. */
     REMOVED
   }
 }

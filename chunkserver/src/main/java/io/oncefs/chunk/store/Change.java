@@ -7,54 +7,81 @@ import io.oncefs.protocol.FirstBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a {@link WriteUnit}; {@link ReplicaTransitions} says what it needs and what it makes.
+ * One step of a {@link WriteUnit}. {@link ReplicaTransitions} defines the precondition and the
+ * result of each kind.
  */
 public sealed interface Change {
 
-  /** A new open replica with its batch 0. The chunk must be unknown here. */
+  /**
+   * Creates an open replica. The store must not have a replica of the chunk.
+   *
+   * @param first batch 0
+   * @param after the position after batch 0
+   */
   record Create(FirstBatch first, Position after) implements Change {}
 
   /**
-   * A copy of a sealed chunk begins with its batch 0. The chunk must be unknown here, or a fence
-   * without a description. Batches follow by {@link Append}; the copy counts for nothing until it
-   * is sealed.
+   * Starts a copy of a sealed chunk. The chunk must be unknown to the store, or fenced without a
+   * description. {@link Append} adds the remaining batches, and the copy is not served until it is
+   * sealed.
+   *
+   * @param first batch 0
+   * @param after the position after batch 0
    */
   record BeginCopy(FirstBatch first, Position after) implements Change {}
 
   /**
-   * One more batch on an open replica, or on a copy that is being made.
+   * Adds a batch to an open replica or to a copy in progress.
    *
-   * @param before must be where the replica stands
-   * @param committed what is known to be committed, at most {@code after.lsn()}; the largest one
-   *     ever given is stored
+   * @param chunk the chunk
+   * @param before the replica's current position
+   * @param batch at most 4,096 records and 8 MiB of payload
+   * @param after the position after the batch; at most 2<sup>20</sup> batches and 1 GiB
+   * @param committed the number of batches known to be committed, from 0 to {@code after.lsn()};
+   *     the store keeps the largest value it was given
    */
   record Append(ChunkId chunk, Position before, Batch batch, Position after, long committed)
       implements Change {}
 
   /**
-   * An open replica accepts nothing more; an unknown chunk becomes fenced at {@link Position#ZERO}.
+   * Stops an open replica from accepting batches. A fenced replica may be fenced again, and an
+   * unknown chunk becomes fenced at {@link Position#ZERO}.
+   *
+   * @param chunk the chunk
+   * @param committed the number of batches known to be committed, at most as many as the replica
+   *     holds; the store keeps the largest value it was given
    */
   record Fence(ChunkId chunk, long committed) implements Change {}
 
   /**
-   * Cuts everything at or above {@code at} and makes the replica sealed there. It must hold at
-   * least {@code at.lsn()} batches with this digest; at {@link Position#ZERO} nothing but the state
-   * and the description is left. All it keeps is committed. Sealing again at the same position
-   * changes nothing. A copy must stand at exactly {@code at}.
+   * Seals a replica and discards the batches from {@code at.lsn()} on. All remaining batches count
+   * as committed. Sealing again at the same position has no effect.
+   *
+   * @param chunk the chunk
+   * @param at a position of the replica, with matching length and digest. A copy must end exactly
+   *     there. At {@link Position#ZERO} only the state and the description remain, and an unknown
+   *     chunk can be sealed only there.
    */
   record Seal(ChunkId chunk, Position at) implements Change {}
 
-  /** Removes all trace of a replica, readable or not. Its space comes back in time. */
+  /**
+   * Removes a replica, even an unreadable one. Has no effect on an unknown chunk. The space may be
+   * reclaimed later.
+   *
+   * @param chunk the chunk
+   */
   record Drop(ChunkId chunk) implements Change {}
 
   /**
-   * Raises {@link ChunkStore#floor}; replicas without a description below it (fences of chunks that
-   * never arrived) may be forgotten. A floor that is no higher changes nothing; one with very many
-   * of them below it is raised past the first of them only.
+   * Raises {@link ChunkStore#floor} and removes the replicas below it that have no description. A
+   * value that is not higher has no effect. To bound the work of one commit, the floor rises only
+   * part of the way if more than 16,384 replicas would be removed.
+   *
+   * @param floor a chunk id
    */
   record RaiseFloor(long floor) implements Change {}
 
-  /** The chunk that a change is about; null if it is about the store. */
+  /** Returns the chunk that a change names, or null for {@link RaiseFloor}. */
   static @Nullable ChunkId chunkOf(Change change) {
     if (change instanceof Append append) {
       return append.chunk();

@@ -17,58 +17,75 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of one chunkserver on one disk.
+ * Stores the replicas of one chunkserver on one disk.
  *
- * <p>What a caller may rely on:
+ * <p>An implementation guarantees:
  *
  * <ul>
- *   <li>{@link #commit} is atomic and durable: when it returns, the whole unit survives a crash of
- *       the process or the machine; if the process ends before, either all of it survives or
- *       nothing.
- *   <li>Reads see exactly the committed units, at once, from any thread.
- *   <li>Bytes read are the bytes written, or the read fails: with {@link StoreDamaged} if they are
- *       lost here, with {@link ReadFailed} if nothing is known about them.
- *   <li>Opening raises {@link #generation} durably: no two openings of a store share one. Those of
- *       a store and of a copy of it may; they differ in {@link #startId}.
+ *   <li>{@link #commit} is atomic and durable. Once it returns, the whole unit survives a crash of
+ *       the process or the machine. After an earlier crash, the unit is present completely or not
+ *       at all.
+ *   <li>Reads on any thread see exactly the committed units, as soon as they are committed.
+ *   <li>A read returns the bytes that were written, or throws. {@link StoreDamaged} means that the
+ *       stored data is lost, and {@link ReadFailed} that its state is unknown.
+ *   <li>Each opening durably raises the {@link #generation}. A store and a copy of its directory
+ *       can reach the same generation, but differ in {@link #startId}.
  * </ul>
  *
- * <p>What a caller must do: commit the changes of one chunk from one thread at a time and in order
- * (units of different chunks may be committed concurrently); hold every change to what {@link
- * Change} says of it; stop the process when {@link StoreFailed} is thrown; close the store last.
+ * <p>The caller must:
+ *
+ * <ul>
+ *   <li>commit the changes of one chunk in order, from one thread at a time; units of different
+ *       chunks may be committed concurrently;
+ *   <li>meet the preconditions of each {@link Change};
+ *   <li>stop the process after {@link StoreFailed};
+ *   <li>close the store only after all other calls have returned.
+ * </ul>
  */
 public interface ChunkStore extends AutoCloseable {
+  /** Returns the id that the store was formatted with. */
   StoreId store();
 
+  /** Returns the cluster that the store was formatted for. */
   ClusterId cluster();
 
+  /** Returns the number of this opening, which is higher than that of every earlier one. */
   Generation generation();
 
-  /** Random bits of this opening. */
+  /** Returns an id that distinguishes this opening from an opening of a copy of the store. */
   Id128 startId();
 
-  /** What was there when it was opened; asking costs nothing. */
+  /** Returns a summary of the replicas at the time of opening. Does no I/O. */
   Opening opening();
 
   /**
    * Applies all changes of the unit, atomically and durably.
    *
-   * @throws StoreFull before anything was written; the space reserved for fences and seals is not
-   *     counted as free, so that units of only these still succeed
-   * @throws StoreFailed if it is not known whether the unit was written
+   * @throws StoreFull if there is no space; nothing was written. A unit that does not {@linkplain
+   *     WriteUnit#needsSpace need space} may use the reserve.
+   * @throws StoreFailed if it is unknown whether the unit was written
+   * @throws io.oncefs.common.InvariantBroken if a change violates its precondition; nothing was
+   *     written
    */
   void commit(WriteUnit unit) throws StoreFull, StoreFailed;
 
-  /** The replica as committed, or null if this store never heard of the chunk or dropped it. */
+  /** Returns the state of a replica, or null if the store has none for the chunk. */
   @Nullable StoredReplica replica(ChunkId chunk) throws ReadFailed, StoreDamaged;
 
-  /** All replicas, by ascending chunk id, each as of some moment of the call. */
+  /**
+   * Visits all replicas in ascending order of chunk id. Each state was current at some moment
+   * during the call.
+   */
   void forEachReplica(Consumer<StoredReplica> visitor) throws ReadFailed, StoreDamaged;
 
   /**
-   * The first replicas from this chunk on, by ascending chunk id, at most so many; none if there
-   * are no more. They end before one that cannot be read.
+   * Returns a page of replicas in ascending order of chunk id. The page ends early before an
+   * unreadable replica, and is empty if there are no more. The default implementation scans with
+   * {@link #forEachReplica} and fails whenever that does.
    *
-   * @throws StoreDamaged if that is the first one, and says which it is if that is known
+   * @param from the lowest chunk id to include
+   * @param max the largest number of replicas to return
+   * @throws StoreDamaged if the first replica is unreadable; it names the chunk if that is known
    */
   default List<StoredReplica> replicas(ChunkId from, int max) throws ReadFailed, StoreDamaged {
     List<StoredReplica> page = new ArrayList<>();
@@ -81,105 +98,128 @@ public interface ChunkStore extends AutoCloseable {
     return page;
   }
 
-  /** Batch 0 of a chunk, or null if it has none. */
+  /** Returns batch 0 of a chunk, or null if the store does not hold it. */
   @Nullable FirstBatch firstBatch(ChunkId chunk) throws ReadFailed, StoreDamaged;
 
   /**
-   * The position right before LSN {@code lsn}, or null if the chunk holds fewer than {@code lsn}
-   * batches.
+   * Returns the position just before a batch.
+   *
+   * @param lsn at least 0; the number of batches held gives the end of the replica
+   * @return null if the chunk is unknown or has fewer than {@code lsn} batches
    */
   @Nullable Position positionAt(ChunkId chunk, long lsn) throws ReadFailed, StoreDamaged;
 
   /**
-   * Visits the records of the batches from {@code fromLsn} (at least 1) to below {@code toLsn}, in
-   * order, without their bytes, until the visitor says stop.
+   * Visits the record metadata of a range of batches in order, without their payload. Stops early
+   * at the end of the replica or when the visitor returns false.
+   *
+   * @param fromLsn the first batch, at least 1
+   * @param toLsn the end of the range, exclusive
    */
   void records(ChunkId chunk, long fromLsn, long toLsn, RecordVisitor visitor)
       throws ReadFailed, StoreDamaged;
 
   /**
-   * Reads bytes of a chunk. If the replica was cut below {@code limit} or dropped meanwhile there
-   * is nothing to return and the slice is empty.
+   * Reads payload bytes of a chunk.
    *
-   * @param offset in the chunk, at most {@code limit}
-   * @param limit nothing at or above this offset is returned; at most the prepared length
-   * @param max bytes, at most {@link io.oncefs.common.Limits#READ_BYTES_MAX}
-   * @return at least one byte if the replica still reaches {@code limit}, unless {@code offset ==
-   *     limit}; maybe fewer than asked
+   * @param offset the offset within the chunk, from 0 to {@code limit}
+   * @param limit the exclusive end of the readable range, at most the prepared length
+   * @param max the largest number of bytes to return, from 1 to {@link
+   *     io.oncefs.common.Limits#READ_BYTES_MAX} (4 MiB)
+   * @return at least one byte, but possibly fewer than requested; empty if {@code offset == limit},
+   *     or if the replica has been dropped or truncated below {@code limit}
    */
   Slice read(ChunkId chunk, long offset, long limit, int max) throws ReadFailed, StoreDamaged;
 
   /**
-   * The same bytes where they lie, if the first ones are together in a file: for whoever can send
-   * them from there. Null if they are not, or are seen to be damaged: {@link #read} them then.
+   * Returns a file region with the first bytes of the range, for a zero-copy transfer. The caller
+   * must close it. The arguments are those of {@link #read}.
+   *
+   * @return null if the bytes are not contiguous in a file or are found to be damaged; use {@link
+   *     #read} then. The default implementation always returns null.
    */
   default @Nullable FileRun lend(ChunkId chunk, long offset, long limit, int max) {
     return null;
   }
 
-  /** Chunk ids below this are never created open here any more; 0 lets all pass. */
+  /**
+   * Returns the chunk id below which the chunkserver must not create open replicas. It is 0 until
+   * {@link Change.RaiseFloor} raises it.
+   */
   long floor();
 
-  /** To be asked every few seconds: the store also tends what it keeps free of the disk then. */
+  /**
+   * Returns the current space usage. Call it every few seconds, because the store may also maintain
+   * its reserve during the call.
+   */
   Usage usage() throws StoreFailed;
 
   /**
-   * Brings back the space of what was cut and dropped since the last call. May take long, and slows
-   * others down while it runs; safe at any time. Without it the space comes back too, but only with
-   * the work that later writes cause.
+   * Reclaims the space of truncated and dropped replicas. It is safe to call at any time, but may
+   * take long and slow down other calls. Without it, the space is reclaimed only as a side effect
+   * of later writes. The default implementation does nothing.
    *
-   * @return whether some of it is left: this store takes so much at once, and none while the disk
-   *     has no room for what that needs
+   * @return whether work remains, because one call does a bounded amount or the disk lacks the
+   *     space to do it
    */
   default boolean reclaim() throws StoreFailed {
     return false;
   }
 
   /**
-   * Numbers for whoever watches this store, by a name that ends in the unit; at once, also while
-   * the disk does not answer. Which ones there are differs between kinds of stores.
+   * Returns metrics of this store, with names that end in their unit. Does not block, even if the
+   * disk hangs. The names depend on the implementation, and the default implementation returns
+   * none.
    */
   default Map<String, Double> statistics() {
     return Map.of();
   }
 
   /**
-   * Sees to it, durably, that the store is never opened again; who tries hears why. This opening
-   * goes on until it is closed.
+   * Durably marks the store so that it can never be opened again. This instance stays usable until
+   * it is closed.
    *
-   * @throws StoreFailed if that could not be noted
+   * @param why the reason, which later attempts to open the store report
+   * @throws StoreFailed if the mark could not be written
    */
   void retire(String why) throws StoreFailed;
 
+  /** Releases the store's resources, so that it can be opened again. */
   @Override
   void close();
 
-  /** Sees one batch's records; {@code before} is the position right before it. */
+  /** Receives batches from {@link ChunkStore#records}. */
   interface RecordVisitor {
-    /** Returns whether to go on. */
+    /**
+     * Receives the records of one batch.
+     *
+     * @param before the position just before the batch
+     * @return whether to continue with the next batch
+     */
     boolean batch(Position before, List<IdempotencyRecord> records);
   }
 
   /**
-   * What an opening finds. A store looks at all its replicas once then, and nobody else need.
+   * A summary of the replicas at the time of opening, which saves the caller a scan.
    *
-   * @param replicas that are more than the fence of an unknown chunk
-   * @param highestChunk the largest id of these, 0 if there are none; a fence may name any id
-   * @param unsealed the replicas that are not sealed, by ascending chunk id
+   * @param replicas the number of replicas that have a description
+   * @param highestChunk the highest chunk id among those, or 0 if there are none
+   * @param unsealed all replicas that are not sealed, in ascending order of chunk id
    */
   record Opening(long replicas, long highestChunk, List<ChunkId> unsealed) {
+    /** Copies the list. */
     public Opening {
       unsealed = List.copyOf(unsealed);
     }
   }
 
   /**
-   * How full it is.
+   * The space usage of a store.
    *
-   * @param capacityBytes of the disk, or what this store may take of it
-   * @param freeBytes what new data may still take; the reserve is not part of it
-   * @param usedBytes what its replicas take
-   * @param chunks replicas that are more than the fence of an unknown chunk
+   * @param capacityBytes the size of the disk, or the configured capacity if that is smaller
+   * @param freeBytes the space available for new data, excluding the reserve
+   * @param usedBytes the space that the replicas take
+   * @param chunks the number of replicas that have a description
    */
   record Usage(long capacityBytes, long freeBytes, long usedBytes, long chunks) {}
 }

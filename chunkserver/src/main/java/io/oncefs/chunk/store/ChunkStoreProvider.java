@@ -4,14 +4,19 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.StoreId;
 import java.nio.file.Path;
 
-/** A kind of store, found by {@link java.util.ServiceLoader}. */
+/**
+ * Formats and opens the stores of one storage engine. Providers are found with {@link
+ * java.util.ServiceLoader}.
+ */
 public interface ChunkStoreProvider {
-  /** What the configuration calls it, such as {@code rocksdb}. */
+  /** Returns the name that selects this engine in the configuration, such as {@code rocksdb}. */
   String name();
 
   /**
-   * Makes an empty store.
+   * Creates an empty store with the given identity.
    *
+   * @param directory a missing or {@linkplain io.oncefs.common.DataDirectory#isEmpty empty}
+   *     directory; it may be a mount point, a relative path or a symbolic link
    * @throws StoreUnusable if the directory is not empty or cannot be written
    */
   void format(Path directory, ClusterId cluster, StoreId store) throws StoreUnusable;
@@ -19,8 +24,8 @@ public interface ChunkStoreProvider {
   /**
    * Opens a store and raises its generation.
    *
-   * @throws StoreUnusable if it was never formatted, is in use, of an unknown version, damaged, or
-   *     {@linkplain ChunkStore#retire retired}
+   * @throws StoreUnusable if the store is unformatted, in use, of an unsupported version, damaged
+   *     or {@linkplain ChunkStore#retire retired}, or if its disk is too full to start
    */
   ChunkStore open(Path directory, StoreSettings settings) throws StoreUnusable;
 }

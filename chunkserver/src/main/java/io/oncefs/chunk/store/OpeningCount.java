@@ -7,12 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Takes down what {@link Opening} says, from each replica by ascending chunk id. */
+/** Builds an {@link Opening} from a store's replicas. Not thread-safe. */
 public final class OpeningCount implements Consumer<StoredReplica> {
   private final List<ChunkId> unsealed = new ArrayList<>();
   private long replicas;
   private long highestChunk;
 
+  /** Counts a replica. Replicas must be passed in ascending order of chunk id. */
   @Override
   public void accept(StoredReplica each) {
     if (each.description() != null) {
@@ -24,6 +25,7 @@ public final class OpeningCount implements Consumer<StoredReplica> {
     }
   }
 
+  /** Returns the summary of the replicas counted so far. */
   public Opening done() {
     return new Opening(replicas, highestChunk, unsealed);
   }

@@ -13,8 +13,9 @@ import io.oncefs.protocol.IdempotencyRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every {@link Change} makes of a replica's state, and what must hold before; one table for
- * all stores. A precondition that does not hold is a defect of the caller and breaks an invariant.
+ * Computes the state of a replica after a {@link Change}, for all store implementations. In each
+ * method {@code now} is the current state, or null for an unknown chunk. A violated precondition is
+ * a bug in the caller and throws {@link InvariantBroken}.
  *
  * <pre>
  *             unknown      OPEN      FENCED      COPYING      SEALED
@@ -22,16 +23,17 @@ import org.jspecify.annotations.Nullable;
  * BeginCopy   COPYING(1)   -         COPYING(1)+ -            -
  * Append      -            OPEN(+1)  -           COPYING(+1)  -
  * Fence       FENCED(0)    FENCED    FENCED      -            -
- * Seal(at)    SEALED(0)*   SEALED    SEALED      SEALED**     SEALED, if at the same position
+ * Seal(at)    SEALED(0)*   SEALED    SEALED      SEALED**     SEALED**
  * Drop        unknown      unknown   unknown     unknown      unknown
  * </pre>
  *
- * <p>* only at {@link Position#ZERO}. ** only where it stands. + only without a description.
+ * <p>The numbers count batches, and a dash is a forbidden change. The marks mean: * only at {@link
+ * Position#ZERO}; ** only at the replica's current position; + only without a description.
  */
 public final class ReplicaTransitions {
   private ReplicaTransitions() {}
 
-  /** A new replica. */
+  /** Returns the state of a new open replica. */
   public static StoredReplica create(@Nullable StoredReplica now, Change.Create change) {
     ChunkId chunk = change.first().chunk().chunk();
     invariant(now == null, "%s is to be created but is here: %s", chunk, now);
@@ -45,7 +47,7 @@ public final class ReplicaTransitions {
     return new StoredReplica(chunk, Phase.OPEN, change.first().chunk(), after, 0);
   }
 
-  /** A copy that has begun. */
+  /** Returns the state of a copy that holds only batch 0. */
   public static StoredReplica beginCopy(@Nullable StoredReplica now, Change.BeginCopy change) {
     ChunkDescription description = change.first().chunk();
     boolean fencedUnheardOf =
@@ -65,7 +67,7 @@ public final class ReplicaTransitions {
     return new StoredReplica(description.chunk(), Phase.COPYING, description, after, 0);
   }
 
-  /** One batch longer. */
+  /** Returns the state after one more batch. */
   public static StoredReplica append(@Nullable StoredReplica now, Change.Append change) {
     ChunkId chunk = change.chunk();
     if (now == null || (now.phase() != Phase.OPEN && now.phase() != Phase.COPYING)) {
@@ -94,7 +96,7 @@ public final class ReplicaTransitions {
         chunk, now.phase(), now.description(), after, raised(now, change.committed(), after));
   }
 
-  /** Accepts nothing more. */
+  /** Returns the fenced state. */
   public static StoredReplica fence(@Nullable StoredReplica now, Change.Fence change) {
     ChunkId chunk = change.chunk();
     if (now == null) {
@@ -111,9 +113,9 @@ public final class ReplicaTransitions {
   }
 
   /**
-   * Sealed, and cut if it was longer.
+   * Returns the sealed state, truncated if the replica was longer.
    *
-   * @param here the position of the replica at {@code change.at().lsn()}; null if it is shorter
+   * @param here the replica's position at {@code change.at().lsn()}; null if it has fewer batches
    */
   public static StoredReplica seal(
       @Nullable StoredReplica now, Change.Seal change, @Nullable Position here) {

@@ -4,8 +4,8 @@ import io.oncefs.common.ChunkId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is on disk is not what was written: a checksum or a format rule does not hold. Other chunks
- * may be fine.
+ * Thrown when stored data is lost: it fails a checksum or a format check, or the device cannot read
+ * it. Other chunks may be intact.
  */
 public final class StoreDamaged extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -14,10 +14,11 @@ public final class StoreDamaged extends StoreException {
   private final long offset;
 
   /**
-   * Damage within one chunk.
+   * Reports damage within one chunk.
    *
-   * @param offset in the chunk, at or before the damaged byte; 0 if it is not the bytes of the
-   *     chunk
+   * @param offset a byte offset in the chunk at or before the damage; 0 if the damage is not in the
+   *     payload
+   * @param what a description of the damage
    */
   public StoreDamaged(ChunkId chunk, long offset, String what, @Nullable Throwable cause) {
     super(chunk + " is damaged at or after offset " + offset + ": " + what, cause);
@@ -25,18 +26,19 @@ public final class StoreDamaged extends StoreException {
     this.offset = offset;
   }
 
-  /** Damage of which it is not known what chunks it touches. */
+  /** Reports damage that cannot be attributed to a chunk. */
   public StoreDamaged(String what, @Nullable Throwable cause) {
     super(what, cause);
     this.chunk = null;
     this.offset = 0;
   }
 
-  /** The chunk that is damaged; null if that is not known. */
+  /** Returns the damaged chunk, or null if it is unknown. */
   public @Nullable ChunkId chunk() {
     return chunk;
   }
 
+  /** Returns a byte offset in the chunk at or before the damage, or 0 if none is known. */
   public long offset() {
     return offset;
   }

@@ -1,10 +1,11 @@
 package io.oncefs.chunk.store;
 
 /**
- * Bounds of one store.
+ * The resource limits of one store.
  *
- * @param memoryBytes for caches and write buffers together
- * @param reserveBytes of disk kept free for fences, seals and repair
- * @param capacityBytes the most it may use of its disk; 0 for all of it
+ * @param memoryBytes the memory for caches and write buffers together
+ * @param reserveBytes the disk space that new data may not use, kept for fences, seals and the
+ *     store's own maintenance
+ * @param capacityBytes the most disk space that the store may use; 0 for the whole disk
  */
 public record StoreSettings(long memoryBytes, long reserveBytes, long capacityBytes) {}

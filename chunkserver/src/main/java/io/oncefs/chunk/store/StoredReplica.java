@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The durable state of one replica.
  *
- * @param description null for a fence of a chunk whose batch 0 never arrived
- * @param prepared where it stands; for a sealed one where it was sealed
- * @param committed largest LSN stored as committed; at most {@code prepared.lsn()}
+ * @param chunk the chunk
+ * @param phase the replica's phase
+ * @param description null if the chunk was fenced or sealed before its batch 0 arrived
+ * @param prepared the position after the last stored batch
+ * @param committed the number of batches known to be committed, at most {@code prepared.lsn()}
  */
 public record StoredReplica(
     ChunkId chunk,
@@ -19,15 +21,18 @@ public record StoredReplica(
     Position prepared,
     long committed) {
 
-  /** OPEN, then FENCED, then SEALED; or COPYING, then SEALED. Fenced and sealed are final. */
+  /** The phase of a replica. {@link ReplicaTransitions} lists the transitions. */
   public enum Phase {
+    /** Accepts new batches. */
     OPEN,
+    /** Accepts no more batches and waits to be sealed. */
     FENCED,
-    /** Some leading batches of a chunk that is sealed elsewhere: nobody is served from it. */
+    /** An incomplete copy of a chunk that is sealed elsewhere. It serves no reads. */
     COPYING,
+    /** Has its final content. */
     SEALED;
 
-    /** Whether batches may follow, so that it stands after its last one. */
+    /** Returns whether {@link Change.Append} is allowed in this phase. */
     public boolean grows() {
       return this == OPEN || this == COPYING;
     }

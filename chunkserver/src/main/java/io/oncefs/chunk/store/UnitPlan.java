@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a unit leads, worked out change by change before a store writes anything: a unit that
- * breaks a precondition leaves no trace. Stores write {@link #outcomes} once each, however many
- * changes of a chunk a unit holds.
+ * Validates a {@link WriteUnit} and computes its result before the store writes anything, so that
+ * an invalid unit has no effect. A store writes each of the {@link #outcomes} once, however many
+ * changes the unit has for that chunk.
  */
 public final class UnitPlan {
   /** One unit raises the floor no further than past so many: commits behind it wait. */
@@ -32,9 +32,9 @@ public final class UnitPlan {
   }
 
   /**
-   * Runs the changes against what is committed.
+   * Evaluates the unit's changes in order against the committed state.
    *
-   * @throws io.oncefs.common.InvariantBroken if a change may not follow what is there
+   * @throws io.oncefs.common.InvariantBroken if a change violates its precondition
    */
   public static UnitPlan of(WriteUnit unit, View committed) throws ReadFailed, StoreDamaged {
     UnitPlan plan = new UnitPlan(committed);
@@ -45,13 +45,14 @@ public final class UnitPlan {
   }
 
   /**
-   * The state of every replica the unit touches, in the order first touched; null for none left.
+   * Returns the final state of each affected replica, in the order in which they were first
+   * affected. A null value means that the replica is removed.
    */
   public Map<ChunkId, @Nullable StoredReplica> outcomes() {
     return Collections.unmodifiableMap(outcomes);
   }
 
-  /** How many replicas with a description there are more after the unit than before. */
+  /** Returns the change in the number of replicas that have a description. It can be negative. */
   public long chunksAdded() {
     long after = 0;
     for (StoredReplica each : outcomes.values()) {
@@ -60,19 +61,20 @@ public final class UnitPlan {
     return after - describedBefore.size();
   }
 
-  /** The floor after the unit. */
+  /** Returns the {@linkplain ChunkStore#floor floor} after the unit. */
   public long floor() {
     return floor;
   }
 
   /**
-   * Whether this change removes batches: a seal that cuts, or the drop of a replica that is here.
+   * Returns whether this change of the unit removes data: it is a seal that truncates, or the drop
+   * of an existing replica.
    */
   public boolean erases(Change change) {
     return erasing.contains(change);
   }
 
-  /** Whether any of the unit's changes does. */
+  /** Returns whether any change of the unit {@linkplain #erases removes data}. */
   public boolean erasesAny() {
     return !erasing.isEmpty();
   }
@@ -163,16 +165,21 @@ public final class UnitPlan {
             state != null && state.description() == null && chunk.value() < floor ? null : state);
   }
 
-  /** What is committed, as of the unit's turn. */
+  /** The state of the store just before the unit is applied. */
   public interface View {
+    /** See {@link ChunkStore#replica}. */
     @Nullable StoredReplica replica(ChunkId chunk) throws ReadFailed, StoreDamaged;
 
-    /** As {@link ChunkStore#positionAt}. */
+    /** See {@link ChunkStore#positionAt}. */
     @Nullable Position positionAt(ChunkId chunk, long lsn) throws ReadFailed, StoreDamaged;
 
-    /** The first chunks below the floor that have a state and no description, ascending. */
+    /**
+     * Returns the first {@code max} chunks with an id below {@code floor} whose replica has no
+     * description, in ascending order.
+     */
     Iterable<ChunkId> withoutDescription(long floor, int max) throws ReadFailed, StoreDamaged;
 
+    /** See {@link ChunkStore#floor}. */
     long floor();
   }
 }

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Changes that become durable together or not at all, applied in the order they were added. */
+/** A list of changes that are applied in order and become durable atomically. Not thread-safe. */
 public final class WriteUnit {
   private final List<Change> changes = new ArrayList<>();
   private long payloadBytes;
   private boolean needsSpace;
   private boolean raisesFloor;
 
-  /** Adds one change. */
+  /** Adds a change at the end and returns this unit. */
   public WriteUnit add(Change change) {
     changes.add(change);
     if (change instanceof Change.Append append) {
@@ -25,28 +25,33 @@ public final class WriteUnit {
     return this;
   }
 
+  /** Returns an unmodifiable view of the changes, in order. */
   public List<Change> changes() {
     return Collections.unmodifiableList(changes);
   }
 
+  /** Returns whether the unit has no changes. */
   public boolean isEmpty() {
     return changes.isEmpty();
   }
 
   /**
-   * Whether it creates or appends and so may not touch the reserve; fences, seals, drops and floors
-   * always have room.
+   * Returns whether the unit creates a replica, starts a copy or appends a batch. Such a unit must
+   * not use the store's reserve.
    */
   public boolean needsSpace() {
     return needsSpace;
   }
 
-  /** Whether it concerns chunks that none of its changes names. */
+  /**
+   * Returns whether the unit has a {@link Change.RaiseFloor}, which can affect chunks that no
+   * change names.
+   */
   public boolean raisesFloor() {
     return raisesFloor;
   }
 
-  /** File bytes in it; records and keys come on top. */
+  /** Returns the payload bytes of the appended batches, excluding metadata. */
   public long payloadBytes() {
     return payloadBytes;
   }

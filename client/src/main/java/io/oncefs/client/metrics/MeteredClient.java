@@ -7,7 +7,14 @@ import com.codahale.metrics.Timer;
 import io.oncefs.client.ClientEvents;
 import java.util.concurrent.TimeUnit;
 
-/** Counts what a client goes through in a registry of the application's. */
+/**
+ * Records client events in a Dropwizard registry. Pass it to {@link
+ * io.oncefs.client.OnceFsBuilder#events}.
+ *
+ * <p>The metrics are named {@code oncefs.client.append.}<i>name</i>: the timer {@code latency}, the
+ * histogram {@code bytes}, and the meters {@code duplicates}, {@code failures}, {@code repeats} and
+ * {@code tail-changes}.
+ */
 public final class MeteredClient implements ClientEvents {
   private final Timer latency;
   private final Histogram sizes;
@@ -16,6 +23,7 @@ public final class MeteredClient implements ClientEvents {
   private final Meter repeats;
   private final Meter tailChanges;
 
+  /** Registers the metrics in the registry, or reuses those that it already has. */
   public MeteredClient(MetricRegistry registry) {
     this.latency = registry.timer("oncefs.client.append.latency");
     this.sizes = registry.histogram("oncefs.client.append.bytes");

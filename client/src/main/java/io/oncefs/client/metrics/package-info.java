@@ -1,4 +1,4 @@
-/** What a client goes through, as Dropwizard metrics. */
+/** Reports client events as Dropwizard metrics. */
 @NullMarked
 package io.oncefs.client.metrics;
 

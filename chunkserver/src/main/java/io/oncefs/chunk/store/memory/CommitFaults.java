@@ -1,6 +1,9 @@
 package io.oncefs.chunk.store.memory;
 
-/** What a {@link MemoryDisk} does to the next commit; each knob acts once. */
+/**
+ * Injects a fault into the next commit on a {@link MemoryDisk}. A fault occurs once, and setting
+ * another replaces it.
+ */
 public final class CommitFaults {
   /** How a commit ends. */
   enum Outcome {
@@ -12,13 +15,15 @@ public final class CommitFaults {
 
   private Outcome next = Outcome.SUCCEEDS;
 
-  /** The next commit finds the disk full. */
+  /** Makes the next commit find the disk full. */
   public synchronized void fullOnce() {
     next = Outcome.FULL;
   }
 
   /**
-   * The next commit fails and whether it was written is not known; {@code written} is the truth.
+   * Makes the next commit throw {@link io.oncefs.chunk.store.StoreFailed}.
+   *
+   * @param written whether the unit is applied nevertheless
    */
   public synchronized void failOnce(boolean written) {
     next = written ? Outcome.FAILS_WRITTEN : Outcome.FAILS_UNWRITTEN;

@@ -19,12 +19,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store leaves behind when its process ends, and the knobs of a simulator on it. A formatted
- * disk; {@link #open} starts a process on it, {@link #crash} ends that process. All commits are
- * durable the moment they return, so a crash loses nothing that was committed and keeps nothing
- * else.
+ * The durable state of an in-memory store, with methods that inject faults. {@link #open()}
+ * simulates the start of a process, and {@link #crash} its end. A crash keeps exactly the committed
+ * units.
  *
- * <p>Any thread may call; everything is in order of chunk id, so that a run repeats exactly.
+ * <p>This class is thread-safe. It iterates in order of chunk id, so simulations are deterministic.
+ * The methods that damage a replica throw {@link NullPointerException} if it does not exist.
  */
 public final class MemoryDisk {
   private final ClusterId cluster;
@@ -37,18 +37,22 @@ public final class MemoryDisk {
   private @Nullable MemoryChunkStore opened;
   private @Nullable String retired;
 
-  /** An empty, formatted disk. */
+  /** Creates an empty, formatted disk. */
   public MemoryDisk(ClusterId cluster, StoreId store) {
     this.cluster = cluster;
     this.store = store;
   }
 
-  /** Opens it with no bound on space but {@link #setCapacity}. */
+  /** Opens the store without a reserve, limited only by {@link #setCapacity}. */
   public ChunkStore open() {
     return open(new StoreSettings(0, 0, 0));
   }
 
-  /** Opens it and raises its generation; whoever had it open must have closed it or crashed. */
+  /**
+   * Opens the store and raises its generation.
+   *
+   * @throws io.oncefs.common.InvariantBroken if it is already open or was retired
+   */
   public synchronized ChunkStore open(StoreSettings settings) {
     invariant(opened == null, "the disk is open already");
     invariant(retired == null, "the disk was retired: %s", retired);
@@ -57,22 +61,25 @@ public final class MemoryDisk {
     return opened;
   }
 
-  /** Ends the process that had it open: its handle fails every further call. */
+  /**
+   * Simulates a crash. Further reads and commits on the open store throw {@link
+   * IllegalStateException}.
+   */
   public synchronized void crash() {
     opened = null;
   }
 
-  /** What the next commits will meet. */
+  /** Returns the fault injector for commits. */
   public CommitFaults faults() {
     return faults;
   }
 
-  /** Bounds the disk; what is above the bound already stays. */
+  /** Sets the size of the disk in bytes. Existing data stays, even if it exceeds that size. */
   public synchronized void setCapacity(long bytes) {
     capacityBytes = bytes;
   }
 
-  /** Damage: the replica forgets everything from this LSN on, as if it had never been prepared. */
+  /** Discards a replica's batches from {@code fromLsn} on, as if they had never been written. */
   public synchronized void loseBatches(ChunkId chunk, long fromLsn) {
     MemoryReplica replica = held(chunk);
     Position at =
@@ -85,12 +92,15 @@ public final class MemoryDisk {
             chunk, was.phase(), was.description(), at, Math.min(was.committed(), fromLsn)));
   }
 
-  /** Damage: reads that touch the byte at this offset fail from now on. */
+  /** Makes reads that include the byte at this offset of the chunk fail. */
   public synchronized void damage(ChunkId chunk, long offset) {
     held(chunk).damage(offset);
   }
 
-  /** The replicas with bytes that do not read any more; one that was dropped is none of them. */
+  /**
+   * Returns the chunks whose replica has {@linkplain #damage damaged} bytes, excluding dropped
+   * replicas.
+   */
   public synchronized Set<ChunkId> damaged() {
     Set<ChunkId> damaged = new TreeSet<>();
     replicas.forEach(
@@ -102,7 +112,7 @@ public final class MemoryDisk {
     return damaged;
   }
 
-  /** Damage: the replica's state claims another phase, as a lost fence or seal would. */
+  /** Overwrites a replica's phase, to simulate a lost fence or seal. */
   public synchronized void setPhase(ChunkId chunk, Phase phase) {
     MemoryReplica replica = held(chunk);
     StoredReplica was = replica.state();
@@ -110,11 +120,12 @@ public final class MemoryDisk {
         new StoredReplica(chunk, phase, was.description(), was.prepared(), was.committed()));
   }
 
+  /** Returns whether a store is open on this disk. */
   public synchronized boolean isOpen() {
     return opened != null;
   }
 
-  /** Why it is not opened any more; null if it is. */
+  /** Returns the reason why the store was retired, or null if it was not. */
   public synchronized @Nullable String retired() {
     return retired;
   }

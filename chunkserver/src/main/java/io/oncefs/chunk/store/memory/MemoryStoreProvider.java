@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Disks in memory that go by the name of a directory; each provider is a machine of its own. */
+/**
+ * Provides in-memory stores under the name {@code memory}. A directory is only a key, and each
+ * provider instance has its own set of disks.
+ */
 public final class MemoryStoreProvider implements ChunkStoreProvider {
   private final Map<Path, MemoryDisk> disks = new HashMap<>();
 
@@ -44,7 +47,7 @@ public final class MemoryStoreProvider implements ChunkStoreProvider {
     return disk.open(settings);
   }
 
-  /** The disk behind a directory, to crash and damage it; null if it was never formatted. */
+  /** Returns the disk for a directory, for injecting faults, or null if it was never formatted. */
   public synchronized @Nullable MemoryDisk disk(Path directory) {
     return disks.get(directory);
   }

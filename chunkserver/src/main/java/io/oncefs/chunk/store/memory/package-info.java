@@ -1,5 +1,6 @@
 /**
- * A chunk store in memory: the simulator's disk, and the oracle the real ones are compared with.
+ * An in-memory chunk store with fault injection. It is the simulator's disk and the reference that
+ * other stores are tested against.
  */
 @NullMarked
 package io.oncefs.chunk.store.memory;

@@ -67,6 +67,7 @@ class ReadersTest {
 
   @Test
   void aStreamThatIsDroppedHalfWayGivesItsRoomForReadingAheadBack() throws Exception {
+    client.calls.setChunkBytes(4 << 20);
     fs.append(LOG, new byte[4 << 20]);
     try (ClusterSession session = calls.session(ClientConfig.load(), SessionEvents.NONE)) {
       FileReading file = session.reader(new FileId(1)).get();

@@ -19,7 +19,7 @@ public final class AppendCondition {
    */
   public static AppendCondition ifLength(long length) {
     if (length < 0) {
-      throw new IllegalArgumentException("a length is not negative: " + length);
+      throw new IllegalArgumentException("length must not be negative: " + length);
     }
     return new AppendCondition(length);
   }

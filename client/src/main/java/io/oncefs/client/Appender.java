@@ -259,11 +259,11 @@ public final class Appender implements AutoCloseable {
     try {
       if (!budget.take(bytes.length(), ByteBudget.nanos(maxBlock))) {
         throw new Unavailable(
-            "not written: for "
+            "not written: too much data is unacknowledged and no buffer space became free in "
                 + maxBlock.toMillis()
-                + " ms there was no room beside what is unacknowledged (at most "
+                + " ms (the limit is "
                 + budget.max()
-                + " bytes of one appender, and a quarter of the heap of all); see `oncefs cluster"
+                + " bytes per appender and a quarter of the heap per client); see `oncefs cluster"
                 + " health`");
       }
     } catch (InterruptedException interrupted) {
@@ -287,10 +287,9 @@ public final class Appender implements AutoCloseable {
     try {
       if (!callbacks.take(ByteBudget.nanos(maxBlock))) {
         throw new Unavailable(
-            "not written: for "
+            "not written: too many callbacks are pending and none finished in "
                 + maxBlock.toMillis()
-                + " ms nothing that hangs on earlier futures of this appender has come to its end,"
-                + " and too many wait");
+                + " ms; check for a blocked callback");
       }
       taken = true;
       Slice sendable = take(bytes);
@@ -327,7 +326,8 @@ public final class Appender implements AutoCloseable {
 
   private static long checked(long sequence) throws InvalidArgument {
     if (sequence < 1 || sequence > SEQUENCE_MAX) {
-      throw new InvalidArgument("a sequence is 1 to " + SEQUENCE_MAX + ", got " + sequence);
+      throw new InvalidArgument(
+          "sequence must be between 1 and " + SEQUENCE_MAX + ", got " + sequence);
     }
     return sequence;
   }

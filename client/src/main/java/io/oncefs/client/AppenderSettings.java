@@ -13,10 +13,10 @@ import java.util.Objects;
  */
 record AppenderSettings(WriterTerms terms, long maxUnacked, Duration maxBlock) {
   AppenderSettings {
-    Checks.argument(maxUnacked >= 1, "maxUnacked is at least 1, got %s", maxUnacked);
+    Checks.argument(maxUnacked >= 1, "maxUnacked must be at least 1, got %s", maxUnacked);
     Checks.argument(
         !Objects.requireNonNull(maxBlock, "maxBlock").isNegative(),
-        "maxBlock is at least 0, got %s",
+        "maxBlock must not be negative, got %s",
         maxBlock);
   }
 

@@ -19,7 +19,7 @@ final class BrokenClient implements FaultHandler {
 
   @Override
   public void fatal(String what, Throwable cause) {
-    LOG.error("this client is broken and closes: {}", what, cause);
+    LOG.error("closing the client after an internal error: {}", what, cause);
     ClusterSession open = session;
     if (open != null) {
       open.close();

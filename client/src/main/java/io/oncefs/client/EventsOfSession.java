@@ -47,7 +47,8 @@ final class EventsOfSession implements SessionEvents {
       event.run();
     } catch (RuntimeException | Error broken) {
       if (complained.compareAndSet(false, true)) {
-        LOG.warn("the listener of this client's events throws; this is said once", broken);
+        LOG.warn(
+            "the client's event listener threw an exception; later ones are not logged", broken);
       }
     }
   }

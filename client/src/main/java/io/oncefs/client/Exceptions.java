@@ -53,7 +53,7 @@ final class Exceptions {
       throw of(OperationFailed.failureOf(failed));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new Interrupted("interrupted while waiting; it may still happen");
+      throw new Interrupted("interrupted while waiting; the operation may still take effect");
     }
   }
 

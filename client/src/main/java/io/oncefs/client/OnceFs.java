@@ -395,7 +395,7 @@ public final class OnceFs implements AutoCloseable {
     try {
       ended.get(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException late) {
-      LOG.debug("not all goodbyes were heard", late);
+      LOG.debug("some servers did not confirm that the client closed", late);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

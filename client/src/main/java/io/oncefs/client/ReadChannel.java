@@ -93,7 +93,7 @@ public final class ReadChannel implements SeekableByteChannel {
     }
     if (from < 0 || from > knownLength) {
       throw new InvalidArgument(
-          "a file of " + knownLength + " bytes cannot be followed from byte " + from);
+          "cannot follow the file from offset " + from + ": its length is " + knownLength);
     }
     return new TailStream(Exceptions.await(session.follow(file.file(), from, readAheadBytes)));
   }
@@ -114,7 +114,7 @@ public final class ReadChannel implements SeekableByteChannel {
   public synchronized SeekableByteChannel position(long newPosition) throws ClosedChannelException {
     checkOpen();
     if (newPosition < 0) {
-      throw new IllegalArgumentException("a position is not negative: " + newPosition);
+      throw new IllegalArgumentException("position must not be negative: " + newPosition);
     }
     position = newPosition;
     return this;

@@ -17,7 +17,7 @@ final class WellFormed {
             .noneMatch(each -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE);
     if (!whole) {
       throw new InvalidArgument(
-          "a path is valid Unicode; this one has half a surrogate pair where '?' is shown: '"
+          "the path is not valid Unicode: it has an unpaired surrogate where '?' is shown: '"
               + shown(path)
               + "'");
     }

@@ -158,7 +158,7 @@ class OnceFsTest {
     for (Duration longer : List.of(Duration.ofMinutes(10).plusNanos(1), Duration.ofDays(1 << 20))) {
       IllegalArgumentException refused =
           assertThrows(IllegalArgumentException.class, () -> patient.requestTimeout(longer));
-      assertTrue(refused.getMessage().contains("up to 10 minutes"), refused.getMessage());
+      assertTrue(refused.getMessage().contains("at most 10 minutes"), refused.getMessage());
     }
   }
 

@@ -36,7 +36,7 @@ public final class ReplicaTransitions {
   /** Returns the state of a new open replica. */
   public static StoredReplica create(@Nullable StoredReplica now, Change.Create change) {
     ChunkId chunk = change.first().chunk().chunk();
-    invariant(now == null, "%s is to be created but is here: %s", chunk, now);
+    invariant(now == null, "cannot create %s: a replica exists: %s", chunk, now);
     Position after = change.first().after(Position.ZERO);
     invariant(
         after.equals(change.after()),
@@ -54,7 +54,7 @@ public final class ReplicaTransitions {
         now != null && now.phase() == Phase.FENCED && now.description() == null;
     invariant(
         now == null || fencedUnheardOf,
-        "%s is to be copied but is here: %s",
+        "cannot copy %s: a replica exists: %s",
         description.chunk(),
         now);
     Position after = change.first().after(Position.ZERO);
@@ -75,7 +75,7 @@ public final class ReplicaTransitions {
     }
     invariant(
         now.prepared().equals(change.before()),
-        "%s stands at %s, the batch belongs at %s",
+        "%s ends at %s, but the batch starts at %s",
         chunk,
         now.prepared(),
         change.before());
@@ -105,7 +105,7 @@ public final class ReplicaTransitions {
     }
     invariant(
         now.phase() == Phase.OPEN || now.phase() == Phase.FENCED,
-        "%s is %s: it needs no fence",
+        "cannot fence %s: it is %s",
         chunk,
         now.phase());
     long committed = raised(now, change.committed(), now.prepared());
@@ -125,16 +125,16 @@ public final class ReplicaTransitions {
       invariant(at.equals(Position.ZERO), "%s is unknown and cannot be sealed at %s", chunk, at);
       return new StoredReplica(chunk, Phase.SEALED, null, Position.ZERO, 0);
     }
-    invariant(at.equals(here), "%s is to be sealed at %s but has %s there", chunk, at, here);
+    invariant(at.equals(here), "cannot seal %s at %s: its position there is %s", chunk, at, here);
     invariant(
         now.phase() != Phase.SEALED || now.prepared().equals(at),
-        "%s is sealed at %s and cannot be at %s",
+        "%s is sealed at %s and cannot be sealed at %s",
         chunk,
         now.prepared(),
         at);
     invariant(
         now.phase() != Phase.COPYING || now.prepared().equals(at),
-        "%s is a copy that stands at %s and cannot be sealed at %s",
+        "%s is a copy that ends at %s and cannot be sealed at %s",
         chunk,
         now.prepared(),
         at);
@@ -172,6 +172,6 @@ public final class ReplicaTransitions {
   }
 
   private static InvariantBroken broken(String needs, @Nullable StoredReplica now) {
-    return new InvariantBroken(needs + ", there is " + now);
+    return new InvariantBroken(needs + ", but found " + now);
   }
 }

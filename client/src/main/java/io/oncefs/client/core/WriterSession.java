@@ -67,7 +67,7 @@ public final class WriterSession<T> {
 
   private boolean suspended;
   private @Nullable Failure stopped;
-  private String lastProblem = "nothing was heard of the file's tail";
+  private String lastProblem = "the file's last chunk has not been located";
 
   /**
    * @param epoch 0 for a random-id writer
@@ -197,7 +197,7 @@ public final class WriterSession<T> {
       return;
     }
     if (!turn.vote(replica, reply, nowNanos)) {
-      onNoVote(number, "a replica says " + reply, nowNanos);
+      onNoVote(number, "a replica answered " + reply, nowNanos);
       return;
     }
     AppendOutcome committed = turn.takeCommitted(nowNanos);
@@ -224,7 +224,7 @@ public final class WriterSession<T> {
     } else if (reply instanceof Refused refused) {
       onRefused(request, request.first(), refused, nowNanos);
     } else {
-      onTrouble(request, Trouble.BUSY, "an answer of the wrong type", nowNanos);
+      onTrouble(request, Trouble.BUSY, "unexpected response type", nowNanos);
     }
   }
 
@@ -287,7 +287,7 @@ public final class WriterSession<T> {
   public List<WriterEffect<T>> effects(long nowNanos) {
     window.regroupUntil(nowNanos);
     if (turn.isOverdue(nowNanos)) {
-      breakOff(Trouble.BUSY, "a replica has not voted in time", nowNanos);
+      breakOff(Trouble.BUSY, "a replica did not acknowledge the write in time", nowNanos);
     } else if (turn.isIdle(nowNanos) || stopped != null) {
       turn.end();
     }
@@ -342,7 +342,7 @@ public final class WriterSession<T> {
 
   private void advance(PendingRecord<T> first, long nowNanos) {
     if (outbox.silentNanos() <= nowNanos) {
-      breakOff(Trouble.SILENT, "the primary has said nothing for too long", nowNanos);
+      breakOff(Trouble.SILENT, "the primary did not respond in time", nowNanos);
     }
     if (tail == null && wish.isNone()) {
       wish.want(TailNeed.any(), nowNanos);
@@ -369,7 +369,7 @@ public final class WriterSession<T> {
     int told = Math.min(answer.outcomes().size(), records.size());
     for (int i = 0; i < told; i++) {
       if (answer.outcomes().get(i).sequence() != records.get(i).sequence()) {
-        onTrouble(request, Trouble.BUSY, "outcomes of other records than asked", nowNanos);
+        onTrouble(request, Trouble.BUSY, "the response is for different records", nowNanos);
         return;
       }
       settlement.settle(records.get(i), answer.outcomes().get(i));
@@ -391,7 +391,7 @@ public final class WriterSession<T> {
       if (rejection != null) {
         onRefused(request, records.get(told), rejection, nowNanos);
       } else {
-        onTrouble(request, Trouble.BUSY, "an answer that leaves records out", nowNanos);
+        onTrouble(request, Trouble.BUSY, "the response omits some records", nowNanos);
       }
     }
   }

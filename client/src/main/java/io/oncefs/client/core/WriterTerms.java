@@ -21,10 +21,12 @@ public record WriterTerms(long deliveryNanos, long silenceNanos, int requestsInF
   public WriterTerms {
     Checks.argument(
         deliveryNanos >= 1 && deliveryNanos <= DELIVERY_NANOS_MAX,
-        "a delivery timeout is up to 30 minutes, got %s ns",
+        "the delivery timeout must be positive and at most 30 minutes, got %s ns",
         deliveryNanos);
-    Checks.argument(silenceNanos >= 1, "silence is positive, got %s ns", silenceNanos);
-    Checks.argument(requestsInFlight >= 1, "at least one request, got %s", requestsInFlight);
+    Checks.argument(
+        silenceNanos >= 1, "the silence timeout must be positive, got %s ns", silenceNanos);
+    Checks.argument(
+        requestsInFlight >= 1, "requests in flight must be at least 1, got %s", requestsInFlight);
   }
 
   public WriterTerms withDelivery(long nanos) {

@@ -237,7 +237,8 @@ public final class AppendSession {
   private Failure ifAbsent(long sequence) {
     return session.stopped() == null
         ? Failures.outOfSequence(session.lastRecorded())
-        : Failures.outcomeUnknown(writer, sequence, "it is not there, but may still come");
+        : Failures.outcomeUnknown(
+            writer, sequence, "the record was not found, but may still arrive");
   }
 
   /** Runs effects until there are none, then waits for the next instant that matters. */

@@ -85,7 +85,7 @@ final class FileChunks {
   }
 
   static Failure restoredMeanwhile() {
-    return Failure.of(Failure.Kind.STALE, "the masters were restored meanwhile");
+    return Failure.of(Failure.Kind.STALE, "the masters were restored during the operation");
   }
 
   /** The chunk in which the byte at this offset is committed, if that is known here. */

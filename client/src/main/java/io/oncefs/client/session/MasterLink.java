@@ -136,7 +136,7 @@ public final class MasterLink {
     /** Masters in a row that could not be reached since one said what the matter is. */
     private int unreached;
 
-    private String lastProblem = "none was asked";
+    private String lastProblem = "no master was contacted";
 
     Ask(
         MasterRequest request,
@@ -207,7 +207,7 @@ public final class MasterLink {
       } else if (reply instanceof MasterReply.Failed failed) {
         onFailed(address, failed);
       } else {
-        met(address + " gave an answer of the wrong type");
+        met(address + " sent a response of the wrong type");
         again();
       }
     }
@@ -228,7 +228,10 @@ public final class MasterLink {
     }
 
     private void follow(String address, @Nullable String hint) {
-      met(address + " does not lead and knows " + (hint == null ? "no leader" : hint));
+      met(
+          address
+              + " is not the leader and "
+              + (hint == null ? "knows no leader" : "refers to " + hint));
       if (hint != null && !hint.equals(address)) {
         leader = hint;
         // Two that name each other must not be asked in a busy loop.

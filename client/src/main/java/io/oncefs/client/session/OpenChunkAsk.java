@@ -94,7 +94,7 @@ final class OpenChunkAsk<R extends ChunkReply> {
     } else if (reply instanceof Refused no) {
       onTrouble(Trouble.of(no.code()), no.code() + ": " + no.message());
     } else {
-      onTrouble(Trouble.BUSY, "an answer of the wrong type");
+      onTrouble(Trouble.BUSY, "unexpected response type");
     }
   }
 

@@ -29,7 +29,7 @@ final class PrimaryAsk<R extends ChunkReply> {
   private final Retries retries;
   private final CompletableFuture<R> answer = new CompletableFuture<>();
   private @Nullable Tail tail;
-  private String lastProblem = "no tail was found";
+  private String lastProblem = "the file's last chunk was not found";
 
   private PrimaryAsk(
       ClientContext context,
@@ -107,7 +107,7 @@ final class PrimaryAsk<R extends ChunkReply> {
         onTrouble(from, trouble, refused.code() + ": " + refused.message());
       }
     } else {
-      onTrouble(from, Trouble.BUSY, "an answer of the wrong type");
+      onTrouble(from, Trouble.BUSY, "unexpected response type");
     }
   }
 

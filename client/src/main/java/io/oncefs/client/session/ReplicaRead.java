@@ -221,10 +221,10 @@ final class ReplicaRead {
         corrupt = true;
         source.health().failed(replica.store());
         context.reportDamage(in.chunk().description().chunk(), replica.store());
-        next("bytes that do not match their checksum");
+        next("checksum mismatch");
       } else if (reply instanceof ReadBytes) {
         hope = true;
-        next("nothing at offset " + offset);
+        next("no data at offset " + offset);
       } else if (reply instanceof Refused refused) {
         boolean bad = refused.code() == Refused.Code.CORRUPT;
         corrupt |= bad;
@@ -233,7 +233,7 @@ final class ReplicaRead {
         source.health().failed(replica.store());
         next(refused.code() + " " + refused.message());
       } else {
-        next("an answer of the wrong type");
+        next("unexpected response type");
       }
     }
 

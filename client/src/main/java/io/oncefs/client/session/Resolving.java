@@ -74,7 +74,7 @@ final class Resolving {
           verdict,
           Failure.of(
               Failure.Kind.INVALID_ARGUMENT,
-              "sequence " + sequence + " is under way here; wait for its future"));
+              "sequence " + sequence + " is still pending in this appender; wait for its result"));
       next();
     } else if (writer.isNamed()) {
       raise(row -> look(row, sequence, verdict), failure -> context.fail(verdict, failure));
@@ -151,7 +151,7 @@ final class Resolving {
           if (found.isPresent()) {
             verdict.complete(found.flatMap(Resolving::verdictOf));
           } else {
-            String why = "not there now, but a writer without a name cannot be fenced";
+            String why = "the record was not found, but an anonymous writer cannot be fenced";
             context.fail(verdict, Failures.outcomeUnknown(writer, sequence, why));
           }
         },

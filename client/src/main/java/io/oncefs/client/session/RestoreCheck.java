@@ -79,11 +79,10 @@ final class RestoreCheck {
   Failure lost(long length) {
     return Failure.of(
         Failure.Kind.ROLLED_BACK,
-        "the masters were restored from a state in which "
+        "the masters were restored to a state in which "
             + chunks.file()
-            + " had less than the "
+            + " is shorter than the "
             + length
-            + " bytes known here, and others may be in their place; open it again to read what it"
-            + " has now");
+            + " bytes that this reader has seen, so its content may differ; open the file again");
   }
 }

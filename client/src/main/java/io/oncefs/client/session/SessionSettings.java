@@ -29,10 +29,10 @@ public record SessionSettings(
   public SessionSettings {
     Checks.argument(
         requestNanos >= 1 && masterAttemptNanos >= 1 && readAttemptNanos >= 1,
-        "timeouts are positive");
+        "timeouts must be positive");
     Checks.argument(
         requestNanos <= TimeUnit.MILLISECONDS.toNanos(Limits.REQUEST_TIMEOUT_MILLIS_MAX),
-        "a request timeout is up to 10 minutes, got %s s",
+        "the request timeout must be at most 10 minutes, got %s s",
         TimeUnit.NANOSECONDS.toSeconds(requestNanos));
   }
 }

@@ -94,7 +94,7 @@ class StallsTest {
     world.network.leader = "";
     CompletableFuture<Long> length = world.client.length(FakeCluster.FILE);
     world.runMillis(3_000);
-    assertEquals(List.of("m3 does not lead and knows no leader"), world.stalls);
+    assertEquals(List.of("m3 is not the leader and knows no leader"), world.stalls);
     world.network.leader = "m3";
     world.await(length);
   }

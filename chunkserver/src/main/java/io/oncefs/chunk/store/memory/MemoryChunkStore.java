@@ -79,14 +79,14 @@ final class MemoryChunkStore implements ChunkStore {
       UnitPlan plan = planOf(unit);
       CommitFaults.Outcome outcome = disk.faults().take();
       if (outcome == CommitFaults.Outcome.FULL || !fits(unit)) {
-        throw new StoreFull("no room for " + unit.payloadBytes() + " bytes", null);
+        throw new StoreFull("no space for " + unit.payloadBytes() + " bytes", null);
       }
       if (outcome != CommitFaults.Outcome.FAILS_UNWRITTEN) {
         unit.changes().forEach(this::apply);
         settle(plan);
       }
       if (outcome != CommitFaults.Outcome.SUCCEEDS) {
-        throw new StoreFailed("the disk failed; the unit may or may not be there", null);
+        throw new StoreFailed("the disk failed; the unit may or may not have been written", null);
       }
     }
   }
@@ -95,7 +95,7 @@ final class MemoryChunkStore implements ChunkStore {
     try {
       return UnitPlan.of(unit, new Committed());
     } catch (ReadFailed | StoreDamaged unread) {
-      throw new StoreFailed("nothing was written, the state cannot be read", unread);
+      throw new StoreFailed("nothing was written because the store's state cannot be read", unread);
     }
   }
 
@@ -166,7 +166,7 @@ final class MemoryChunkStore implements ChunkStore {
 
   @Override
   public @Nullable Position positionAt(ChunkId chunk, long lsn) {
-    argument(lsn >= 0, "an LSN is not negative: %s", lsn);
+    argument(lsn >= 0, "the LSN must not be negative: %s", lsn);
     synchronized (disk) {
       checkOpen();
       MemoryReplica replica = disk.replicas().get(chunk);
@@ -198,7 +198,7 @@ final class MemoryChunkStore implements ChunkStore {
   public Slice read(ChunkId chunk, long offset, long limit, int max) throws StoreDamaged {
     argument(
         offset >= 0 && offset <= limit && max >= 1 && max <= Limits.READ_BYTES_MAX,
-        "a read of %s bytes at %s below %s",
+        "invalid read of %s bytes at offset %s with limit %s",
         max,
         offset,
         limit);

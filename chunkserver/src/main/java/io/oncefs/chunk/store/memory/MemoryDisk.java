@@ -135,7 +135,8 @@ public final class MemoryDisk {
   }
 
   private MemoryReplica held(ChunkId chunk) {
-    return Objects.requireNonNull(replicas.get(chunk), () -> chunk + " is not here");
+    return Objects.requireNonNull(
+        replicas.get(chunk), () -> chunk + " has no replica on this disk");
   }
 
   /** Whether this handle speaks for the process that runs; every call of a store begins with it. */

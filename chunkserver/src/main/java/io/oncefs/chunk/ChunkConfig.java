@@ -9,10 +9,10 @@ import io.oncefs.chunk.sync.CopySettings;
 import io.oncefs.chunk.sync.ScrubSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
+import io.oncefs.common.config.MasterList;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * What a chunkserver process needs to know.
@@ -72,8 +72,9 @@ public record ChunkConfig(
   }
 
   private static List<String> masters(Config root) {
-    return Stream.of(required(root, "oncefs.masters").split(",", -1))
-        .map(each -> parsed("oncefs.masters", each.strip(), HostPort::parse).toString())
+    String key = "oncefs.masters";
+    return parsed(key, required(root, key), MasterList::parse).stream()
+        .map(MasterList::withPort)
         .toList();
   }
 

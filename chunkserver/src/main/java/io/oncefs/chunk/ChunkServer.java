@@ -1,5 +1,6 @@
 package io.oncefs.chunk;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.chunk.engine.DiskCommitter;
@@ -7,12 +8,16 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreUnusable;
+import io.oncefs.common.DescriptorBudget;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.BindAddress;
 import io.oncefs.wire.BulkServer;
 import io.oncefs.wire.CannotListen;
 import io.oncefs.wire.GrpcChunkCalls;
+import io.oncefs.wire.GrpcLimits;
 import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.GrpcServer;
 import io.oncefs.wire.Network;
@@ -47,7 +52,7 @@ public final class ChunkServer implements AutoCloseable {
       throws IOException {
     this.config = config;
     this.store = store;
-    this.network = Network.open(host);
+    this.network = Network.openForServer(host);
     this.chunkCalls = new GrpcChunkCalls(network);
     this.masterCalls = new GrpcMasterCalls(network);
     this.node =
@@ -64,23 +69,38 @@ public final class ChunkServer implements AutoCloseable {
     try {
       BindAddress bind =
           new BindAddress(config.bindHost(), config.port(), "oncefs.chunkserver.address");
-      this.server = GrpcServer.forChunks(network, bind, node);
+      DescriptorBudget budget = DescriptorBudget.ofProcess();
+      GrpcLimits limits = GrpcLimits.of(budget, host.clock(), refusals("grpc")::inc);
+      metrics.gauge(
+          "chunkserver.client-connections", () -> (Gauge<Integer>) limits.clients()::open);
+      metrics.gauge(
+          "chunkserver.client-connections-max", () -> (Gauge<Integer>) limits.clients()::max);
+      this.server = GrpcServer.forChunks(network, bind, node, limits);
       this.bulkServer =
-          listenForBulk(new BindAddress(bind.host(), server.port(), bind.configKey()));
+          listenForBulk(
+              new BindAddress(bind.host(), server.port(), bind.configKey()), budget, host.clock());
     } catch (IOException | RuntimeException failed) {
       end();
       throw failed;
     }
   }
 
+  private Counter refusals(String port) {
+    return metrics.counter("chunkserver.connections-refused{port=" + port + "}");
+  }
+
   /** Large reads go the way of all others where there is no port for them. */
-  private @Nullable BulkServer listenForBulk(BindAddress beside) {
+  private @Nullable BulkServer listenForBulk(
+      BindAddress beside, DescriptorBudget budget, Clock clock) {
     if (config.httpPort() == beside.port() + BulkServer.PORT_ABOVE) {
       LOG.warn("large reads go the slower way of all others: admin HTTP has the port for them");
       return null;
     }
+    ConnectionLimit limit =
+        new ConnectionLimit(
+            "connections for large reads", budget.bulkConnections(), clock, refusals("bulk")::inc);
     try {
-      return BulkServer.start(network, beside, node);
+      return BulkServer.start(network, beside, node, limit, budget.sentFiles());
     } catch (CannotListen taken) {
       LOG.warn("large reads go the slower way of all others: {}", taken.getMessage());
       return null;

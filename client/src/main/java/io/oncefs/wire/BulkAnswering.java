@@ -19,6 +19,7 @@ import io.oncefs.wire.proto.ChunkCall;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -39,6 +40,10 @@ final class BulkAnswering extends BulkWire implements Quota.Holder {
   private final ChunkService service;
   private final Handlers handlers;
   private final Quota untaken;
+
+  /** Permits to answer from a file, which stays open until the answer is sent; shared. */
+  private final Semaphore files;
+
   private final Quota.Movement movement = new Quota.Movement();
 
   /** Copied, and not taken yet. */
@@ -49,12 +54,14 @@ final class BulkAnswering extends BulkWire implements Quota.Holder {
 
   private long answeringBytes;
 
-  BulkAnswering(Channel connection, ChunkService service, Handlers handlers, Quota untaken) {
+  BulkAnswering(
+      Channel connection, ChunkService service, Handlers handlers, Quota untaken, Semaphore files) {
     super(0);
     this.connection = connection;
     this.service = service;
     this.handlers = handlers;
     this.untaken = untaken;
+    this.files = files;
   }
 
   @Override
@@ -112,7 +119,12 @@ final class BulkAnswering extends BulkWire implements Quota.Holder {
     try {
       StoreId target = ChunkRequests.readTarget(call);
       Read read = MalformedMessage.guard(ChunkRequests.read(call), BulkAnswering::onlyRead);
-      if (!handlers.run(() -> service.read(target, read, answer))) {
+      answer.mayUseFile = files.tryAcquire();
+      Runnable reading =
+          answer.mayUseFile
+              ? () -> service.read(target, read, answer)
+              : () -> service.handle(target, read, answer);
+      if (!handlers.run(reading)) {
         answer.giveIfDue(ChunkAnswers.failed(), Unpooled.EMPTY_BUFFER, 0);
       }
     } catch (MalformedMessage malformed) {
@@ -139,6 +151,9 @@ final class BulkAnswering extends BulkWire implements Quota.Holder {
     private final long id;
     private final long cost;
     private final AtomicBoolean given = new AtomicBoolean();
+
+    /** Whether it holds a permit; belongs to the connection's network thread. */
+    private boolean mayUseFile;
 
     Answer(ChannelHandlerContext context, long id, long cost) {
       this.context = context;
@@ -195,6 +210,9 @@ final class BulkAnswering extends BulkWire implements Quota.Holder {
               sent -> {
                 answeringBytes -= cost;
                 hold(-copied);
+                if (mayUseFile) {
+                  files.release();
+                }
                 if (sent.isSuccess()) {
                   handOver(context);
                 } else {

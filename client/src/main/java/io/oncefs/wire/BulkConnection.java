@@ -75,7 +75,6 @@ final class BulkConnection extends BulkWire implements Deadlines.Watched {
               .group(network.threads())
               .channel(network.socketType())
               .option(ChannelOption.TCP_NODELAY, true)
-              .option(ChannelOption.SO_KEEPALIVE, true)
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
               .option(
                   ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RECEIVED_BYTES))
@@ -102,7 +101,9 @@ final class BulkConnection extends BulkWire implements Deadlines.Watched {
     }
     if (isOver()) {
       close(context);
+      return;
     }
+    TcpKeepalive.enable(context.channel());
   }
 
   private synchronized boolean isOver() {

@@ -10,9 +10,11 @@ import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.oncefs.common.HostPort;
 import io.oncefs.protocol.ChunkService;
+import io.oncefs.runtime.ConnectionLimit;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /**
  * Listens for large reads beside a chunkserver's {@link GrpcServer}, one port above it. Clients
@@ -37,9 +39,16 @@ public final class BulkServer implements AutoCloseable {
    * Starts to listen.
    *
    * @param beside where the chunkserver itself listens
+   * @param limit beyond it connections are closed, and their clients read over gRPC
+   * @param filesMax how many reads may hold a file open; the bytes of further ones are copied
    * @throws CannotListen if the port above cannot be had
    */
-  public static BulkServer start(Network network, BindAddress beside, ChunkService service)
+  public static BulkServer start(
+      Network network,
+      BindAddress beside,
+      ChunkService service,
+      ConnectionLimit limit,
+      int filesMax)
       throws CannotListen {
     BindAddress bind =
         new BindAddress(beside.host(), beside.port() + PORT_ABOVE, beside.configKey());
@@ -50,21 +59,22 @@ public final class BulkServer implements AutoCloseable {
     ChannelGroup channels = new DefaultChannelGroup(network.threads().next(), true);
     Set<BulkAnswering> connections = ConcurrentHashMap.newKeySet();
     Quota untaken = new Quota(PlatformDependent.maxDirectMemory() / UNTAKEN_SHARE, connections);
+    Semaphore files = new Semaphore(filesMax);
     ChannelFuture listening =
         new ServerBootstrap()
             .group(network.threads())
-            .channel(network.serverSocketType())
+            .channelFactory(LimitedAcceptor.listeners(network, limit))
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
                   @SuppressWarnings("FutureReturnValueIgnored")
                   protected void initChannel(Channel channel) {
+                    TcpKeepalive.enable(channel);
                     channels.add(channel);
                     BulkAnswering connection =
-                        new BulkAnswering(channel, service, handlers, untaken);
+                        new BulkAnswering(channel, service, handlers, untaken, files);
                     connections.add(connection);
                     channel.closeFuture().addListener(closed -> connections.remove(connection));
                     channel.pipeline().addLast(connection);

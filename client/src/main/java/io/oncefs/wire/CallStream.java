@@ -91,7 +91,11 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]> implements D
       throws Unreachable {
     CallStream<M, A, R> stream =
         new CallStream<>(dialect, network, endpoint, address, endpoint.channel());
-    stream.call.start(stream, Together.headers());
+    Metadata headers = Together.headers();
+    if (network.isServer()) {
+      ClientAdmission.markAsServer(headers);
+    }
+    stream.call.start(stream, headers);
     // Twice: while one half is told, the other is asked for already.
     stream.call.request(2 * ANSWERS_ASKED_FOR);
     return stream;
@@ -233,7 +237,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]> implements D
   public void onClose(Status status, Metadata trailers) {
     boolean wasConnected;
     synchronized (this) {
-      wasConnected = connected;
+      wasConnected = connected && !ClientAdmission.wasRefused(trailers);
     }
     Failures.Ending why = dialect.ended(address, status, wasConnected);
     if (status.getCode() == Status.Code.UNAVAILABLE) {

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Endpoint {
   private static final int CONNECT_MILLIS_MAX = 5_000;
+
+  /** Servers of every release permit a ping each 2 s, with or without calls. */
   private static final long KEEPALIVE_SECONDS = 10;
+
   private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
   private static final int METADATA_BYTES_MAX = 8 << 10;
   static final int FLOW_WINDOW_BYTES = 4 << 20;
@@ -128,6 +131,8 @@ final class Endpoint {
           .channelType(network.socketType())
           .directExecutor()
           .offloadExecutor(network.lookups())
+          // The application's https.proxyHost is for its own traffic, not for the cluster's.
+          .proxyDetector(target -> null)
           .disableRetry()
           .disableServiceConfigLookUp()
           .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
@@ -138,6 +143,8 @@ final class Endpoint {
           .maxInboundMetadataSize(METADATA_BYTES_MAX)
           .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
           .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+          // Also ends a handshake that is never answered, during which gRPC counts no call.
+          .keepAliveWithoutCalls(true)
           .build();
     } catch (IllegalArgumentException noName) {
       throw new Unreachable(String.valueOf(noName.getMessage()));

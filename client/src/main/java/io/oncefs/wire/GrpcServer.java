@@ -55,18 +55,40 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Listens for clients of a chunkserver.
+   * Listens for any number of clients of a chunkserver.
    *
    * @throws CannotListen if the address cannot be had
    */
   public static GrpcServer forChunks(Network network, BindAddress bind, ChunkService service)
       throws CannotListen {
+    return forChunks(network, bind, service, GrpcLimits.none(network.host().clock()));
+  }
+
+  /**
+   * Listens for clients of a chunkserver.
+   *
+   * @throws CannotListen if the address cannot be had
+   */
+  public static GrpcServer forChunks(
+      Network network, BindAddress bind, ChunkService service, GrpcLimits limits)
+      throws CannotListen {
     return start(
         network,
         bind,
+        limits,
         Methods.ANSWER_FOR_CHUNKSERVER,
         new ChunkAnswering(service),
         Limits.MESSAGE_BYTES_MAX);
+  }
+
+  /**
+   * Listens for any number of clients of a master.
+   *
+   * @throws CannotListen if the address cannot be had
+   */
+  public static GrpcServer forMaster(Network network, BindAddress bind, MasterService service)
+      throws CannotListen {
+    return forMaster(network, bind, service, GrpcLimits.none(network.host().clock()));
   }
 
   /**
@@ -74,11 +96,13 @@ public final class GrpcServer implements AutoCloseable {
    *
    * @throws CannotListen if the address cannot be had
    */
-  public static GrpcServer forMaster(Network network, BindAddress bind, MasterService service)
+  public static GrpcServer forMaster(
+      Network network, BindAddress bind, MasterService service, GrpcLimits limits)
       throws CannotListen {
     return start(
         network,
         bind,
+        limits,
         Methods.ANSWER_FOR_MASTER,
         new MasterAnswering(service),
         Limits.MASTER_REQUEST_BYTES_MAX);
@@ -87,6 +111,7 @@ public final class GrpcServer implements AutoCloseable {
   private static <C, A extends MessageLite, R> GrpcServer start(
       Network network,
       BindAddress bind,
+      GrpcLimits limits,
       MethodDescriptor<byte[], A> method,
       Answering<C, A, R> answering,
       int requestBytesMax)
@@ -110,8 +135,12 @@ public final class GrpcServer implements AutoCloseable {
           stream.start();
           return stream;
         };
+    ClientAdmission admission = new ClientAdmission(limits.clients());
     Server server =
         builder(network, bind)
+            .channelFactory(LimitedAcceptor.listeners(network, limits.all()))
+            .addTransportFilter(admission)
+            .intercept(admission)
             .maxInboundMessageSize(requestBytesMax)
             .addService(
                 ServerServiceDefinition.builder(method.getServiceName())
@@ -125,7 +154,6 @@ public final class GrpcServer implements AutoCloseable {
     return NettyServerBuilder.forAddress(new InetSocketAddress(bind.host(), bind.port()))
         .bossEventLoopGroup(network.threads())
         .workerEventLoopGroup(network.threads())
-        .channelType(network.serverSocketType())
         .directExecutor()
         .withOption(ChannelOption.SO_REUSEADDR, true)
         .withChildOption(ChannelOption.TCP_NODELAY, true)

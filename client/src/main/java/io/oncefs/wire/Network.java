@@ -45,6 +45,7 @@ public final class Network implements AutoCloseable {
   private static final long ALERT_NANOS = 1_000_000L;
 
   private final Host host;
+  private final boolean server;
   private final EventLoopGroup threads;
   private final ExecutorService lookups;
   private final EventLoop loop;
@@ -52,8 +53,9 @@ public final class Network implements AutoCloseable {
 
   private volatile long alertUntilNanos;
 
-  private Network(Host host) {
+  private Network(Host host, boolean server) {
     this.host = host;
+    this.server = server;
     this.alertUntilNanos = host.clock().nanos();
     // Netty's own threads, not those of runtime.real: they carry its buffer caches in plain fields.
     this.threads =
@@ -66,7 +68,16 @@ public final class Network implements AutoCloseable {
 
   /** Starts the threads. */
   public static Network open(Host host) {
-    return new Network(host);
+    return new Network(host, false);
+  }
+
+  /** As {@link #open}, for a master or a chunkserver: others do not count it as a client. */
+  public static Network openForServer(Host host) {
+    return new Network(host, true);
+  }
+
+  boolean isServer() {
+    return server;
   }
 
   private IoHandler newHandler(ThreadAwareExecutor thread) {

@@ -1,7 +1,6 @@
 package io.oncefs.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
@@ -18,6 +17,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,12 +28,14 @@ class BulkAnsweringTest {
 
   private final Set<BulkAnswering> connections = new HashSet<>();
   private final Quota untaken = new Quota(10 * BYTES, connections);
+  private final Semaphore files = new Semaphore(100);
+  private int copiedReads;
 
   /** Answers from memory. */
-  private static final class Service implements ChunkService {
+  private final class Service implements ChunkService {
     @Override
     public void handle(StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
-      fail("no read: " + request);
+      copiedReads++;
     }
 
     @Override
@@ -51,7 +53,7 @@ class BulkAnsweringTest {
   private EmbeddedChannel connect() {
     EmbeddedChannel channel = new Stuck();
     BulkAnswering connection =
-        new BulkAnswering(channel, new Service(), new Handlers(new FailOnFault()), untaken);
+        new BulkAnswering(channel, new Service(), new Handlers(new FailOnFault()), untaken, files);
     connections.add(connection);
     channel.pipeline().addLast(connection);
     channel.writeInbound(BulkWire.hello());
@@ -77,6 +79,17 @@ class BulkAnsweringTest {
     all.forEach(each -> ask(each, 8));
     assertEquals(Collections.nCopies(5, true), areOpen(all));
     assertEquals(10 * BYTES, connections.stream().mapToLong(BulkAnswering::heldBytes).sum());
+  }
+
+  @Test
+  void readsBeyondTheOpenFilesAreCopiedAndAClosedConnectionGivesItsFilesBack() {
+    files.acquireUninterruptibly(98);
+    EmbeddedChannel channel = connect();
+    ask(channel, 3);
+    assertEquals(1, copiedReads);
+    assertEquals(0, files.availablePermits());
+    channel.finishAndReleaseAll();
+    assertEquals(2, files.availablePermits());
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkService;
 import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.wire.Loopback.Outcome;
 import java.io.DataInputStream;
@@ -35,6 +36,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +53,7 @@ class BulkTransportTest {
   @TempDir Path directory;
   private final Loopback loopback = new Loopback();
   private final Service service = new Service();
+  private ConnectionLimit limit = ConnectionLimit.none(loopback.network.host().clock());
   private LentFile file;
   private int port;
   private BulkServer server;
@@ -88,7 +91,11 @@ class BulkTransportTest {
 
   private BulkServer startBulk() throws IOException {
     return BulkServer.start(
-        loopback.network, new BindAddress("127.0.0.1", port, Loopback.KEY), service);
+        loopback.network,
+        new BindAddress("127.0.0.1", port, Loopback.KEY),
+        service,
+        limit,
+        Integer.MAX_VALUE);
   }
 
   @AfterEach
@@ -285,6 +292,23 @@ class BulkTransportTest {
     }
   }
 
+  @Test
+  void aReaderBeyondTheConnectionLimitReadsOverGrpc() throws Exception {
+    AtomicInteger refused = new AtomicInteger();
+    server.close();
+    limit =
+        new ConnectionLimit(
+            "readers", 1, loopback.network.host().clock(), refused::incrementAndGet);
+    server = startBulk();
+    try (Socket first = greetedSocket()) {
+      await(ask(0, MIB));
+      eventually().until(() -> refused.get() == 1);
+      assertInstanceOf(Refused.class, await(ask(0, MIB)).reply());
+      first.shutdownOutput();
+    }
+    eventually().until(() -> limit.open() == 0);
+  }
+
   private Socket greetedSocket() throws IOException {
     Socket client = new Socket(InetAddress.getLoopbackAddress(), port + BulkWire.PORT_ABOVE);
     client.getOutputStream().write(ByteBufUtil.getBytes(BulkWire.hello()));
@@ -301,7 +325,8 @@ class BulkTransportTest {
   void aboveTheHighestPortNobodyCanListen() {
     BindAddress highest = new BindAddress("127.0.0.1", 65_535, Loopback.KEY);
     assertThrows(
-        CannotListen.class, () -> BulkServer.start(loopback.network, highest, service).close());
+        CannotListen.class,
+        () -> BulkServer.start(loopback.network, highest, service, limit, 1).close());
   }
 
   @Test

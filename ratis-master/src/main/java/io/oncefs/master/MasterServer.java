@@ -1,6 +1,9 @@
 package io.oncefs.master;
 
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.common.DescriptorBudget;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.log.CommandLog;
@@ -15,12 +18,14 @@ import io.oncefs.master.rpc.NodeSettings;
 import io.oncefs.master.rpc.NodeStatus;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DirectoryLock;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.BindAddress;
 import io.oncefs.wire.GrpcChunkCalls;
+import io.oncefs.wire.GrpcLimits;
 import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.GrpcServer;
 import io.oncefs.wire.Network;
@@ -90,7 +95,7 @@ public final class MasterServer implements AutoCloseable {
     opened.keep(lock);
     try {
       storage.requireRoom();
-      Network network = opened.keep(Network.open(host));
+      Network network = opened.keep(Network.openForServer(host));
       TableStore tables = opened.keep(RocksTables.open(storage.tables(), config.memory()));
       MasterState state = new MasterState(tables);
       RatisConfig raft =
@@ -101,8 +106,16 @@ public final class MasterServer implements AutoCloseable {
       GrpcMasterCalls asking = opened.keep(new GrpcMasterCalls(network));
       AskedMasters others =
           new AskedMasters(config.cluster(), asking, config.timing().electionMin());
+      DescriptorBudget budget = DescriptorBudget.ofProcess();
+      ConnectionLimit raftLimit =
+          new ConnectionLimit(
+              "Raft connections",
+              budget.raftConnections(),
+              host.clock(),
+              refusals(metrics, "raft")::inc);
       RatisCommandLog log =
-          opened.keep(RatisCommandLog.start(raft, storage, tables, state::apply, others, host));
+          opened.keep(
+              RatisCommandLog.start(raft, storage, tables, state::apply, others, raftLimit, host));
       GrpcChunkCalls calls = opened.keep(new GrpcChunkCalls(network));
       MasterNode node =
           opened.keep(
@@ -120,7 +133,10 @@ public final class MasterServer implements AutoCloseable {
               handovers, log, log, log::permitsElection, asking, new KnownMasters(log)::address);
       handover.start();
       BindAddress bind = new BindAddress(config.bindHost(), config.port(), "oncefs.master.address");
-      GrpcServer server = opened.keep(GrpcServer.forMaster(network, bind, node));
+      GrpcLimits limits = GrpcLimits.of(budget, host.clock(), refusals(metrics, "grpc")::inc);
+      metrics.gauge("master.client-connections", () -> (Gauge<Integer>) limits.clients()::open);
+      metrics.gauge("master.client-connections-max", () -> (Gauge<Integer>) limits.clients()::max);
+      GrpcServer server = opened.keep(GrpcServer.forMaster(network, bind, node, limits));
       return new MasterServer(
           config, lock, metrics, network, tables, asking, log, calls, handovers, handover, node,
           server);
@@ -128,6 +144,10 @@ public final class MasterServer implements AutoCloseable {
       opened.closeAll(failed);
       throw failed;
     }
+  }
+
+  private static Counter refusals(MetricRegistry metrics, String port) {
+    return metrics.counter("master.connections-refused{port=" + port + "}");
   }
 
   private static NodeSettings settings(MasterConfig config, NodeId self, CommandLog log) {

@@ -24,7 +24,8 @@ public final class AdminClient {
 
   private static final Duration PATIENCE_FOR_CHANGES = Duration.ofSeconds(15);
 
-  private final HttpClient client = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+  private final HttpClient client =
+      HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(PATIENCE).build();
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
 
   /**

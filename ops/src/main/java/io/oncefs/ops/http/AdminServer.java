@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.oncefs.common.DescriptorBudget;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
 import java.net.BindException;
@@ -31,7 +32,7 @@ public final class AdminServer implements AutoCloseable {
    * With a thread for each that is at work: the JDK waits on it for the rest of a request, and for
    * who does not take the answer.
    */
-  private static final int CONNECTIONS_MAX = 128;
+  private static final int CONNECTIONS_MAX = DescriptorBudget.ofProcess().httpConnections();
 
   /** The JDK's server reads its limits once, when its classes are first used. */
   private static final Map<String, String> LIMITS =
@@ -39,7 +40,7 @@ public final class AdminServer implements AutoCloseable {
           "sun.net.httpserver.maxReqTime", "10",
           "sun.net.httpserver.maxRspTime", "30",
           "sun.net.httpserver.idleInterval", "30",
-          "sun.net.httpserver.maxIdleConnections", "32",
+          "sun.net.httpserver.maxIdleConnections", String.valueOf(CONNECTIONS_MAX / 4),
           "sun.net.httpserver.maxReqHeaders", "64",
           "jdk.httpserver.maxConnections", String.valueOf(CONNECTIONS_MAX));
 

@@ -1,22 +1,29 @@
 package io.oncefs.master.ratis;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis' transport, with each vote counted before the election hears of it. */
-record CountingTransport(GrpcServices plain, Ballots ballots) implements InvocationHandler {
-  static GrpcServices around(GrpcServices plain, Ballots ballots) {
+/**
+ * Ratis' transport, with each vote counted before the election hears of it, and each outcome of a
+ * vote request reported to the reconnector.
+ */
+record CountingTransport(GrpcServices plain, Ballots ballots, PeerReconnector reconnector)
+    implements InvocationHandler {
+  static GrpcServices around(GrpcServices plain, Ballots ballots, PeerReconnector reconnector) {
     return (GrpcServices)
         Proxy.newProxyInstance(
             GrpcServices.class.getClassLoader(),
             new Class<?>[] {GrpcServices.class},
-            new CountingTransport(plain, ballots));
+            new CountingTransport(plain, ballots, reconnector));
   }
 
   /** For senders of the log, which know its class. */
@@ -27,11 +34,23 @@ record CountingTransport(GrpcServices plain, Ballots ballots) implements Invocat
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
-    Object result = Proxies.passOn(plain, method, arguments);
-    if (result instanceof RequestVoteReplyProto reply
-        && Proxies.first(arguments) instanceof RequestVoteRequestProto asked) {
-      ballots.count(asked, reply);
+    return Proxies.first(arguments) instanceof RequestVoteRequestProto asked
+        ? requestVote(asked)
+        : Proxies.passOn(plain, method, arguments);
+  }
+
+  private RequestVoteReplyProto requestVote(RequestVoteRequestProto asked) throws IOException {
+    RaftPeerId peer = RaftPeerId.valueOf(asked.getServerRequest().getReplyId());
+    long askedNanos = reconnector.nanos();
+    RequestVoteReplyProto reply;
+    try {
+      reply = plain.requestVote(asked);
+    } catch (StatusRuntimeException failed) {
+      reconnector.voteFailed(peer, askedNanos);
+      throw failed;
     }
-    return result;
+    reconnector.voteAnswered(peer);
+    ballots.count(asked, reply);
+    return reply;
   }
 }

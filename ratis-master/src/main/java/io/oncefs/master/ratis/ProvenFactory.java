@@ -1,5 +1,6 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.runtime.ConnectionLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ final class ProvenFactory extends GrpcFactory {
    *
    * @param intake there by the time the server starts
    * @param beforeLeading runs before a leader sends a follower anything
+   * @param connections limits the connections to the log
    * @param connectionEnded told of each connection to the log that ends, on a network thread
    */
   record Parts(
@@ -46,6 +48,8 @@ final class ProvenFactory extends GrpcFactory {
       Ballots ballots,
       Runnable beforeLeading,
       AttentiveAppender.Node node,
+      PeerReconnector reconnector,
+      ConnectionLimit connections,
       Runnable connectionEnded) {}
 
   /** How Ratis finds the factory: by the name of this class. */
@@ -76,7 +80,9 @@ final class ProvenFactory extends GrpcFactory {
         };
     Parameters parameters = new Parameters();
     GrpcConfigKeys.Server.setServicesCustomizer(
-        parameters, (server, types) -> server.addTransportFilter(watch));
+        parameters,
+        (server, types) ->
+            RaftListener.configure(server, parts.connections()).addTransportFilter(watch));
     parameters.put(PARTS, parts, Parts.class);
     return parameters;
   }
@@ -93,7 +99,7 @@ final class ProvenFactory extends GrpcFactory {
                     reads
                         .whenProven()
                         .thenCompose(proven -> reads.readyIndex(() -> readIndex(server, asked)))));
-    return CountingTransport.around(plain, parts.ballots());
+    return CountingTransport.around(plain, parts.ballots(), parts.reconnector());
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.oncefs.master.log.Standing;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.Host;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,11 +23,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -73,6 +76,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private final OwnElection election;
   private final Intake intake;
   private final VoterChanges changes;
+  private final PeerReconnector reconnector;
 
   private RatisCommandLog(
       RatisConfig config,
@@ -82,6 +86,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       SnapshotFiles snapshots,
       LogLoops loops,
       PeerCalls others,
+      ConnectionLimit connections,
       Host host)
       throws IOException {
     this.config = config;
@@ -97,6 +102,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
         new ProvenReads(
             new LeadershipProof(others, host.clock(), loops.answers(), config.timing().request()));
     Ballots ballots = new Ballots();
+    this.reconnector = new PeerReconnector(host, config.timing(), this::reconnect);
     this.succession =
         new Succession(others, host.clock(), loops.calls(), config.timing().electionMax());
     this.stateMachine =
@@ -120,7 +126,8 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
             .setParameters(
-                ProvenFactory.parameters(transportParts(provenReads, ballots, host.clock())))
+                ProvenFactory.parameters(
+                    transportParts(provenReads, ballots, connections, host.clock())))
             .build();
     this.division = server.getDivision(group);
     this.vote = new StoredVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
@@ -146,7 +153,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   /** Intake and election need the server that is built with these. */
   private ProvenFactory.Parts transportParts(
-      ProvenReads provenReads, Ballots ballots, Clock clock) {
+      ProvenReads provenReads, Ballots ballots, ConnectionLimit connections, Clock clock) {
     SoundTables sound = new SoundTables(tables::verify, loops.checks(), clock, faults::fatal);
     return new ProvenFactory.Parts(
         provenReads,
@@ -154,7 +161,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
         ballots,
         () -> election.requireWon(),
         new AttentiveAppender.Node(this::resign, sound::areSound),
+        reconnector,
+        connections,
         succession::suspect);
+  }
+
+  private void reconnect(RaftPeerId peer) {
+    server.getServerRpc().handleException(peer, new IOException(peer + " does not answer"), true);
   }
 
   /**
@@ -163,6 +176,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
    * @param tables the tables below that directory; they may lack a suffix of what was applied, or
    *     everything
    * @param others asks the other masters how they stand
+   * @param connections limits the connections to its port
    * @throws StorageRefused if log and tables do not fit together
    * @throws LogStartFailed if the port is taken or Ratis cannot read its files
    */
@@ -172,6 +186,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       TableStore tables,
       CommandApplier applier,
       PeerCalls others,
+      ConnectionLimit connections,
       Host host)
       throws IOException {
     RatisProcess.tame();
@@ -182,10 +197,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     LogLoops loops = LogLoops.of(host, config.self().id());
     RatisCommandLog log = null;
     try {
-      log = new RatisCommandLog(config, storage, tables, applier, snapshots, loops, others, host);
+      log =
+          new RatisCommandLog(
+              config, storage, tables, applier, snapshots, loops, others, connections, host);
       log.server.start();
       log.succession.use(new DivisionSeat(log.division, log.intake, log.room));
       log.watchDisk();
+      log.watchFollowers();
       return log;
     } catch (IOException | RuntimeException e) {
       if (log == null) {
@@ -205,6 +223,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private void watchDisk() {
     vote.watch();
     new StuckDisk(division, loops.answers(), config.timing().stuckDisk(), this::resign).watch();
+  }
+
+  private void watchFollowers() {
+    DivisionInfo info = division.getInfo();
+    reconnector.watch(
+        loops.answers(),
+        () -> info.isLeader() ? Roles.of(info) : RoleInfoProto.getDefaultInstance());
   }
 
   private void resign(String why) {
@@ -338,6 +363,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   private void closeServer() {
+    reconnector.close();
     BoundedClose.close(
         loops.closing(),
         server,

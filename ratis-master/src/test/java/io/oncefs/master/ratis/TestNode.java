@@ -16,6 +16,7 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
@@ -56,6 +57,7 @@ final class TestNode implements AutoCloseable {
   private final RatisConfig config;
   private final Path directory;
   private final Host host = new RealHost((what, cause) -> faults.add(what + ": " + cause));
+  ConnectionLimit connections = ConnectionLimit.none(host.clock());
   private final PeerCalls others;
   private @Nullable TableStore tables;
   private volatile @Nullable RatisCommandLog log;
@@ -116,7 +118,13 @@ final class TestNode implements AutoCloseable {
       silent = false;
       log =
           RatisCommandLog.start(
-              config, storage, opened, applier(opened, applied::incrementAndGet), others, host);
+              config,
+              storage,
+              opened,
+              applier(opened, applied::incrementAndGet),
+              others,
+              connections,
+              host);
     } catch (IOException e) {
       opened.close();
       tables = null;

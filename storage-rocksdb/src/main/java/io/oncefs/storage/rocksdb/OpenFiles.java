@@ -1,6 +1,7 @@
 package io.oncefs.storage.rocksdb;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.DescriptorBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the files that were read last open, a bounded number of them; for any thread. */
 final class OpenFiles implements AutoCloseable {
-  private static final int IDLE_MAX = 256;
+  private static final int IDLE_MAX = DescriptorBudget.ofProcess().cachedFiles();
 
   /** The one that was taken longest ago comes first. */
   private final Map<ChunkId, Entry> entries = new LinkedHashMap<>(IDLE_MAX, 0.75f, true);

@@ -2,6 +2,7 @@ package io.oncefs.storage.rocksdb;
 
 import static io.oncefs.common.Checks.invariant;
 
+import io.oncefs.common.DescriptorBudget;
 import java.util.List;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
@@ -79,7 +80,7 @@ record Tuning(long memoryBytes) {
         .setUseDirectIoForFlushAndCompaction(direct)
         .setWritableFileMaxBufferSize(TABLE_PIECE_BYTES)
         .setStatistics(statistics)
-        .setMaxOpenFiles(1_000)
+        .setMaxOpenFiles(DescriptorBudget.ofProcess().tableFiles())
         .setMaxBackgroundJobs(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())))
         .setBytesPerSync(MIB)
         // Little is in either, and RocksDB would take 22 MiB of the disk for them beforehand.

@@ -1,5 +1,6 @@
 package io.oncefs.master.tables.rocksdb;
 
+import io.oncefs.common.DescriptorBudget;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -54,7 +55,7 @@ final class RocksSettings implements AutoCloseable {
         .setMemtableWholeKeyFiltering(true)
         .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
         .setMaxTotalWalSize(WAL_BUFFERS * memory.writeBufferBytes())
-        .setMaxOpenFiles(OPEN_FILES_MAX)
+        .setMaxOpenFiles(Math.min(OPEN_FILES_MAX, DescriptorBudget.ofProcess().tableFiles()))
         .setMaxBackgroundJobs(BACKGROUND_JOBS_MAX)
         // The default drops whole records behind a flipped bit without a word; this one refuses to
         // open.

@@ -56,7 +56,7 @@ public record ChaosPlan(
     } else {
       SplittableRandom random = new SplittableRandom(seed);
       for (int i = 0; i < CYCLES_MAX; i++) {
-        schedule.addAll(shuffled(Catalogue.all(), random));
+        schedule.addAll(shuffled(Catalogue.drawn(), random));
       }
     }
     return schedule;

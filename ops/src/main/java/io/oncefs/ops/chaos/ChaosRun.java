@@ -162,6 +162,7 @@ public final class ChaosRun {
               measured.add(waits.restart(healing[0]));
               note(history, fault, "healing");
             },
+            load::suspend,
             damaged);
     String failure = null;
     try {

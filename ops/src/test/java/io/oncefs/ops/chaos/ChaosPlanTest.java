@@ -1,6 +1,7 @@
 package io.oncefs.ops.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,10 +25,17 @@ class ChaosPlanTest {
 
   @Test
   void aLongRunTriesEveryFaultBeforeItTriesOneAgain() {
-    int kinds = Catalogue.all().size();
+    int kinds = Catalogue.drawn().size();
     List<String> names = names(1_800, 1);
     assertEquals(kinds, new HashSet<>(names.subList(0, kinds)).size());
     assertEquals(kinds, new HashSet<>(names.subList(kinds, 2 * kinds)).size());
+  }
+
+  @Test
+  void theFiveMinutesWithoutAQuorumAreRunOnlyByName() {
+    String name = Catalogue.named("no-quorum-5min").orElseThrow().name();
+    assertFalse(names(240, 1).contains(name));
+    assertFalse(names(1_800, 1).contains(name));
   }
 
   @Test

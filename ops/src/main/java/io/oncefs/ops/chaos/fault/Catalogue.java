@@ -16,7 +16,18 @@ public final class Catalogue {
 
   private static List<List<Fault>> kinds() {
     return List.of(
-        Kills.all(), Partitions.all(), Disks.all(), Damages.all(), Syncs.all(), Detours.all());
+        Kills.all(),
+        Partitions.all(),
+        Disks.all(),
+        Damages.all(),
+        Syncs.all(),
+        Detours.all(),
+        Outages.all());
+  }
+
+  /** Those that a long run draws from. */
+  public static List<Fault> drawn() {
+    return all().stream().filter(each -> each.span() != Span.BY_NAME).toList();
   }
 
   /** Those a short run has time for; the first ones are of different kinds, should it have less. */

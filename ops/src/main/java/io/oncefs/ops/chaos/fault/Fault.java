@@ -18,10 +18,13 @@ public record Fault(String name, String what, Set<Need> needs, Span span, Action
     needs = Set.copyOf(needs);
   }
 
-  /** Whether a run of a minute and a half has time for it. */
+  /** Which runs have time for it. */
   public enum Span {
+    /** Also a run of a minute and a half. */
     SHORT,
-    LONG
+    LONG,
+    /** Only a run that names it. */
+    BY_NAME
   }
 
   /** Does it and takes it back; whatever it throws, it has taken back what it could. */

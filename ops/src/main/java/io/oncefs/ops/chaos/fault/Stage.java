@@ -22,6 +22,7 @@ public final class Stage {
   private final SplittableRandom random;
   private final Consumer<String> script;
   private final Runnable healing;
+  private final Consumer<Boolean> suspendClients;
   private final Set<String> damaged;
 
   /**
@@ -30,6 +31,7 @@ public final class Stage {
    * @param file whose tail's replicas are the victims
    * @param script hears what is done, step by step
    * @param healing hears when the fault is being taken back
+   * @param suspendClients suspends the clients, or resumes them
    * @param damaged takes host:port of chunkservers that may have lost replicas
    */
   public Stage(
@@ -39,6 +41,7 @@ public final class Stage {
       SplittableRandom random,
       Consumer<String> script,
       Runnable healing,
+      Consumer<Boolean> suspendClients,
       Set<String> damaged) {
     this.cluster = cluster;
     this.ground = ground;
@@ -46,6 +49,7 @@ public final class Stage {
     this.random = random;
     this.script = script;
     this.healing = healing;
+    this.suspendClients = suspendClients;
     this.damaged = damaged;
   }
 
@@ -77,6 +81,11 @@ public final class Stage {
   /** What this chunkserver held may be gone. */
   void damaged(ServerProcess chunkserver) {
     damaged.add(cluster.chunkserverAddresses().get(chunkservers().indexOf(chunkserver)));
+  }
+
+  /** While they are suspended, clients stay connected and begin no request. */
+  void suspendClients(boolean suspended) {
+    suspendClients.accept(suspended);
   }
 
   void hold(Duration time) throws InterruptedException {

@@ -18,6 +18,7 @@ import java.util.Map;
  */
 public final class Namespaces {
   private static final String MASK = "/24";
+  private static final int CLIENT = 1;
 
   private final String id;
   private final String subnet;
@@ -43,7 +44,7 @@ public final class Namespaces {
     }
     Namespaces opened = new Namespaces(id, subnet, undo);
     undo.note("ip", "link", "del", id);
-    Shell.must("ip", "link", "add", id, "type", "bridge");
+    Shell.must("ip", "link", "add", id, "address", mac(CLIENT), "type", "bridge");
     Shell.must("ip", "addr", "add", opened.client() + MASK, "dev", id);
     Shell.must("ip", "link", "set", id, "up");
     return opened;
@@ -63,6 +64,7 @@ public final class Namespaces {
     Shell.must("ip", "netns", "add", namespace);
     undo.note("ip", "link", "del", port(server));
     Shell.must("ip", "link", "add", port(server), "type", "veth", "peer", "name", inside);
+    Shell.must("ip", "link", "set", inside, "address", mac(host));
     Shell.must("ip", "link", "set", inside, "netns", namespace);
     Shell.must("ip", "link", "set", port(server), "master", id);
     Shell.must("ip", "link", "set", port(server), "up");
@@ -79,7 +81,7 @@ public final class Namespaces {
 
   /** Where the clients are. */
   public String client() {
-    return subnet + "1";
+    return subnet + CLIENT;
   }
 
   /** Where a server is. */
@@ -95,6 +97,52 @@ public final class Namespaces {
   /** Takes back {@link #cut}. */
   public void mend(String server) throws IOException, InterruptedException {
     Shell.must("ip", "link", "set", port(server), "master", id);
+  }
+
+  /**
+   * Fixes every ARP entry. A server that is {@link #cut} off then stays silent, like one behind a
+   * router; otherwise ARP fails after some seconds and senders learn that there is no route.
+   */
+  public void pinNeighbours() throws IOException, InterruptedException {
+    List<Integer> all = new ArrayList<>(hosts.values());
+    all.add(CLIENT);
+    for (Link link : links()) {
+      for (int host : all) {
+        neighbours(link, "replace", subnet + host, "lladdr", mac(host), "nud", "permanent");
+      }
+    }
+  }
+
+  /** Takes back {@link #pinNeighbours}. */
+  public void unpinNeighbours() throws IOException, InterruptedException {
+    for (Link link : links()) {
+      neighbours(link, "flush", "nud", "permanent");
+    }
+  }
+
+  /** An interface with an address; that of the clients has no namespace. */
+  private record Link(List<String> namespaceOption, String device) {}
+
+  private List<Link> links() {
+    List<Link> links = new ArrayList<>(List.of(new Link(List.of(), id)));
+    for (String server : hosts.keySet()) {
+      links.add(new Link(List.of("-n", namespace(server)), port(server) + "i"));
+    }
+    return links;
+  }
+
+  private static void neighbours(Link link, String... arguments)
+      throws IOException, InterruptedException {
+    List<String> line = new ArrayList<>(List.of("ip"));
+    line.addAll(link.namespaceOption());
+    line.add("neigh");
+    line.addAll(List.of(arguments));
+    line.addAll(List.of("dev", link.device()));
+    Shell.must(line);
+  }
+
+  private static String mac(int host) {
+    return String.format(Locale.ROOT, "02:00:00:00:00:%02x", host);
   }
 
   /** What the server sends to that address is lost; what comes from there arrives. */

@@ -18,6 +18,7 @@ final class Desk {
   private final History history;
   private final Waits waits;
   private volatile boolean stopping;
+  private volatile boolean suspended;
 
   Desk(String masters, Clock clock, History history, Waits waits) {
     this.masters = masters;
@@ -82,10 +83,16 @@ final class Desk {
     return stopping;
   }
 
-  /** Waits a little between two operations. */
+  void suspend(boolean suspended) {
+    this.suspended = suspended;
+  }
+
+  /** Waits a little between two operations, and for as long as the load is suspended. */
   void pause(Duration time) {
     try {
-      Threads.pause(time);
+      do {
+        Threads.pause(time);
+      } while (suspended && !stopping);
     } catch (InterruptedException stop) {
       stopping = true;
       Thread.currentThread().interrupt();

@@ -92,6 +92,11 @@ public final class Load {
     }
   }
 
+  /** Keeps the clients from beginning their next operation, or lets them go on. */
+  public void suspend(boolean suspended) {
+    desk.suspend(suspended);
+  }
+
   /** Waits until every client has succeeded with something it asked for after this call. */
   public void awaitProgress(Duration limit) throws TookTooLong, InterruptedException {
     long since = clock.nanos();

@@ -1,10 +1,11 @@
 <!-- Daemons in the foreground: one line an event on standard output, which the supervisor keeps. -->
 <configuration>
+  <conversionRule conversionWord="printable" class="io.oncefs.ops.cluster.PrintableConverter"/>
   <!-- A peer that is down is news for a while, not several times a second. -->
   <turboFilter class="io.oncefs.ops.cluster.RepeatedWarnings"/>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSX, UTC} %-5level [%thread] %logger{20} - %msg%n</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSX, UTC} %-5level [%thread] %logger{20} - %printable(%msg%n%ex){}%nopex</pattern>
     </encoder>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>

@@ -1,5 +1,6 @@
 <!-- A whole cluster in one process: everything goes to a bounded set of files, the screen stays readable. -->
 <configuration>
+  <conversionRule conversionWord="printable" class="io.oncefs.ops.cluster.PrintableConverter"/>
   <!-- A peer that is down is news for a while, not several times a second. -->
   <turboFilter class="io.oncefs.ops.cluster.RepeatedWarnings"/>
   <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
@@ -13,7 +14,7 @@
       <maxFileSize>16MB</maxFileSize>
     </triggeringPolicy>
     <encoder>
-      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSX, UTC} %-5level [%thread] %logger{20} - %msg%n</pattern>
+      <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSX, UTC} %-5level [%thread] %logger{20} - %printable(%msg%n%ex){}%nopex</pattern>
     </encoder>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>

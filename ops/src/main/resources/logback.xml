@@ -1,9 +1,10 @@
 <!-- Commands: quiet unless something is wrong. Daemons load logback-daemon.xml instead. -->
 <configuration>
+  <conversionRule conversionWord="printable" class="io.oncefs.ops.cluster.PrintableConverter"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%level %logger{0}: %msg%n%nopex</pattern>
+      <pattern>%level %logger{0}: %printable(%msg){}%nopex</pattern>
     </encoder>
   </appender>
   <logger name="org.apache.ratis" level="ERROR"/>

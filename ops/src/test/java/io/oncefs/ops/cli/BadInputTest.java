@@ -87,7 +87,6 @@ class BadInputTest {
     assertRefused(2, local, cluster.run("append", "/x", local));
     assertEquals(3, cluster.run("stat", "/x").exit());
     assertEquals(0, cluster.run("touch", "/to-get").exit());
-    assertRefused(2, local + " is a directory; name a file", cluster.run("get", "/to-get", local));
     assertRefused(3, local + "/none", cluster.run("get", "/to-get", local + "/none/file"));
   }
 

@@ -85,13 +85,13 @@ class CommandLineTest {
     assertFalse(down.err().contains("no configuration"), down.err());
   }
 
-  /** One that was asked to move a file and says nothing may have moved it. */
+  /** One that was asked to make a directory and says nothing may have made it. */
   @Test
   void aChangeThatNobodyAnsweredForIsInDoubtAndALookIsNot() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String master = "127.0.0.1:" + silent.getLocalPort();
       String impatient = "-Doncefs.client.request-timeout=1s";
-      Ran move = Ran.command("mv", "--force", "/log", "/log.1", "-m", master, impatient);
+      Ran move = Ran.command("mkdir", "/log", "-m", master, impatient);
       assertEquals(12, move.exit(), move.err());
       assertTrue(move.err().contains("within the request timeout of 1 s"), move.err());
       assertTrue(move.err().contains("next: look whether it happened"), move.err());

@@ -60,10 +60,12 @@ class FileVerbsTest {
 
   @Test
   void putLeavesNothingBehindWhenItFails() throws Exception {
-    fs.mkdirs("/failed/directory");
-    Ran onto = cluster.run("put", "--force", local("x"), "/failed/directory");
+    String source = local("x");
+    String name = Path.of(source).getFileName().toString();
+    fs.mkdirs("/failed/directory/" + name);
+    Ran onto = cluster.run("put", "--force", source, "/failed/directory");
     assertEquals(2, onto.exit(), onto.err());
-    assertEquals(List.of("directory"), names("/failed"));
+    assertEquals(List.of(name), names("/failed/directory"));
   }
 
   /** It may be fetched to the same place by another command at the same time. */
@@ -146,7 +148,7 @@ class FileVerbsTest {
 
   @Test
   void moveReplacesOnlyWithForceAndNeverADirectory() throws Exception {
-    fs.mkdirs("/mv/d");
+    fs.mkdirs("/mv/d/a");
     fs.append("/mv/a", "a".getBytes(UTF_8));
     fs.append("/mv/b", "b".getBytes(UTF_8));
     assertEquals(5, cluster.run("mv", "/mv/a", "/mv/b").exit());

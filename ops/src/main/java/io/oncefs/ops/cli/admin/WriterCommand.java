@@ -5,6 +5,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Resolution;
 import io.oncefs.client.WriterInfo;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -36,7 +37,12 @@ public final class WriterCommand {
   int list(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "PATH", description = "A file.") String path,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file.")
+          String path,
       @Option(names = "--named", description = "Only those that have a name.") boolean namedOnly)
       throws CommandFailure, OnceFsException {
     Grid grid = Grid.of("writer", "named", "state", "epoch", "lastSequence", "idleMs");
@@ -64,7 +70,12 @@ public final class WriterCommand {
   int show(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "PATH", description = "A file.") String path,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file.")
+          String path,
       @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
@@ -83,7 +94,12 @@ public final class WriterCommand {
   int fence(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "PATH", description = "A file.") String path,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file.")
+          String path,
       @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name,
       @Option(names = "--yes", description = "Do it.") boolean yes)
       throws CommandFailure, OnceFsException {
@@ -108,7 +124,12 @@ public final class WriterCommand {
   int remove(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "PATH", description = "A file.") String path,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file.")
+          String path,
       @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name,
       @Option(names = "--yes", description = "Do it.") boolean yes)
       throws CommandFailure, OnceFsException {
@@ -166,7 +187,12 @@ public final class WriterCommand {
   int resolve(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "PATH", description = "A file.") String path,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file.")
+          String path,
       @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name,
       @Parameters(index = "2", paramLabel = "SEQUENCE", description = "Number of the append.")
           long sequence,

@@ -5,6 +5,7 @@ import io.oncefs.ops.bench.BulkWrite;
 import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.RandomRead;
 import io.oncefs.ops.bench.Schedule;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Within;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +65,7 @@ final class ReadBenchCommand implements Callable<Integer> {
   @Option(
       names = "--file",
       paramLabel = "PATH",
+      converter = ClusterPath.class,
       description = "Writes nothing: reads this one, which is there already and stays.")
   private @Nullable String there;
 

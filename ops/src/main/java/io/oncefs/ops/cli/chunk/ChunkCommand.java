@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.chunk;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -38,7 +39,8 @@ public final class ChunkCommand {
   int list(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "PATH", description = "A file.") String path)
+      @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "A file.")
+          String path)
       throws CommandFailure, InterruptedException {
     GridPrinter rows = options.output().pages(COLUMNS);
     try (ChunkInquiry inquiry = cluster.inquire()) {
@@ -57,7 +59,12 @@ public final class ChunkCommand {
   int locate(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(index = "0", paramLabel = "PATH", description = "A file.") String path,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file.")
+          String path,
       @Parameters(index = "1", paramLabel = "OFFSET", description = "Of the byte.") long offset)
       throws CommandFailure, InterruptedException {
     ChunkInfo chunk;

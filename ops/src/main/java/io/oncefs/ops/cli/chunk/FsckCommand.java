@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.chunk;
 
 import io.oncefs.ops.cli.chunk.Findings.Trouble;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
@@ -44,7 +45,10 @@ public final class FsckCommand implements Callable<Integer> {
       description = "How long to wait for repairs; default ${DEFAULT-VALUE}.")
   private int seconds = 120;
 
-  @Parameters(paramLabel = "PATH", description = "A file or directory.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "A file or directory.")
   private String path = "/";
 
   @Override

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.command;
 
+import io.oncefs.common.Printable;
 import org.jspecify.annotations.Nullable;
 
 /** What stands in the cells of tables and plain lines. */
@@ -7,15 +8,11 @@ final class Cells {
   private Cells() {}
 
   static String text(@Nullable Object cell) {
-    return cell == null ? "-" : printable(cell.toString());
+    return cell == null ? "-" : Printable.of(cell.toString());
   }
 
+  /** Scripts pass these names on, so only what would break the line is replaced. */
   static String plainText(@Nullable Object cell) {
-    return cell == null ? "" : printable(cell.toString());
-  }
-
-  /** A file name may hold anything; what would break a line or move the cursor is shown as '?'. */
-  private static String printable(String text) {
-    return text.replaceAll("\\p{Cntrl}", "?");
+    return cell == null ? "" : cell.toString().replaceAll("\\p{Cntrl}", "?");
   }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.command;
 
+import io.oncefs.common.Printable;
 import java.io.PrintWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
   private static void print(CommandFailure failure, PrintWriter err) {
     err.println("oncefs: " + oneLine(failure));
     if (failure.next() != null) {
-      err.println("  next: " + failure.next());
+      err.println("  next: " + Printable.of(failure.next()));
     }
   }
 
@@ -72,6 +73,6 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
     String message = failure.getMessage();
     return message == null || message.isBlank()
         ? failure.getClass().getSimpleName()
-        : message.strip().replaceAll("\\s*\\R\\s*", "; ");
+        : Printable.of(message.strip().replaceAll("\\s*\\R\\s*", "; "));
   }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.command;
 
+import io.oncefs.common.Printable;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
@@ -27,7 +28,7 @@ public final class Progress implements AutoCloseable {
     boolean colour = System.getenv("NO_COLOR") == null;
     return new Progress(
         new ProgressBarBuilder()
-            .setTaskName(task)
+            .setTaskName(Printable.of(task))
             .setInitialMax(total)
             .setUnit("MiB", MEBIBYTE)
             .setStyle(

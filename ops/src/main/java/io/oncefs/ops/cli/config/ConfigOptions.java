@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.config;
 
+import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.CommandFailure;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ public final class ConfigOptions {
   private void warn(String warning) {
     if (warned.add(warning)) {
       PrintWriter err = command.commandLine().getErr();
-      err.println("oncefs: warning: " + warning);
+      err.println("oncefs: warning: " + Printable.of(warning));
       err.flush();
     }
   }

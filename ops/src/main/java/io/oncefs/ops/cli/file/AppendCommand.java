@@ -4,6 +4,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.AppenderBuilder;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.Limits;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -57,7 +58,11 @@ public final class AppendCommand implements Callable<Integer> {
       description = "Number of the first append; those that follow count up. Wants --writer.")
   private @Nullable Long sequence;
 
-  @Parameters(index = "0", paramLabel = "PATH", description = "Created if it does not exist.")
+  @Parameters(
+      index = "0",
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "Created if it does not exist.")
   private String path = "";
 
   @Parameters(

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.StandardOutput;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +19,11 @@ import picocli.CommandLine.Parameters;
 public final class CatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "1..*",
+      description = "Files.")
   private List<String> paths = List.of();
 
   @Override

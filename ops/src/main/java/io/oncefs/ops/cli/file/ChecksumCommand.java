@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
@@ -22,7 +23,11 @@ public final class ChecksumCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "1..*",
+      description = "Files.")
   private List<String> paths = List.of();
 
   @Override

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
@@ -37,30 +39,32 @@ public final class GetCommand implements Callable<Integer> {
       description = "Replace a local file, or the one a link leads to; its permissions stay.")
   private boolean force;
 
-  @Parameters(index = "0", paramLabel = "PATH", description = "A file of the cluster.")
+  @Parameters(
+      index = "0",
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "A file of the cluster.")
   private String path = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "LOCAL",
-      description = "Where to; default its name in this directory; - is standard output.")
+      description = "A local file or directory; default the current one; - is standard output.")
   private @Nullable String local;
 
   @Override
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
-      Path target = Path.of(local == null ? path.substring(path.lastIndexOf('/') + 1) : local);
+      Path target = target();
       if (Streams.STANDARD.equals(local) || StandardOutput.isAt(target)) {
         copy(fs, new StandardOutput());
         return 0;
       }
       if (Files.isDirectory(target)) {
-        String name = path.substring(path.lastIndexOf('/') + 1);
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            "local " + target + " is a directory; name a file",
-            "oncefs get " + Quoted.of(path) + " " + Quoted.of(target.resolve(name).toString()));
+        // The source comes first: if it is a directory too, that is the mistake.
+        fs.length(path);
+        throw new CommandFailure(ExitCode.USAGE, "local " + target + " is a directory");
       }
       if (Files.exists(target) && !Files.isRegularFile(target)) {
         // A device or a pipe: it is written to, never replaced.
@@ -71,7 +75,9 @@ public final class GetCommand implements Callable<Integer> {
       }
       if (Files.exists(target) && !force) {
         throw new CommandFailure(
-            ExitCode.EXISTS, "local file " + target + " exists", "oncefs get --force ...");
+            ExitCode.EXISTS,
+            "local file " + target + " exists",
+            "oncefs get --force " + Quoted.of(path) + " " + Quoted.of(target));
       }
       if (Files.isSymbolicLink(target) && !Files.exists(target)) {
         throw new CommandFailure(
@@ -89,6 +95,24 @@ public final class GetCommand implements Callable<Integer> {
       options.output().print(fetch(fs, target));
     }
     return 0;
+  }
+
+  private Path target() throws NotDirectoryException {
+    String name = ClusterPath.name(path);
+    if (local == null || local.equals(Streams.STANDARD)) {
+      return Path.of(local == null ? name : local);
+    }
+    Path typed = Path.of(local);
+    if (Files.isDirectory(typed)) {
+      return typed.resolve(name);
+    }
+    if (!ClusterPath.namesDirectory(local)) {
+      return typed;
+    }
+    if (Files.exists(typed)) {
+      throw new NotDirectoryException(typed.toString());
+    }
+    return typed.resolve(name);
   }
 
   private Map<String, Object> fetch(OnceFs fs, Path target) throws IOException {

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.StandardOutput;
@@ -36,7 +37,7 @@ public final class HeadCommand implements Callable<Integer> {
       description = "So many bytes instead.")
   private @Nullable Long bytes;
 
-  @Parameters(paramLabel = "PATH", description = "A file.")
+  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "A file.")
   private String path = "";
 
   @Override

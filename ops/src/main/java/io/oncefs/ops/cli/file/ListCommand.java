@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.GridPrinter;
 import io.oncefs.ops.cli.command.OutputOptions;
 import java.time.Instant;
@@ -20,7 +21,11 @@ public final class ListCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default /.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "0..1",
+      description = "Default /.")
   private String path = "/";
 
   @Override

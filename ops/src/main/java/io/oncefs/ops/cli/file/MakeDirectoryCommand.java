@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -15,7 +16,11 @@ import picocli.CommandLine.Parameters;
 public final class MakeDirectoryCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "1..*",
+      description = "Directories.")
   private List<String> paths = List.of();
 
   @Override

@@ -46,7 +46,10 @@ public final class PutCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "LOCAL", description = "A local file; - is standard input.")
   private String local = "";
 
-  @Parameters(index = "1", paramLabel = "PATH", description = "Where to in the cluster.")
+  @Parameters(
+      index = "1",
+      paramLabel = "PATH",
+      description = "The new file, or a directory to copy it into.")
   private String path = "";
 
   @Override
@@ -60,7 +63,11 @@ public final class PutCommand implements Callable<Integer> {
     }
     try (InputStream in = Streams.source(local);
         OnceFs fs = cluster.connect()) {
-      long size = local.equals(Streams.STANDARD) ? -1 : Files.size(Path.of(local));
+      boolean piped = local.equals(Streams.STANDARD);
+      long size = piped ? -1 : Files.size(Path.of(local));
+      path =
+          Destination.resolve(
+              fs, path, piped ? null : String.valueOf(Path.of(local).getFileName()));
       if (writer == null) {
         requireFree(fs);
       }
@@ -97,7 +104,7 @@ public final class PutCommand implements Callable<Integer> {
         throw new CommandFailure(ExitCode.USAGE, path + " is a directory");
       }
       if (!force) {
-        throw new CommandFailure(ExitCode.EXISTS, path + " exists", "oncefs put --force ...");
+        throw new CommandFailure(ExitCode.EXISTS, path + " exists", anew());
       }
     } catch (NotFound asItShouldBe) {
       return;

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Quoted;
@@ -31,7 +32,7 @@ public final class RemoveCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Do it, do not only show what would go.")
   private boolean yes;
 
-  @Parameters(paramLabel = "PATH", description = "What goes.")
+  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "What goes.")
   private String path = "";
 
   @Override

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.OutputOptions;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -20,7 +21,10 @@ public final class StatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Parameters(paramLabel = "PATH", description = "A file or directory.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "A file or directory.")
   private String path = "";
 
   @Override

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.StandardOutput;
@@ -51,7 +52,7 @@ public final class TailCommand implements Callable<Integer> {
       description = "Go on with what is appended.")
   private boolean follow;
 
-  @Parameters(paramLabel = "PATH", description = "A file.")
+  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "A file.")
   private String path = "";
 
   @Override

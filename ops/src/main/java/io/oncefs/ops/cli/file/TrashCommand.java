@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file;
 import io.oncefs.client.DeletedInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -34,6 +35,7 @@ public final class TrashCommand {
               index = "0",
               arity = "0..1",
               paramLabel = "PATH",
+              converter = ClusterPath.class,
               defaultValue = "/",
               description = "Only what was deleted there or below.")
           String path,

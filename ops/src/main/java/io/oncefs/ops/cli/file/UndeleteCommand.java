@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.GridPrinter;
@@ -26,10 +27,18 @@ public final class UndeleteCommand implements Callable<Integer> {
   @Option(names = "--list", description = "Show what was deleted and is still there.")
   private boolean list;
 
-  @Option(names = "--to", paramLabel = "PATH", description = "Put it there instead.")
+  @Option(
+      names = "--to",
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "Put it there instead.")
   private String to = "";
 
-  @Parameters(paramLabel = "PATH", arity = "0..1", description = "Where it was.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "0..1",
+      description = "Where it was.")
   private String path = "";
 
   @Override

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import java.util.List;
@@ -18,7 +19,11 @@ public final class UsageCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Parameters(paramLabel = "PATH", arity = "0..*", description = "Default /.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "0..*",
+      description = "Default /.")
   private List<String> paths = List.of("/");
 
   @Override

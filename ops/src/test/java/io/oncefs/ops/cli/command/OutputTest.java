@@ -22,9 +22,9 @@ class OutputTest {
   void tableAlignsAndKeepsEveryRowOnOneLine() {
     assertEquals(
         """
-        PATH        LAST-CONTACT  LIVE
-        /a                     7  true
-        /long?name             -  false
+        PATH             LAST-CONTACT  LIVE
+        /a                          7  true
+        /long\\u000aname             -  false
         """,
         printed(Format.table));
   }

@@ -1,0 +1,26 @@
+package io.oncefs.common;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Escapes the characters that can move a terminal's cursor, reorder a line or hide text. */
+public final class Printable {
+  /** Control characters, line separators, bidirectional controls and invisible separators. */
+  static final Pattern UNSAFE =
+      Pattern.compile(
+          "[\\p{Cc}\\p{Zl}\\p{Zp}\\x{61c}\\x{200b}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}"
+              + "\\x{2060}-\\x{206f}\\x{feff}\\x{fff9}-\\x{fffb}]");
+
+  private Printable() {}
+
+  /** Replaces each such character with a backslash, {@code u} and four hexadecimal digits. */
+  public static String of(String text) {
+    return UNSAFE
+        .matcher(text)
+        .replaceAll(
+            found ->
+                Matcher.quoteReplacement(
+                    String.format(Locale.ROOT, "\\u%04x", (int) found.group().charAt(0))));
+  }
+}

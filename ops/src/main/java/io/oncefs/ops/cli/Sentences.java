@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli;
 
+import io.oncefs.ops.text.Hints;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -16,7 +17,12 @@ final class Sentences {
   /** In this command and those below it. */
   static void partIn(CommandLine command) {
     UsageMessageSpec usage = command.getCommandSpec().usageMessage();
-    usage.description(BETWEEN.split(String.join(" ", usage.description())));
+    String text = String.join(" ", usage.description());
+    if (!Hints.commandsIn(text).isEmpty()) {
+      // A description is a format string.
+      text = new Hints(Hints.here().launcher().replace("%", "%%"), "", "").complete(text);
+    }
+    usage.description(BETWEEN.split(text));
     command.getSubcommands().values().forEach(Sentences::partIn);
   }
 }

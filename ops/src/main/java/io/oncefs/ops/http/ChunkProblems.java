@@ -1,5 +1,6 @@
 package io.oncefs.ops.http;
 
+import io.oncefs.common.ShellWord;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
@@ -25,10 +26,10 @@ final class ChunkProblems {
         "this master does not lead: only the leading one knows whether chunks lack anything",
         leader == null
             ? "ask again when one leads; see oncefs raft status"
-            : "oncefs cluster health -m " + MasterPorts.grpcOfRaft(leader.address()));
+            : "oncefs cluster health -m " + ShellWord.of(MasterPorts.grpcOfRaft(leader.address())));
   }
 
-  static List<Problem> of(ChunksSummary chunks, List<ServerInfo> servers, Room room) {
+  static List<Problem> of(ChunksSummary chunks, List<ServerInfo> servers, Room room, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     if (!chunks.counted()) {
       problems.add(
@@ -46,21 +47,21 @@ final class ChunkProblems {
         chunks.unavailable(),
         Problem.UNHEALTHY,
         "whose replicas are all on servers that do not answer",
-        "start those servers again on their own directories; see oncefs server ls");
+        fixes.startChunkservers());
     add(
         problems,
         "CHUNKS_DAMAGED",
         chunks.damaged(),
         Problem.UNHEALTHY,
         "with a bad replica and no other that could be seen to be whole",
-        "oncefs fsck / to see which; start the servers that hold other replicas");
+        "start the servers that hold other replicas; to list the damaged chunks: oncefs fsck /");
     add(
         problems,
         "CHUNKS_WITH_ONE_REPLICA",
         chunks.oneReplica(),
         Problem.DEGRADED,
         "that one more failure would take away; such chunks are copied first",
-        "ops/bin/add-chunkserver, or start those that are down");
+        ServerProblems.startOrAdd(servers, fixes));
     add(
         problems,
         "CHUNKS_UNDER_REPLICATED",
@@ -70,7 +71,7 @@ final class ChunkProblems {
             + Counted.of(chunks.copiesUnderWay(), "copy is", "copies are")
             + " under way"
             + ServerProblems.shortOfRoom(servers, room),
-        "it mends itself while there are servers with room; else ops/bin/add-chunkserver");
+        "re-replication is automatic; if too few servers have room, " + fixes.addChunkserver());
     add(
         problems,
         "CHUNKS_SHARING_RACK",
@@ -81,8 +82,9 @@ final class ChunkProblems {
                 ? "one moves there while a server there is not much fuller than all together"
                 : "none moves there while balancing is stopped"),
         chunks.balancing()
-            ? "it mends itself while there is room; else ops/bin/add-chunkserver in the rack with"
-                + " the fullest servers"
+            ? "replicas move automatically; if there is no room, in the rack with the fullest"
+                  + " servers "
+                + fixes.addChunkserver()
             : "oncefs balance start");
     return problems;
   }

@@ -11,14 +11,15 @@ public record ClusterHealth(
 
   static ClusterHealth of(MasterView master) {
     LogStatus log = master.log();
-    List<Problem> problems = new ArrayList<>(RaftProblems.of(log));
+    Fixes fixes = new Fixes(master);
+    List<Problem> problems = new ArrayList<>(RaftProblems.of(log, fixes));
     if (log.voters() < master.mastersConfigured()) {
-      problems.add(RaftProblems.tooFewVoters(log.voters(), master.mastersConfigured()));
+      problems.add(RaftProblems.tooFewVoters(log, master.mastersConfigured(), fixes));
     }
     Room room = new Room(master.chunkBytes());
-    problems.addAll(ServerProblems.of(master.servers(), master.minimumReplicas(), room));
+    problems.addAll(ServerProblems.of(master.servers(), master.minimumReplicas(), room, fixes));
     if (log.role() == LogStatus.Role.LEADER) {
-      problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room));
+      problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room, fixes));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
     }
@@ -28,6 +29,6 @@ public record ClusterHealth(
         master.id(),
         log.role().name(),
         Problem.worst(problems),
-        problems);
+        fixes.complete(problems));
   }
 }

@@ -31,7 +31,11 @@ public record QuorumStatus(
   public record Silent(String id, String http, String message) {}
 
   static QuorumStatus of(
-      String clusterId, String asked, Map<String, JsonNode> answers, List<Silent> silent) {
+      String clusterId,
+      String asked,
+      Map<String, JsonNode> answers,
+      List<Silent> silent,
+      Fixes fixes) {
     Map<String, JsonNode> byId = new TreeMap<>(answers);
     List<Problem> problems = new ArrayList<>();
     if (!silent.isEmpty()) {
@@ -41,9 +45,7 @@ public record QuorumStatus(
               silent.size(),
               Problem.DEGRADED,
               "no answer from " + silent.stream().map(each -> each.id()).toList(),
-              "start that master again with the line it was made with, such as"
-                  + " ops/bin/bootstrap-quorum --local "
-                  + (byId.size() + silent.size())));
+              fixes.startMasters()));
     }
     Set<String> leaders = leadersNamedIn(byId);
     if (leaders.isEmpty()) {
@@ -53,7 +55,7 @@ public record QuorumStatus(
               1,
               Problem.UNHEALTHY,
               "no master that answers knows a leader",
-              "start masters until a majority of them reach each other"));
+              "a majority of the masters must reach each other; " + fixes.startMasters()));
     } else if (leaders.size() > 1) {
       problems.add(
           new Problem(
@@ -70,7 +72,7 @@ public record QuorumStatus(
         List.copyOf(byId.values()),
         List.copyOf(silent),
         Problem.worst(problems),
-        problems);
+        fixes.complete(problems));
   }
 
   private static Set<String> leadersNamedIn(Map<String, JsonNode> answers) {

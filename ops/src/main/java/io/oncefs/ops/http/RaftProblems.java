@@ -11,7 +11,7 @@ final class RaftProblems {
 
   private RaftProblems() {}
 
-  static List<Problem> of(LogStatus status) {
+  static List<Problem> of(LogStatus status, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     if (status.lifecycle() != LogStatus.Lifecycle.RUNNING) {
       problems.add(
@@ -32,7 +32,7 @@ final class RaftProblems {
               1,
               Problem.UNHEALTHY,
               "this master knows no leader; appends to open chunks go on, metadata waits",
-              "start masters until " + status.votersRequired() + " of them reach each other"));
+              status.votersRequired() + " masters must reach each other; " + fixes.startMasters()));
     }
     List<String> silent =
         status.peers().stream()
@@ -46,10 +46,7 @@ final class RaftProblems {
               silent.size(),
               Problem.DEGRADED,
               "no answer from " + String.join(", ", silent),
-              "start that master again with the line it was made with, such as"
-                  + " ops/bin/bootstrap-quorum --local "
-                  + (status.peers().size() + 1)
-                  + "; see oncefs raft status"));
+              fixes.startMasters()));
     }
     if (status.log().applyLag() > APPLY_LAG_MAX) {
       problems.add(
@@ -64,13 +61,14 @@ final class RaftProblems {
   }
 
   /** As after a restore, which begins with one. */
-  static Problem tooFewVoters(int voters, int configured) {
+  static Problem tooFewVoters(LogStatus log, int configured, Fixes fixes) {
+    int voters = log.voters();
     return new Problem(
         "MASTERS_MISSING",
         configured - voters,
         Problem.DEGRADED,
         "the quorum has only " + voters + " of the " + configured + " masters in oncefs.masters",
-        "on the host of each other one: ops/bin/replace-master --dir HOME/master-PORT");
+        fixes.replaceMasters(log));
   }
 
   private static Problem diskFull(LogStatus status) {

@@ -62,7 +62,8 @@ public record RaftStatus(
       @Nullable Boolean healthy) {}
 
   static RaftStatus of(LogStatus status, MasterView master) {
-    List<Problem> problems = RaftProblems.of(status);
+    Fixes fixes = new Fixes(master);
+    List<Problem> problems = fixes.complete(RaftProblems.of(status, fixes));
     LogStatus.Indices log = status.log();
     Integer responsive = status.votersResponsive();
     return new RaftStatus(

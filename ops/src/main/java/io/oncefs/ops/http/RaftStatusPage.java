@@ -73,7 +73,8 @@ final class RaftStatusPage implements Page {
             silent.add(silent(peer, closing));
           }
         });
-    return QuorumStatus.of(master.clusterId(), log.node().value(), answers, silent);
+    return QuorumStatus.of(
+        master.clusterId(), log.node().value(), answers, silent, new Fixes(master));
   }
 
   private Silent silent(LogStatus.Peer peer, Exception why) {

@@ -9,6 +9,9 @@ import java.util.stream.Collectors;
 
 /** What is wrong with the chunkservers, as one master sees them. */
 final class ServerProblems {
+  /** Enough for the default replication. */
+  private static final int USUAL_COUNT = 3;
+
   private ServerProblems() {}
 
   /**
@@ -16,7 +19,7 @@ final class ServerProblems {
    *
    * @param minimum servers that a new chunk needs
    */
-  static List<Problem> of(List<ServerInfo> servers, int minimum, Room room) {
+  static List<Problem> of(List<ServerInfo> servers, int minimum, Room room, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     List<ServerInfo> live = servers.stream().filter(ServerInfo::live).toList();
     List<ServerInfo> taking = live.stream().filter(ServerProblems::takesNewIfNeeded).toList();
@@ -32,7 +35,9 @@ final class ServerProblems {
                   + (going > 0 ? ", " + going + " of them to leave" : "")
                   + ", and a new chunk needs "
                   + minimum,
-              "ops/bin/add-chunkserver, or start those that are down"));
+              servers.isEmpty()
+                  ? fixes.addChunkservers(Math.max(minimum, USUAL_COUNT))
+                  : startOrAdd(servers, fixes)));
     }
     Set<String> taken = live.stream().map(ServerInfo::address).collect(Collectors.toSet());
     List<ServerInfo> silent =
@@ -48,10 +53,7 @@ final class ServerProblems {
               lost.size(),
               Problem.DEGRADED,
               "no heartbeat from " + addresses(lost),
-              "start it again on its own directory, on a local cluster with"
-                  + " ops/bin/add-chunkserver --count "
-                  + (live.size() + lost.size())
-                  + "; see oncefs server ls"));
+              fixes.startChunkservers()));
     }
     if (!replaced.isEmpty()) {
       problems.add(
@@ -75,10 +77,18 @@ final class ServerProblems {
               full.size(),
               enough ? Problem.DEGRADED : Problem.UNHEALTHY,
               String.join("; ", full),
-              "oncefs trash empty gives back the space of deleted files; or make room on its disk,"
-                  + " or ops/bin/add-chunkserver; see oncefs server ls"));
+              "free space on that disk; or see what emptying the trash would free: oncefs trash"
+                  + " empty; or "
+                  + fixes.addChunkserver()));
     }
     return problems;
+  }
+
+  /** The advice for a cluster that has too few running chunkservers. */
+  static String startOrAdd(List<ServerInfo> servers, Fixes fixes) {
+    return servers.stream().anyMatch(each -> !each.live() && each.duty() != ServerDuty.LEFT)
+        ? fixes.startChunkservers() + "; or " + fixes.addChunkserver()
+        : fixes.addChunkserver();
   }
 
   /** One in maintenance does while it runs, where there are too few others. */

@@ -23,6 +23,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AdminPagesTest {
   private final SampleMaster master = new SampleMaster();
@@ -347,16 +350,18 @@ class AdminPagesTest {
   }
 
   @Test
-  void whatIsSilentIsStartedWithTheCommandThatIsNamed() throws Exception {
+  void whatIsSilentIsStartedWithTheCommandThatIsNamed(@TempDir Path home) throws Exception {
+    Files.createFile(home.resolve("oncefs.conf"));
+    master.configuration += "oncefs.master.dir = \"" + home.resolve("master-9640") + "\"  # -D\n";
     master.log = SampleMaster.leader(false);
     master.servers.add(SampleMaster.server(1, true));
     master.servers.add(SampleMaster.server(2, true));
     master.servers.add(SampleMaster.server(3, false));
     JsonNode problems = json("/v1/cluster/health").get("problems");
     String masters = problems.at("/0/fix").asText();
-    assertTrue(masters.contains("ops/bin/bootstrap-quorum --local 3"), masters);
+    assertTrue(masters.endsWith("oncefs bootstrap-quorum --existing --dir " + home), masters);
     String servers = problems.at("/1/fix").asText();
-    assertTrue(servers.contains("ops/bin/add-chunkserver --count 3"), servers);
+    assertTrue(servers.endsWith("oncefs add-chunkserver --existing --dir " + home), servers);
   }
 
   @Test

@@ -37,6 +37,7 @@ final class SampleMaster implements MasterView {
   static final String CLUSTER = "00000000-0000-0000-0000-00000000000c";
 
   final MetricRegistry metrics = new MetricRegistry();
+  String configuration = "oncefs.masters = \"m1:9640\"\n";
   final List<ServerInfo> servers = new ArrayList<>();
   final List<String> asked = new ArrayList<>();
   final Map<NodeId, String> httpOfPeers = new HashMap<>();
@@ -255,7 +256,7 @@ final class SampleMaster implements MasterView {
 
   @Override
   public String configuration() {
-    return "oncefs.masters = x\n";
+    return configuration;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.common.ShellWord;
 import java.nio.file.Path;
 
 /** The commands that messages name. */
@@ -12,11 +13,11 @@ final class Remedies {
         "oncefs format master --cluster",
         quorum.cluster().toString(),
         "--dir",
-        directory.toString(),
+        ShellWord.of(directory.toString()),
         "--masters",
-        String.join(",", quorum.members().stream().map(Remedies::asNamed).toList()),
+        ShellWord.of(String.join(",", quorum.members().stream().map(Remedies::asNamed).toList())),
         "--self",
-        asNamed(self));
+        ShellWord.of(asNamed(self)));
   }
 
   /** Command lines name a master by its gRPC port; its log listens one port above. */
@@ -26,6 +27,6 @@ final class Remedies {
 
   /** For a master whose state is gone: it must come back as a new member. */
   static String replace(Path directory) {
-    return "ops/bin/replace-master --dir " + directory;
+    return "oncefs replace-master --dir " + ShellWord.of(directory.toString());
   }
 }

@@ -83,7 +83,7 @@ abstract class QuorumCommands {
       mixinStandardHelpOptions = true,
       description = {
         "Takes a master's vote away. One that still runs ends by itself; its directory stays.",
-        "To put another one in its place use ops/bin/replace-master: it does both in one step."
+        "To replace it in one step, see `oncefs replace-master --help`."
       })
   int remove(
       @Mixin ClusterOptions cluster,
@@ -111,8 +111,8 @@ abstract class QuorumCommands {
       name = "add",
       mixinStandardHelpOptions = true,
       description = {
-        "Gives a master that runs and has no vote one, as soon as it holds what the others hold.",
-        "ops/bin/replace-master makes and starts such a master, and does this too."
+        "Promotes a running non-voting master to voter once it has caught up.",
+        "To create, start and promote a master in one step, see `oncefs replace-master --help`."
       })
   int add(
       @Mixin ClusterOptions cluster,
@@ -128,7 +128,7 @@ abstract class QuorumCommands {
       throw new CommandFailure(
           ExitCode.DENIED,
           master + " belongs to another quorum (expected " + expected + ", found " + found + ")",
-          "make it with ops/bin/replace-master");
+          "create it for this quorum, see oncefs replace-master --help");
     }
     String id = joiner.at("/node/id").asText();
     changes.change(null, id, MasterPorts.raft(master));
@@ -145,7 +145,7 @@ abstract class QuorumCommands {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           "no master answers at " + master + ": " + silent.getMessage(),
-          "ops/bin/replace-master --help",
+          "oncefs replace-master --help",
           silent);
     }
   }

@@ -31,8 +31,8 @@ public final class ServerCommand {
       mixinStandardHelpOptions = true,
       description = {
         "Empties a chunkserver: it gets nothing new, and what it has is made anew elsewhere.",
-        "oncefs server ls says how much is left, and LEFT once nothing depends on it: then it can",
-        "be switched off for good. It goes on by itself, also after restarts of masters."
+        "The output of `oncefs server ls` shows the progress, and LEFT once the server can be",
+        "switched off. Decommissioning continues across restarts of the masters."
       })
   int decommission(
       @Mixin ClusterOptions cluster,
@@ -73,7 +73,9 @@ public final class ServerCommand {
         end ? ServerDuty.IN_SERVICE : ServerDuty.MAINTENANCE,
         Duration.ofMinutes(minutes));
     options.say(
-        end ? "it takes replicas again" : "stop it once oncefs server ls says that it is safe");
+        end
+            ? "it takes replicas again"
+            : "stop it once `oncefs server ls` shows that this is safe");
     return ExitCode.OK.number();
   }
 
@@ -187,7 +189,7 @@ public final class ServerCommand {
           case "LEFT" ->
               server.path("live").asBoolean()
                   ? "safe to stop for good"
-                  : "gone for good; oncefs server forget takes it off this list";
+                  : "gone for good; it stays on this list until it is forgotten";
           case "LEAVING" -> left;
           case "MAINTENANCE" ->
               (depending == 0 ? "safe to stop" : left)

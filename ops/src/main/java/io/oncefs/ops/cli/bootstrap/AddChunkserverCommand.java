@@ -107,8 +107,8 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     attempts.requireAll();
     String configuration = Quoted.of(home.configuration());
     options.say("next:");
-    options.say("  ops/bin/oncefs server ls --config " + configuration);
-    options.say("  ops/bin/oncefs put LOCAL /PATH --config " + configuration);
+    options.say("  oncefs server ls --config " + configuration);
+    options.say("  date | oncefs append /example.log --config " + configuration);
     return ExitCode.OK.number();
   }
 
@@ -125,8 +125,8 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     return new CommandFailure(
         ExitCode.NOT_FOUND,
         home.data(name) + " is missing: lost, or the disk is not mounted",
-        "only if it is lost: the same line without --existing, then oncefs server forget; if it was"
-            + " removed for good: rm "
+        "if it is lost, repeat this command without --existing and see oncefs server forget --help;"
+            + " if it was removed for good: rm "
             + Quoted.of(home.addressFile(name)));
   }
 

@@ -150,8 +150,8 @@ final class Bootstrap {
             + invitation.masters().size()
             + " masters are missing: none can lead, and none can be replaced, before a majority"
             + " runs",
-        "bring back what can be; only if a majority is lost for good: oncefs metadata restore"
-            + " --help; if that was done already: ops/bin/replace-master");
+        "bring the missing masters back; if a majority is lost for good, see oncefs metadata"
+            + " restore --help; after a restore, see oncefs replace-master --help");
   }
 
   /** One that was restored does so alone. */
@@ -182,10 +182,12 @@ final class Bootstrap {
   private void sayNext(LocalMasters local) throws IOException {
     options.say(local.startable().isEmpty() ? "nothing was changed" : "the quorum has a leader");
     options.say("cluster " + ClusterFile.read(home.configuration()).cluster() + ", next:");
-    options.say("  ops/bin/add-chunkserver --dir " + Quoted.of(home.directory()) + " --count 3");
-    options.say("  ops/bin/oncefs raft status --config " + Quoted.of(home.configuration()));
-    options.say("  curl http://" + MasterPorts.http(invitation.here().get(0)) + "/raft/status");
-    options.say("  ops/bin/stop --dir " + Quoted.of(home.directory()));
+    options.say("  oncefs add-chunkserver --dir " + Quoted.of(home.directory()) + " --count 3");
+    options.say("  oncefs raft status --config " + Quoted.of(home.configuration()));
+    options.say(
+        "  curl "
+            + Quoted.of("http://" + MasterPorts.http(invitation.here().get(0)) + "/raft/status"));
+    options.say("  oncefs stop --dir " + Quoted.of(home.directory()));
   }
 
   static String name(String master) {

@@ -40,7 +40,7 @@ final class HomeOptions {
                     home.configuration()
                         + " does not exist, or is empty: no quorum was made here, or the disk is"
                         + " not mounted",
-                    "ops/bin/bootstrap-quorum --local 3 --dir "
+                    "oncefs bootstrap-quorum --local 3 --dir "
                         + Quoted.of(home.directory())
                         + ", or copy that file from a host of the quorum"));
   }

@@ -66,7 +66,7 @@ final class KnownQuorums {
 
   /** Why the master of this directory must not be started; empty if it may be. */
   Optional<CommandFailure> refusal(Path data, MasterIdentity found) {
-    String replace = "ops/bin/replace-master --dir " + Quoted.of(data);
+    String replace = "oncefs replace-master --dir " + Quoted.of(data);
     if (isFirst(found)) {
       return another(found, each -> true)
           .map(

@@ -143,7 +143,7 @@ final class LocalMasters {
         "put "
             + data
             + " back if it was only moved or not mounted, never an older copy; or bring it back"
-            + " under a new id: ops/bin/replace-master --dir "
+            + " under a new id: oncefs replace-master --dir "
             + Quoted.of(data));
   }
 

@@ -4,6 +4,7 @@ import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Quorum;
@@ -93,6 +94,19 @@ record MasterPlace(
   DeploymentHome home() {
     Path parent = data.getParent();
     return new DeploymentHome(parent == null ? data : parent);
+  }
+
+  /** The options by which another command finds this master. */
+  String arguments() {
+    String self = name().equals(Bootstrap.name(master)) ? "" : " --self " + Quoted.of(master);
+    return "--dir " + Quoted.of(data) + self + configOption();
+  }
+
+  /** Empty if the cluster's file is in its usual place, beside the directory. */
+  String configOption() {
+    return configuration.equals(data.resolveSibling(CONFIGURATION))
+        ? ""
+        : " --config " + Quoted.of(configuration);
   }
 
   Path log() {

@@ -16,7 +16,6 @@ import io.oncefs.ops.cli.command.Within;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.MasterAsk;
-import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -74,7 +73,10 @@ public final class MetadataCommand {
     parts.put("cluster", MetadataRestore.clusterIn(copy));
     options.output().print(parts);
     options.say(
-        "to begin again from it: oncefs metadata restore --from " + Quoted.of(copy) + " --dir DIR");
+        "to restore it: oncefs metadata restore --from "
+            + Quoted.of(copy)
+            + " "
+            + place.arguments());
     return ExitCode.OK.number();
   }
 
@@ -153,7 +155,7 @@ public final class MetadataCommand {
           "this would begin a new quorum with what is in "
               + source
               + "; what only other masters held would be missing; nothing was done",
-          "oncefs metadata restore --yes ...");
+          "repeat this command with --yes");
     }
     return Alone.in(place.home(), () -> restore(options, place, source, beyondChunk));
   }
@@ -189,16 +191,18 @@ public final class MetadataCommand {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "a master leads: the majority is not lost",
-          "ops/bin/replace-master --dir " + Quoted.of(place.data()));
+          "oncefs replace-master " + place.arguments());
     }
     for (String each : running.keySet()) {
       if (!each.equals(place.master())) {
         throw new CommandFailure(
             ExitCode.EXISTS,
             "the master at " + each + " runs: it could lead the old quorum beside the new one",
-            "if the majority is lost for good, on that host: ops/bin/stop --dir HOME "
+            "if the majority is lost for good, stop it on its host: oncefs stop --dir "
+                + Quoted.of(place.home().directory())
+                + " "
                 + Bootstrap.name(each)
-                + "; then this again");
+                + "; then repeat this command");
       }
     }
   }
@@ -223,9 +227,8 @@ public final class MetadataCommand {
     for (String each : place.quorum().masters()) {
       if (!each.equals(place.master())) {
         String name = Bootstrap.name(each);
-        String directory =
-            Quorum.isHere(each) ? Quoted.of(place.home().data(name)) : "HOME/" + name;
-        options.say("  ops/bin/replace-master --dir " + directory);
+        String directory = Quoted.of(place.home().data(name));
+        options.say("  oncefs replace-master --dir " + directory + place.configOption());
       }
     }
   }

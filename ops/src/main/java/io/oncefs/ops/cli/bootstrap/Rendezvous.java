@@ -105,7 +105,7 @@ final class Rendezvous implements AutoCloseable {
               + ", those of "
               + disputed
               + "; no master has run in either",
-          "rm -r the master directories of one of the two hosts, and run the same line on both");
+          "empty the master directories on one of the two hosts, then repeat this command on both");
     }
   }
 

@@ -121,11 +121,11 @@ final class Replacement {
               + ", found "
               + found
               + ")",
-          "ops/bin/stop --dir "
+          "oncefs stop --dir "
               + Quoted.of(place.home().directory())
               + " "
               + place.name()
-              + ", then this again");
+              + "; then repeat this command");
     }
     return Optional.of(status.at("/node/id").asText());
   }

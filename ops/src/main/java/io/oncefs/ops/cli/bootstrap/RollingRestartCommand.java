@@ -123,7 +123,12 @@ public final class RollingRestartCommand implements Callable<Integer> {
   }
 
   private void requireNone(List<String> down, List<String> wanted) throws CommandFailure {
-    String start = "ops/bin/bootstrap-quorum and ops/bin/add-chunkserver start what does not run";
+    String directory = Quoted.of(where.home().directory());
+    String start =
+        "start the masters: oncefs bootstrap-quorum --existing --dir "
+            + directory
+            + "; start the chunkservers: oncefs add-chunkserver --existing --dir "
+            + directory;
     if (chosen.isEmpty() && down.size() == wanted.size()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "no server runs in " + where.home().directory(), start);

@@ -39,7 +39,7 @@ public final class StopCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "no servers live in " + home.directory(),
-          "ops/bin/stop --dir DIR, with the directory bootstrap-quorum printed");
+          "name the directory that bootstrap-quorum printed: oncefs stop --dir DIR");
     }
     return Alone.in(home, () -> stop(home));
   }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.command;
 
 import io.oncefs.common.Printable;
+import io.oncefs.ops.text.Hints;
 import java.io.PrintWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,13 +33,13 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
       return failure.code().number();
     }
     PrintWriter err = command.getErr();
-    print(failure, err);
+    print(failure, command);
     if (Failures.START_SOME.equals(failure.next()) && asksDefaultMasters(command)) {
       err.println("  no configuration was given (ONCEFS_CONFIG is unset): the defaults were asked");
     }
     for (Throwable each : failure.getSuppressed()) {
       if (each instanceof CommandFailure another) {
-        print(another, err);
+        print(another, command);
       }
     }
     err.flush();
@@ -49,17 +50,20 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
   public int handleParseException(ParameterException wrong, String[] arguments) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("oncefs: " + oneLine(wrong));
+    err.println("oncefs: " + Printable.of(oneLine(wrong)));
     UnmatchedArgumentException.printSuggestions(wrong, err);
-    err.println("  next: " + command.getCommandSpec().qualifiedName() + " --help");
+    err.println(
+        "  next: " + Hints.here().complete(command.getCommandSpec().qualifiedName() + " --help"));
     err.flush();
     return ExitCode.USAGE.number();
   }
 
-  private static void print(CommandFailure failure, PrintWriter err) {
-    err.println("oncefs: " + oneLine(failure));
-    if (failure.next() != null) {
-      err.println("  next: " + Printable.of(failure.next()));
+  private static void print(CommandFailure failure, CommandLine command) {
+    CommandSpec running = command.getCommandSpec();
+    command.getErr().println("oncefs: " + CommandHints.printable(oneLine(failure), running));
+    String next = failure.next();
+    if (next != null) {
+      command.getErr().println("  next: " + CommandHints.printable(next, running));
     }
   }
 
@@ -73,6 +77,6 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
     String message = failure.getMessage();
     return message == null || message.isBlank()
         ? failure.getClass().getSimpleName()
-        : Printable.of(message.strip().replaceAll("\\s*\\R\\s*", "; "));
+        : message.strip().replaceAll("\\s*\\R\\s*", "; ");
   }
 }

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 public final class Failures {
   /** What to run when no master answers. */
   public static final String START_SOME =
-      "set --masters or ONCEFS_MASTERS; to start some: ops/bin/bootstrap-quorum --local 3";
+      "set --masters or ONCEFS_MASTERS; to start some: oncefs bootstrap-quorum --local 3";
 
   /** What to run after a failure of the client, by its exit code. */
   private static final Map<ExitCode, String> NEXT =
@@ -49,7 +49,7 @@ public final class Failures {
    * {@code mv --force} of the file that took the moved one's place.
    */
   private static final String LOOK =
-      "look whether it happened, with oncefs ls DIR, before the same line again";
+      "look whether it happened before you repeat the command: oncefs ls DIR";
 
   /** In the words of the client. */
   private static final Pattern UNREACHABLE = Pattern.compile("master \\S+: UNREACHABLE");

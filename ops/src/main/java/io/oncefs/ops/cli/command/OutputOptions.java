@@ -1,6 +1,5 @@
 package io.oncefs.ops.cli.command;
 
-import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.Output.Format;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,7 +29,10 @@ public final class OutputOptions {
 
   /** A remark to the person at the terminal; never part of the result. */
   public void say(String remark) {
-    command.commandLine().getErr().println(Printable.of(remark));
+    command
+        .commandLine()
+        .getErr()
+        .println(CommandHints.printable(remark, command.commandLine().getCommandSpec()));
     command.commandLine().getErr().flush();
   }
 }

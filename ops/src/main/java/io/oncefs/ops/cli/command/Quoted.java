@@ -1,12 +1,10 @@
 package io.oncefs.ops.cli.command;
 
+import io.oncefs.common.ShellWord;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /** Makes one word of a shell's line out of a path or a name. */
 public final class Quoted {
-  private static final Pattern PLAIN = Pattern.compile("[\\w./:@%+=,-]+");
-
   private Quoted() {}
 
   /** Of a path of this machine. */
@@ -16,6 +14,6 @@ public final class Quoted {
 
   /** As it is if a shell would take it so, else in quotes. */
   public static String of(String word) {
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    return ShellWord.of(word);
   }
 }

@@ -28,7 +28,7 @@ public final class ConfigOptions {
   @Option(
       names = "-D",
       paramLabel = "KEY=VALUE",
-      description = "Sets one key, over environment and file; oncefs config print lists them.")
+      description = "Sets one configuration key, overriding the environment and the file.")
   private Map<String, String> defined = new HashMap<>();
 
   @Spec(Target.MIXEE)

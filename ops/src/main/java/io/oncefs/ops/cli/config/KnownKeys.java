@@ -101,7 +101,7 @@ final class KnownKeys {
     return new CommandFailure(
         ExitCode.USAGE,
         "unknown key " + key + " (" + source + "); the nearest known one is " + nearest,
-        "oncefs config print");
+        "oncefs config explain " + nearest);
   }
 
   /** Levenshtein's: how many letters to add, drop or replace. */

@@ -52,7 +52,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.DENIED,
             "the masters refuse this chunkserver: " + refused.get(),
-            "oncefs config print, for oncefs.masters and oncefs.chunkserver.dir");
+            "check oncefs.masters and oncefs.chunkserver.dir: oncefs config print");
       }
     } finally {
       ended.countDown();

@@ -8,6 +8,7 @@ import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cluster.ChunkStores;
 import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -60,8 +61,9 @@ public final class FormatCommand {
       name = "master",
       mixinStandardHelpOptions = true,
       description = {
-        "Makes the directory of a master. For a whole quorum use ops/bin/bootstrap-quorum: it also",
-        "sees to it that no master that lost its directory comes back under its old id."
+        "Creates the directory of a master. For a whole quorum see `oncefs bootstrap-quorum"
+            + " --help`,",
+        "which also keeps a master that lost its directory from returning under its old id."
       })
   int master(
       @ArgGroup(multiplicity = "1") Membership membership,
@@ -101,11 +103,11 @@ public final class FormatCommand {
         "next: oncefs master -Doncefs.cluster="
             + made.cluster()
             + " -Doncefs.masters="
-            + quorum.line()
+            + Quoted.of(quorum.line())
             + " -Doncefs.master.address="
-            + self
+            + Quoted.of(self)
             + " -Doncefs.master.dir="
-            + directory);
+            + Quoted.of(directory));
     return 0;
   }
 
@@ -131,9 +133,9 @@ public final class FormatCommand {
     parts.put("directory", directory.toString());
     options.output().print(parts);
     options.say(
-        "next: oncefs chunkserver -Doncefs.masters=HOST:PORT,... -Doncefs.chunkserver.address="
-            + "127.0.0.1:9650 -Doncefs.chunkserver.dir="
-            + directory);
+        "next: oncefs chunkserver -Doncefs.masters=MASTERS -Doncefs.chunkserver.address="
+            + "HOST:PORT -Doncefs.chunkserver.dir="
+            + Quoted.of(directory));
     return 0;
   }
 }

@@ -130,7 +130,8 @@ public final class AppendCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE,
           "one append holds at most " + Limits.RECORD_BYTES_MAX + " bytes",
-          "oncefs append --lines for many small ones, or oncefs put for a file");
+          "add --lines to append each line separately; to copy a whole file, see oncefs put"
+              + " --help");
     }
     if (bytes.length == 0 && sequence != null) {
       // Who was to write them may have failed: an empty record would keep their sequence for good.

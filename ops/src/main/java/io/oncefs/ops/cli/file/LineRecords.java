@@ -41,7 +41,7 @@ final class LineRecords {
                 + " is longer than "
                 + Limits.RECORD_BYTES_MAX
                 + " bytes, what one append holds",
-            "oncefs put for a file");
+            "to copy a whole file, see oncefs put --help");
       }
     }
     if (onlyWhole && line.size() > 0) {

@@ -51,7 +51,7 @@ public final class RemoveCommand implements Callable<Integer> {
                 + ") and "
                 + Counted.of(usage.directories(), "directory", "directories")
                 + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
-                + "; nothing was removed (for a while `oncefs undelete` takes it back)",
+                + "; nothing was removed (a removed tree stays in the trash for a while)",
             "oncefs rm -r --yes " + Quoted.of(path));
       }
       fs.delete(path, recursive);

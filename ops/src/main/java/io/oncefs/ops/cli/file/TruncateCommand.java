@@ -22,6 +22,6 @@ public final class TruncateCommand implements Callable<Integer> {
     throw new CommandFailure(
         ExitCode.USAGE,
         "not there yet: truncate " + String.join(" ", arguments) + "; files only grow",
-        "oncefs put --force LOCAL PATH, with what is to stay");
+        "replace the file with the part to keep: oncefs put --force LOCAL PATH");
   }
 }

@@ -85,7 +85,7 @@ final class Usage {
     return tooDeep == 0
         ? ""
         : Counted.of(tooDeep, "directory lies", "directories lie")
-            + " deeper than a path can name and could not be looked into; move the tree up with"
-            + " oncefs mv";
+            + " deeper than a path can name and could not be looked into; to move the tree up, see"
+            + " oncefs mv --help";
   }
 }

@@ -90,7 +90,7 @@ public final class QuickstartCommand implements Callable<Integer> {
           throw new CommandFailure(
               ExitCode.EXISTS,
               own + " is not empty and no quickstart's: it holds " + first.get().getFileName(),
-              "oncefs quickstart --dir DIR, with an empty or absent directory");
+              "choose an empty or new directory: oncefs quickstart --dir DIR");
         }
       }
     }
@@ -148,10 +148,10 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
     options.say("the log is " + log + "; next, in another terminal:");
     options.say("  export ONCEFS_CONFIG=" + Quoted.of(home.configuration()));
-    options.say("  ops/bin/oncefs raft status");
-    options.say("  ops/bin/oncefs ls " + Demonstration.DIRECTORY);
-    options.say("  date | ops/bin/oncefs append /mine.log --writer me --sequence 1");
-    options.say("  ops/bin/oncefs cat /mine.log");
+    options.say("  oncefs raft status");
+    options.say("  oncefs ls " + Demonstration.DIRECTORY);
+    options.say("  date | oncefs append /mine.log --writer me --sequence 1");
+    options.say("  oncefs cat /mine.log");
     options.say("  curl http://" + cluster.endpoints().get(0).http() + "/raft/status");
   }
 }

@@ -83,7 +83,7 @@ final class ChunkProblems {
                 : "none moves there while balancing is stopped"),
         chunks.balancing()
             ? "replicas move automatically; if there is no room, in the rack with the fullest"
-                  + " servers "
+                + " servers "
                 + fixes.addChunkserver()
             : "oncefs balance start");
     return problems;

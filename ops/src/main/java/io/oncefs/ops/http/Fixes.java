@@ -17,18 +17,18 @@ final class Fixes {
   }
 
   String startMasters() {
-    return start("master", "oncefs bootstrap-quorum --existing --dir ");
+    return start("master", "oncefs bootstrap-quorum --existing");
   }
 
   String startChunkservers() {
-    return start("chunkserver", "oncefs add-chunkserver --existing --dir ");
+    return start("chunkserver", "oncefs add-chunkserver --existing");
   }
 
   private String start(String kind, String command) {
     Path home = deployment.home();
     return home == null
         ? "start each stopped " + kind + " with the command that first started it"
-        : "on the host of each stopped " + kind + ", run: " + command + quoted(home);
+        : "on the host of each stopped " + kind + ", run: " + command + " --dir " + quoted(home);
   }
 
   String addChunkserver() {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  * Completes the commands that a message suggests, so that they run as printed.
  *
  * <p>Messages write a command as {@code oncefs VERB ...}. It starts a line, or follows a backtick,
- * a colon, a pipe, {@code &&}, ", or" or "see". It ends with the text, or at a backtick, a
- * semicolon, a comma and a space, or an opening parenthesis. This class replaces {@code oncefs}
+ * a colon, a pipe, {@code <(}, {@code &&}, ", or" or "see". It ends with the text, or at a
+ * backtick, a semicolon, a comma and a space, or a parenthesis. This class replaces {@code oncefs}
  * with the launcher's path if that is not on the PATH, and adds the options that select the
  * cluster.
  *
@@ -27,10 +27,14 @@ import java.util.regex.Pattern;
  */
 public record Hints(String launcher, String config, String masters) {
   private static final String NAME = "oncefs";
-  private static final String WORD = "(?!\\()(?:'[^']*+'|\\\\'|[^\\s;,`']|,(?=\\S))++";
+  private static final String WORD = "(?!\\()(?:'[^']*+'|\\\\'|[^\\s;,`')]|,(?=\\S))++";
   private static final Pattern COMMAND =
       Pattern.compile(
-          "(?<=^|^  |`|: |\\| |&& |, or |see )oncefs (?=[a-z-])(" + WORD + "(?: " + WORD + ")*+)");
+          "(?<=^|^  |`|<\\(|: |\\| |&& |, or |see )oncefs (?=[a-z-])("
+              + WORD
+              + "(?: "
+              + WORD
+              + ")*+)");
 
   /** The commands that take both {@code --masters} and {@code --config}. */
   private static final Pattern ASKS_CLUSTER =

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Checks the command lines in all string literals of the main sources against the real parser. */
 class SuggestedCommandsTest {
@@ -32,6 +33,14 @@ class SuggestedCommandsTest {
   private static final String VALUE = "1";
 
   private static final Pattern MENTION = Pattern.compile("(?<![\\w/.-])oncefs [a-z]");
+
+  /** The masters give this advice without knowing the directory that it is for. */
+  private static final List<String> WITHOUT_DIRECTORY =
+      List.of(
+          "oncefs format chunkserver --cluster 1",
+          "oncefs metadata restore --beyond-chunk 1",
+          "oncefs metadata restore --from another master");
+
   private static final Hints HINTS = new Hints("oncefs", "file.conf", "host:1");
 
   @Test
@@ -71,8 +80,14 @@ class SuggestedCommandsTest {
     } catch (MissingParameterException incomplete) {
       // A sentence may name a command without its arguments.
       String name = incomplete.getCommandLine().getCommandSpec().qualifiedName();
-      if (!command.equals(name) && !command.equals(HINTS.complete(name))) {
+      boolean onlyName = command.equals(name) || command.equals(HINTS.complete(name));
+      if (!onlyName && !WITHOUT_DIRECTORY.contains(command)) {
         throw incomplete;
+      }
+    } catch (UnmatchedArgumentException extra) {
+      // A run-time value at the end may be a list of options.
+      if (!extra.getUnmatched().equals(List.of(VALUE))) {
+        throw extra;
       }
     }
   }

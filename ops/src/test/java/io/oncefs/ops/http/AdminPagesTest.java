@@ -225,7 +225,7 @@ class AdminPagesTest {
     assertEquals(1, problems.size());
     assertEquals("CHUNKSERVER_REPLACED", problems.at("/0/code").asText());
     assertEquals(
-        "oncefs server forget --yes " + master.servers.get(1).store(),
+        "oncefs server forget --yes " + master.servers.get(1).store() + " --masters m1:9640",
         problems.at("/0/fix").asText());
   }
 
@@ -280,7 +280,9 @@ class AdminPagesTest {
     assertEquals("DEGRADED", problem.get("severity").asText());
     assertTrue(problem.get("message").asText().startsWith("7 chunks with two replicas in one"));
     master.balancing = false;
-    assertEquals("oncefs balance start", json("/v1/cluster/health").at("/problems/0/fix").asText());
+    assertEquals(
+        "oncefs balance start --masters m1:9640",
+        json("/v1/cluster/health").at("/problems/0/fix").asText());
   }
 
   @Test

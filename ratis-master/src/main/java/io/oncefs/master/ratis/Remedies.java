@@ -8,16 +8,15 @@ final class Remedies {
   private Remedies() {}
 
   static String format(Path directory, MasterQuorum quorum, Member self) {
-    return String.join(
-        " ",
-        "oncefs format master --cluster",
-        quorum.cluster().toString(),
-        "--dir",
-        ShellWord.of(directory.toString()),
-        "--masters",
-        ShellWord.of(String.join(",", quorum.members().stream().map(Remedies::asNamed).toList())),
-        "--self",
-        ShellWord.of(asNamed(self)));
+    String masters = String.join(",", quorum.members().stream().map(Remedies::asNamed).toList());
+    return "oncefs format master --cluster "
+        + quorum.cluster()
+        + " --dir "
+        + ShellWord.of(directory.toString())
+        + " --masters "
+        + ShellWord.of(masters)
+        + " --self "
+        + ShellWord.of(asNamed(self));
   }
 
   /** Command lines name a master by its gRPC port; its log listens one port above. */

@@ -1,5 +1,7 @@
 package io.oncefs.ops.cli.bootstrap;
 
+import io.oncefs.common.DataDirectory;
+import io.oncefs.master.ratis.MasterDirectory;
 import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -12,10 +14,8 @@ import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,10 +96,10 @@ record MasterPlace(
     return new DeploymentHome(parent == null ? data : parent);
   }
 
-  /** The options by which another command finds this master. */
-  String arguments() {
+  /** What another command needs after {@code --dir} to find this master; may be empty. */
+  String moreOptions() {
     String self = name().equals(Bootstrap.name(master)) ? "" : " --self " + Quoted.of(master);
-    return "--dir " + Quoted.of(data) + self + configOption();
+    return self + configOption();
   }
 
   /** Empty if the cluster's file is in its usual place, beside the directory. */
@@ -118,34 +118,28 @@ record MasterPlace(
     LocalMasters.requireFreePorts(master);
   }
 
-  /** Moves what is there aside under the same parent, where it takes no copying. */
+  /** Moves the data aside without copying it. A mount point or a link stays where it is. */
   @Nullable Path quarantine() throws IOException, CommandFailure {
-    if (!Files.exists(data) || isEmpty()) {
+    if (DataDirectory.isEmpty(data)) {
       return null;
     }
     Path shelf = home().data(QUARANTINE);
-    Files.createDirectories(shelf);
+
     Path free = null;
     for (int i = 1; free == null; i++) {
       Path candidate = shelf.resolve(name() + "-" + i);
       free = Files.exists(candidate) ? null : candidate;
     }
     try {
-      Files.move(data, free, StandardCopyOption.ATOMIC_MOVE);
+      Path moved = MasterDirectory.setAside(data, free);
+      options.say("moved the data of " + data + " to " + moved);
+      return moved;
     } catch (IOException stuck) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "cannot move " + data + " to " + free + ": " + stuck,
-          "move what is in " + data + " away and run this again",
+          "cannot move the data of " + data + " aside: " + stuck,
+          "move the files in " + data + " elsewhere and repeat this command",
           stuck);
-    }
-    options.say("moved " + data + " to " + free);
-    return free;
-  }
-
-  private boolean isEmpty() throws IOException {
-    try (Stream<Path> children = Files.list(data)) {
-      return children.findAny().isEmpty();
     }
   }
 

@@ -1,8 +1,10 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.master.MetadataRestore;
 import io.oncefs.master.ratis.Backup;
+import io.oncefs.master.ratis.MasterDirectory;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
@@ -20,7 +22,6 @@ import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -64,7 +65,7 @@ public final class MetadataCommand {
       throws IOException, CommandFailure, InterruptedException {
     MasterPlace place = MasterPlace.of(directory, file, self, options);
     askForSnapshot(options, place);
-    Files.createDirectories(target);
+    DataDirectory.create(target);
     Path copy =
         Backup.make(place.data(), target, below -> RocksTables.open(below, RocksMemory.small()))
             .directory();
@@ -75,8 +76,9 @@ public final class MetadataCommand {
     options.say(
         "to restore it: oncefs metadata restore --from "
             + Quoted.of(copy)
-            + " "
-            + place.arguments());
+            + " --dir "
+            + Quoted.of(place.data())
+            + place.moreOptions());
     return ExitCode.OK.number();
   }
 
@@ -166,7 +168,7 @@ public final class MetadataCommand {
     refuseIfOneRuns(place);
     place.requireStopped();
     // Only when all is made: what stands there now stays as it is if the source is no good.
-    Path made = place.data().resolveSibling(place.data().getFileName() + ".restored");
+    Path made = MasterDirectory.scratch(place.data(), "restored");
     DurableFiles.deleteTree(made);
     MetadataRestore.Restored restored =
         new MetadataRestore(
@@ -176,7 +178,7 @@ public final class MetadataCommand {
                 new RealHost(new HaltOnFault()))
             .restore(source, made);
     Path quarantined = place.quarantine();
-    DurableFiles.publish(made, place.data());
+    MasterDirectory.install(made, place.data());
     Path left = source.equals(place.data()) && quarantined != null ? quarantined : source;
     place.start();
     report(options, place, left, restored);
@@ -191,7 +193,7 @@ public final class MetadataCommand {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "a master leads: the majority is not lost",
-          "oncefs replace-master " + place.arguments());
+          "oncefs replace-master --dir " + Quoted.of(place.data()) + place.moreOptions());
     }
     for (String each : running.keySet()) {
       if (!each.equals(place.master())) {

@@ -70,7 +70,9 @@ public final class TrashCommand {
               + ") and "
               + Counted.of(there.directories, "deleted directory", "deleted directories")
               + " with all that was in there; nothing was done",
-          "oncefs trash empty --yes" + (path.equals("/") ? "" : " " + Quoted.of(path)));
+          path.equals("/")
+              ? "oncefs trash empty --yes"
+              : "oncefs trash empty --yes " + Quoted.of(path));
     }
   }
 

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.quickstart;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -20,12 +21,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,16 +83,12 @@ public final class QuickstartCommand implements Callable<Integer> {
     if (Files.exists(own.resolve(NAME))) {
       return true;
     }
-    if (Files.isDirectory(own)) {
-      try (Stream<Path> children = Files.list(own)) {
-        Optional<Path> first = children.findFirst();
-        if (first.isPresent()) {
-          throw new CommandFailure(
-              ExitCode.EXISTS,
-              own + " is not empty and no quickstart's: it holds " + first.get().getFileName(),
-              "choose an empty or new directory: oncefs quickstart --dir DIR");
-        }
-      }
+    List<Path> entries = Files.isDirectory(own) ? DataDirectory.entries(own) : List.of();
+    if (!entries.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          own + " is not empty and no quickstart's: it holds " + entries.get(0).getFileName(),
+          "choose an empty or new directory: oncefs quickstart --dir DIR");
     }
     home.prepare();
     return false;

@@ -100,7 +100,7 @@ class SuggestedCommandsTest {
           @Override
           public Void visitBinary(BinaryTree tree, Void none) {
             if (tree.getKind() != Tree.Kind.PLUS) {
-              return super.visitBinary(tree, none);
+              return super.visitBinary(tree, null);
             }
             texts.add(join(tree));
             return null;

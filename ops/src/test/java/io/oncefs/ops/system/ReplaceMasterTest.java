@@ -173,6 +173,10 @@ class ReplaceMasterTest {
     assertEquals(5, early.exit(), early.toString());
     ok("stop", "--dir", home().toString());
     Files.move(data(1), directory.resolve("lost"));
+    // The survivor lives on a disk of its own, behind a link.
+    Path disk = Files.move(data(2), directory.resolve("disk"));
+    Files.createDirectory(disk.resolve("lost+found"));
+    Files.createSymbolicLink(data(2), disk);
     Ran restored = ok(restore);
     assertTrue(
         restored.err().contains("Missing is what lost masters had logged"), restored.toString());
@@ -193,6 +197,8 @@ class ReplaceMasterTest {
     ok("replace-master", "--dir", data(1).toString());
     ok("mkdir", "/after", "--config", configuration());
     assertEquals(3, raftStatus().at("/quorum/voters").asInt());
-    assertTrue(Files.isDirectory(home().resolve("quarantine").resolve(name(2) + "-1")));
+    assertTrue(Files.isSymbolicLink(data(2)));
+    assertTrue(Files.isDirectory(disk.resolve("lost+found")));
+    assertTrue(Files.isRegularFile(disk.resolve("quarantine/1/meta.properties")));
   }
 }

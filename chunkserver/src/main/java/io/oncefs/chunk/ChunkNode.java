@@ -42,7 +42,6 @@ import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReadAnswer;
-import io.oncefs.protocol.WriterTable;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.concurrent.TimeUnit;
@@ -314,16 +313,6 @@ public final class ChunkNode implements ChunkService {
     @Override
     public void openHere(ChunkDescription description) {
       handle(store.store(), new OpenChunk(description), ignored -> {});
-    }
-
-    @Override
-    public void prepareHere(ChunkDescription description, WriterTable writers) {
-      engine.prepare(description, writers);
-    }
-
-    @Override
-    public void abandonHere(ChunkId chunk) {
-      engine.abandon(chunk);
     }
   }
 

@@ -21,12 +21,10 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.DescribeChunk;
 import io.oncefs.protocol.MasterRequest.Heartbeat;
 import io.oncefs.protocol.MasterRequest.OpenTail;
-import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
 import io.oncefs.protocol.MasterRequest.ReportDamage;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterService;
-import io.oncefs.protocol.PlannedTail;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
@@ -84,11 +82,8 @@ final class FakeMaster implements MasterService {
     } else if (request instanceof ReportDamage report) {
       damageReported.add(report);
       answer.accept(new MasterReply.Noted());
-    } else if (request instanceof PlanTail plan) {
-      answer.accept(
-          new MasterReply.TailPlanned(
-              new PlannedTail(
-                  new ChunkId(++lastChunk), chunks.get(plan.chunk()).description.replicas())));
+    } else if (request instanceof MasterRequest.ConfirmLeader) {
+      answer.accept(new MasterReply.LeaderConfirmed());
     } else {
       answer.accept(new Failed(Failed.Code.INVALID, "not here: " + request));
     }
@@ -137,8 +132,7 @@ final class FakeMaster implements MasterService {
       start = before.description.start() + before.sealedAt.length();
       predecessor = new Predecessor(before.description.chunk(), before.sealedAt, before.valid);
     }
-    PlannedTail plan = list.isEmpty() ? null : tail(file).takePlan();
-    ChunkId id = plan == null ? new ChunkId(++lastChunk) : plan.chunk();
+    ChunkId id = new ChunkId(++lastChunk);
     Chunk chunk =
         new Chunk(
             new ChunkDescription(
@@ -146,9 +140,7 @@ final class FakeMaster implements MasterService {
                 file,
                 start,
                 capacity,
-                plan == null
-                    ? live.subList(0, Math.min(replication, live.size()))
-                    : plan.replicas(),
+                live.subList(0, Math.min(replication, live.size())),
                 predecessor));
     chunks.put(id, chunk);
     list.add(id);
@@ -209,7 +201,6 @@ final class FakeMaster implements MasterService {
     if (chunk.sealedAt != null) {
       chunk.answerAll();
     } else if (request.clean() != null) {
-      chunk.planned = request.clean().next();
       decide(chunk, request.clean().at(), chunk.description.replicas());
     } else if (!chunk.sealing) {
       chunk.sealing = true;
@@ -336,7 +327,6 @@ final class FakeMaster implements MasterService {
 
   private static final class Chunk {
     private final ChunkDescription description;
-    private PlannedTail planned;
     private final Map<StoreId, Fenced> answers = new TreeMap<>();
     private final List<Runnable> askers = new ArrayList<>();
     private List<ReplicaLocation> valid = List.of();
@@ -355,13 +345,6 @@ final class FakeMaster implements MasterService {
       List<Runnable> waiting = List.copyOf(askers);
       askers.clear();
       waiting.forEach(Runnable::run);
-    }
-
-    /** Once: sealed with nothing in it, it is removed, and something else follows this one. */
-    PlannedTail takePlan() {
-      PlannedTail plan = planned;
-      planned = null;
-      return plan;
     }
   }
 }

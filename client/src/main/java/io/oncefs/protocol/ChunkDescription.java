@@ -31,9 +31,11 @@ public record ChunkDescription(
   }
 
   /**
-   * The chunk that follows as planned, if this one ends at {@code end} and all its replicas hold
-   * that.
+   * Returns the chunk that would follow this one if it ended at {@code end} on all its replicas.
+   *
+   * @deprecated Servers do not plan chunks ahead.
    */
+  @Deprecated
   public ChunkDescription next(PlannedTail plan, Position end) {
     return new ChunkDescription(
         plan.chunk(),

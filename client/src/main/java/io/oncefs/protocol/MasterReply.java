@@ -35,12 +35,8 @@ public sealed interface MasterReply {
     }
   }
 
-  /**
-   * To PlanTail.
-   *
-   * @param next null if there is no place for it, or the chunk is not open any more
-   */
-  record TailPlanned(@Nullable PlannedTail next) implements MasterReply {}
+  /** Answers {@code ConfirmLeader}: a majority still follows this master. */
+  record LeaderConfirmed() implements MasterReply {}
 
   /** To DescribeChunk and OpenTail. */
   record Chunk(ChunkInfo chunk) implements MasterReply {}

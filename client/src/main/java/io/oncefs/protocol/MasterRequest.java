@@ -126,25 +126,23 @@ public sealed interface MasterRequest {
       implements MasterRequest {}
 
   /**
-   * All replicas stand at exactly {@code at}.
+   * The primary's claim that all replicas of a full chunk stand at exactly {@code at}.
    *
-   * @param at behind batch 0 at least: without it the chunk has not begun
-   * @param next what the primary has begun to prepare, to become the tail if it still can; null if
-   *     nothing
+   * @param at after batch 0 at least, because the chunk has not begun without it
+   * @param bytesPerSecond how fast the chunk was filled, which affects the placement of the next
+   *     one; 0 if unknown
    */
-  record CleanSeal(Position at, @Nullable PlannedTail next) {
+  record CleanSeal(Position at, long bytesPerSecond) {
     public CleanSeal {
       argument(at.lsn() >= 1 && at.length() <= Limits.CHUNK_BYTES_MAX, "no chunk stands at %s", at);
     }
   }
 
   /**
-   * A full chunk is about to end: what the next one may be. Any answer says that a master leads,
-   * and so that the next one will follow at once.
-   *
-   * @param bytesPerSecond how fast it was appended to; 0 if that is not known
+   * Asks whether there is a leader that could seal this full chunk and open the next one. The
+   * primary keeps admitting appends until it gets any answer.
    */
-  record PlanTail(ChunkId chunk, long bytesPerSecond) implements MasterRequest {}
+  record ConfirmLeader(ChunkId chunk) implements MasterRequest {}
 
   /** Who asks for a seal, and why; for the metrics and the log. */
   enum SealReason {

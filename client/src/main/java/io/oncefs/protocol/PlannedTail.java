@@ -4,13 +4,12 @@ import io.oncefs.common.ChunkId;
 import java.util.List;
 
 /**
- * What the next chunk of a file is to be, told to the primary of the one that is about to end. Only
- * the id is logged: whether it becomes the file's tail is decided with the seal of the chunk before
- * it.
+ * The id and replicas of a chunk that might follow a full one.
  *
- * @param chunk an id that nobody else is given
- * @param replicas the first one is the primary
+ * @deprecated Servers do not plan chunks ahead. The type remains because the storage SPI exposes
+ *     it.
  */
+@Deprecated
 public record PlannedTail(ChunkId chunk, List<ReplicaLocation> replicas) {
   public PlannedTail {
     replicas = List.copyOf(replicas);

@@ -15,7 +15,6 @@ import io.oncefs.protocol.ChunkReply.Done;
 import io.oncefs.protocol.ChunkReply.Fenced;
 import io.oncefs.protocol.ChunkReply.FoundRecords;
 import io.oncefs.protocol.ChunkReply.Inspected;
-import io.oncefs.protocol.ChunkReply.Moved;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.ReplicaSummary;
@@ -64,8 +63,6 @@ final class ChunkReplies {
       answer.setDone(DoneReply.getDefaultInstance());
     } else if (reply instanceof Refused refused) {
       answer.setRefused(Appends.write(refused));
-    } else if (reply instanceof Moved moved) {
-      answer.setRefused(Appends.write(moved));
     } else if (reply instanceof WriterOpened opened) {
       answer.setWriterOpened(
           WriterOpenedReply.newBuilder()
@@ -103,10 +100,7 @@ final class ChunkReplies {
       case VOTE -> read(answer.getVote());
       case READ_BYTES -> read(answer.getReadBytes());
       case DONE -> DONE;
-      case REFUSED ->
-          answer.getRefused().hasNext()
-              ? Appends.readMoved(answer.getRefused())
-              : Appends.read(answer.getRefused());
+      case REFUSED -> Appends.read(answer.getRefused());
       case WRITER_OPENED -> read(answer.getWriterOpened());
       case WRITER_PAGE -> read(answer.getWriterPage());
       case FENCED -> read(answer.getFenced());

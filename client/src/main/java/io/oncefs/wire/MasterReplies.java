@@ -14,6 +14,7 @@ import io.oncefs.protocol.MasterReply.Deleted;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterReply.Identity;
+import io.oncefs.protocol.MasterReply.LeaderConfirmed;
 import io.oncefs.protocol.MasterReply.NotLeader;
 import io.oncefs.protocol.MasterReply.Noted;
 import io.oncefs.protocol.MasterReply.Page;
@@ -22,9 +23,7 @@ import io.oncefs.protocol.MasterReply.SealDecided;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.MasterReply.Servers;
 import io.oncefs.protocol.MasterReply.Status;
-import io.oncefs.protocol.MasterReply.TailPlanned;
 import io.oncefs.protocol.MasterReply.Trash;
-import io.oncefs.protocol.PlannedTail;
 import io.oncefs.wire.proto.ChunksReply;
 import io.oncefs.wire.proto.DeletedReply;
 import io.oncefs.wire.proto.FailedReply;
@@ -68,8 +67,8 @@ final class MasterReplies {
       answer.setChunks(write(chunks));
     } else if (reply instanceof Chunk chunk) {
       answer.setChunk(Files.write(chunk.chunk()));
-    } else if (reply instanceof TailPlanned planned) {
-      answer.setTailPlanned(write(planned));
+    } else if (reply instanceof LeaderConfirmed) {
+      answer.setTailPlanned(TailPlannedReply.getDefaultInstance());
     } else if (reply instanceof SealDecided decided) {
       answer.setSealDecided(write(decided));
     } else if (reply instanceof Registered registered) {
@@ -113,7 +112,7 @@ final class MasterReplies {
       case LISTING -> Listings.read(answer.getListing());
       case CHUNKS -> read(answer.getChunks());
       case CHUNK -> new Chunk(Files.read(answer.getChunk()));
-      case TAIL_PLANNED -> read(answer.getTailPlanned());
+      case TAIL_PLANNED -> new LeaderConfirmed();
       case SEAL_DECIDED -> read(answer.getSealDecided());
       case REGISTERED -> new Registered(new Generation(answer.getRegistered().getGeneration()));
       case HEARTBEAT -> read(answer.getHeartbeat());
@@ -131,19 +130,6 @@ final class MasterReplies {
 
   private static Status read(StatusReply status) {
     return new Status(Files.read(Bounds.present("status", status.hasStatus(), status.getStatus())));
-  }
-
-  private static TailPlannedReply write(TailPlanned planned) {
-    TailPlannedReply.Builder message = TailPlannedReply.newBuilder();
-    PlannedTail next = planned.next();
-    if (next != null) {
-      message.setNext(Values.write(next));
-    }
-    return message.build();
-  }
-
-  private static TailPlanned read(TailPlannedReply planned) {
-    return new TailPlanned(planned.hasNext() ? Values.read(planned.getNext()) : null);
   }
 
   private static ChunksReply write(Chunks chunks) {

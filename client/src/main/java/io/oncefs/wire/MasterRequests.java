@@ -12,6 +12,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.AssignDuty;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
+import io.oncefs.protocol.MasterRequest.ConfirmLeader;
 import io.oncefs.protocol.MasterRequest.DescribeChunk;
 import io.oncefs.protocol.MasterRequest.FetchOrders;
 import io.oncefs.protocol.MasterRequest.Heartbeat;
@@ -22,7 +23,6 @@ import io.oncefs.protocol.MasterRequest.ListServers;
 import io.oncefs.protocol.MasterRequest.ListTrash;
 import io.oncefs.protocol.MasterRequest.Look;
 import io.oncefs.protocol.MasterRequest.OpenTail;
-import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
 import io.oncefs.protocol.MasterRequest.ReportDamage;
 import io.oncefs.protocol.MasterRequest.SealChunk;
@@ -31,7 +31,6 @@ import io.oncefs.protocol.MasterRequest.Stat;
 import io.oncefs.protocol.MasterRequest.StatFile;
 import io.oncefs.protocol.MasterRequest.SwitchBalancing;
 import io.oncefs.protocol.MasterRequest.Witnessed;
-import io.oncefs.protocol.PlannedTail;
 import io.oncefs.protocol.ServerDuty;
 import io.oncefs.wire.proto.AssignDutyRequest;
 import io.oncefs.wire.proto.DescribeChunkRequest;
@@ -87,11 +86,8 @@ final class MasterRequests {
       call.setOpenTail(write(open));
     } else if (request instanceof SealChunk seal) {
       call.setSealChunk(write(seal));
-    } else if (request instanceof PlanTail plan) {
-      call.setPlanTail(
-          PlanTailRequest.newBuilder()
-              .setChunk(plan.chunk().value())
-              .setBytesPerSecond(plan.bytesPerSecond()));
+    } else if (request instanceof ConfirmLeader confirm) {
+      call.setPlanTail(PlanTailRequest.newBuilder().setChunk(confirm.chunk().value()));
     } else if (request instanceof RegisterServer register) {
       call.setRegisterServer(write(register));
     } else if (request instanceof Heartbeat heartbeat) {
@@ -153,7 +149,7 @@ final class MasterRequests {
       case DESCRIBE_CHUNK -> new DescribeChunk(new ChunkId(call.getDescribeChunk().getChunk()));
       case OPEN_TAIL -> read(call.getOpenTail());
       case SEAL_CHUNK -> read(call.getSealChunk());
-      case PLAN_TAIL -> read(call.getPlanTail());
+      case PLAN_TAIL -> new ConfirmLeader(new ChunkId(call.getPlanTail().getChunk()));
       case REGISTER_SERVER -> read(call.getRegisterServer());
       case HEARTBEAT -> read(call.getHeartbeat());
       case FETCH_ORDERS -> Orders.read(call.getFetchOrders());
@@ -224,12 +220,6 @@ final class MasterRequests {
         open.hasBeside() ? Values.readId("open_tail.beside", true, open.getBeside()) : null);
   }
 
-  private static PlanTail read(PlanTailRequest plan) {
-    return new PlanTail(
-        new ChunkId(plan.getChunk()),
-        Bounds.notNegative("plan_tail.bytes_per_second", plan.getBytesPerSecond()));
-  }
-
   private static SealChunkRequest write(SealChunk seal) {
     SealChunkRequest.Builder message =
         SealChunkRequest.newBuilder()
@@ -238,11 +228,7 @@ final class MasterRequests {
             .setWantTail(seal.wantTail());
     CleanSeal clean = seal.clean();
     if (clean != null) {
-      message.setCleanAt(Values.write(clean.at()));
-      PlannedTail next = clean.next();
-      if (next != null) {
-        message.setNext(Values.write(next));
-      }
+      message.setCleanAt(Values.write(clean.at())).setBytesPerSecond(clean.bytesPerSecond());
     }
     return message.build();
   }
@@ -254,7 +240,7 @@ final class MasterRequests {
         seal.hasCleanAt()
             ? new CleanSeal(
                 Values.readPosition("seal_chunk.clean_at", true, seal.getCleanAt()),
-                seal.hasNext() ? Values.read(seal.getNext()) : null)
+                Bounds.notNegative("seal_chunk.bytes_per_second", seal.getBytesPerSecond()))
             : null,
         seal.getWantTail());
   }

@@ -126,37 +126,19 @@ public final class ChunkCore {
     if (!standing.registered()) {
       effects.reply(answer, Refusals.NOT_REGISTERED);
     } else if (primary != null) {
-      boolean led = primary.logged(description, now, effects);
-      effects.reply(
-          answer, led ? new ChunkReply.Done() : Refusals.invalid(chunk + " is another one here"));
+      effects.reply(answer, new ChunkReply.Done());
     } else {
       Refused refusal = creation.refusal(description, effects);
       if (refusal == null) {
-        lead(new Primary(standing, replica, description, now), now, effects);
+        lead(description, now, effects);
       }
       effects.reply(answer, refusal == null ? new ChunkReply.Done() : refusal);
     }
   }
 
-  /** The chunk may become the tail of its file, and is to be as far as possible by then. */
-  public void onPlanned(
-      ChunkDescription description, WriterTable writers, long now, Effects effects) {
-    if (primary == null && standing.registered() && creation.mayLead(description)) {
-      lead(Primary.planned(standing, replica, description, writers, now), now, effects);
-    }
-  }
-
-  /** It will not. What is stored of it is dropped when the master finds it to be nobody's. */
-  public void onAbandoned(Effects effects) {
-    if (primary != null && !primary.isLogged()) {
-      primary.sealed(effects);
-      endPrimary();
-    }
-  }
-
-  private void lead(Primary leads, long now, Effects effects) {
-    primary = leads;
-    leads.begin(now, effects);
+  private void lead(ChunkDescription description, long now, Effects effects) {
+    primary = new Primary(standing, replica, description, now);
+    primary.begin(now, effects);
     creation.take().forEach(each -> onRequest(each.request(), each.answer(), now, effects));
   }
 
@@ -257,12 +239,8 @@ public final class ChunkCore {
   public void onMaster(Question question, MasterReply reply, long now, Effects effects) {
     if (question == Question.SEAL) {
       onSealAnswer(reply, effects);
-    } else if (question == Question.LOGGED) {
-      if (primary != null) {
-        primary.onLogged(reply, now, effects);
-      }
-    } else if (primary != null && question == Question.PLAN) {
-      primary.onPlan(reply, now);
+    } else if (primary != null && question == Question.LEADER) {
+      primary.onLeaderConfirmed(now);
     } else if (primary != null) {
       primary.onDescribed(reply, effects);
     } else if (creation.isAsked()) {
@@ -361,6 +339,6 @@ public final class ChunkCore {
 
   /** Whether this server leads the chunk and admits. */
   public boolean isLeading() {
-    return primary != null && primary.phase().compareTo(Primary.Phase.SEALING) < 0;
+    return primary != null && primary.isLeading();
   }
 }

@@ -101,7 +101,7 @@ final class Creation {
   }
 
   /** Whether it was opened for this start of the server to lead, which has nothing of it yet. */
-  boolean mayLead(ChunkDescription description) {
+  private boolean mayLead(ChunkDescription description) {
     return isUnheardOf()
         && isLedHere(description)
         && ReplicaChecks.openedByThisStart(standing, description);

@@ -2,9 +2,11 @@ package io.oncefs.chunk.core;
 
 import static io.oncefs.common.Checks.invariant;
 
+import io.oncefs.chunk.core.PrimaryState.Phase;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
@@ -14,47 +16,24 @@ import io.oncefs.protocol.ChunkRequest.CommittedLength;
 import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest.CleanSeal;
+import io.oncefs.protocol.MasterRequest.ConfirmLeader;
+import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.WriterTable;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads one open chunk: admits, places, groups, asks every replica, and answers what all of them
- * have stored.
- *
- * <pre>
- * LEARNING  has no writer table yet; requests are kept
- *    | the table came, or there is none to inherit
- * STARTING  batch 0 is out; requests are admitted, nothing follows it yet
- *    | every replica has voted for it
- * SERVING   beyond its capacity: asks what follows it, and goes on meanwhile
- *    | a master leads, or no room at all      | trouble, in any state before
- * CLOSING   admits nothing, waits for votes   |
- *    | c = p: fenced itself; what is planned  |
- *    | to follow here is prepared             |
- * SEALING   the master was asked; votes already cast may still commit
- *    | decided, or somebody sealed it
- * ENDED     answers the writer table for a while
- * </pre>
- *
- * <p>One that is only planned (its predecessor has ended, but no decision about it is logged) sends
- * batches and hears votes. Nothing is committed before it is logged, so nobody hears of anything
- * that rests on a record.
+ * Coordinates the two-phase commit of one open chunk. It admits appends, groups them into batches,
+ * sends prepares, and acknowledges what all replicas have voted for. When the chunk is full or a
+ * replica fails, it asks the masters for a seal. {@link PrimaryState} lists its states.
  */
 final class Primary {
   private static final long OFFER_AGAIN_NANOS = 50_000_000L;
-
-  /** Where it is in its life. */
-  enum Phase {
-    LEARNING,
-    STARTING,
-    SERVING,
-    CLOSING,
-    SEALING,
-    ENDED
-  }
 
   private final Standing standing;
   private final CoreSettings settings;
@@ -66,18 +45,26 @@ final class Primary {
   private final TableShare share;
   private final Turns turns;
   private final KeptRequests kept;
-  private final Ending ending;
   private final Timers timers = new Timers();
-  private ChunkDescription chunk;
-  private Phase phase = Phase.LEARNING;
+  private final PrimaryState state = new PrimaryState();
+  private final long beganNanos;
 
-  /** Null if the log has the chunk as its file's tail. */
-  private @Nullable Planned planned;
+  /** Requests that wait for the seal, so that their clients find the next tail. */
+  private final List<Held> held = new ArrayList<>();
+
+  private ChunkDescription chunk;
+  private boolean leaderAsked;
+
+  /** False if the chunk ends because it is idle, so that the file needs no new tail yet. */
+  private boolean successorWanted = true;
 
   private @Nullable Sending sending;
 
   /** Null until the writer table is there. */
   private @Nullable AdmissionDesk desk;
+
+  /** A held request. It gets {@code reply} if the batch {@code rests} commits after all. */
+  private record Held(Consumer<ChunkReply> to, @Nullable ChunkReply reply, long rests) {}
 
   Primary(Standing standing, Replica own, ChunkDescription chunk, long now) {
     invariant(
@@ -92,24 +79,14 @@ final class Primary {
     this.startBound = new StartBound(settings.startNanos(), now);
     this.share = new TableShare(standing.tables(), now);
     this.kept = new KeptRequests(chunk.chunk(), settings.startNanos() / 4, timers);
-    this.turns = new Turns(settings.turns(), chunk.replicas().size(), pipeline, kept);
-    this.ending = new Ending(standing, chunk, pipeline, now);
-  }
-
-  /** Of a chunk that is not logged yet, behind one that ended with this writer table. */
-  static Primary planned(
-      Standing standing, Replica own, ChunkDescription chunk, WriterTable writers, long now) {
-    Primary primary = new Primary(standing, own, chunk, now);
-    primary.planned = new Planned(chunk, writers, primary.ending);
-    return primary;
+    this.turns = new Turns(settings.turns(), chunk.replicas().size(), pipeline, kept, state);
+    this.beganNanos = now;
   }
 
   /** Begins to learn the writer table. */
   void begin(long now, Effects effects) {
     timers.start(ChunkTimer.START, settings.startNanos(), effects);
-    if (planned != null) {
-      start(planned.takeWriters(), now, effects);
-    } else if (chunk.predecessor() == null) {
+    if (chunk.predecessor() == null) {
       start(WriterTable.EMPTY, now, effects);
     } else {
       search.ask(effects);
@@ -117,7 +94,7 @@ final class Primary {
   }
 
   private void start(WriterTable table, long now, Effects effects) {
-    phase = Phase.STARTING;
+    state.enter(Phase.STARTING);
     WriterFold fold = WriterFold.of(table, now);
     if (!share.hasRoom(fold.memoryBytes())) {
       // Another server may have the memory for it; the master asks one.
@@ -154,11 +131,11 @@ final class Primary {
     if (request instanceof ReturnTurn returned) {
       takeBack(returned, now, effects);
       effects.reply(answer, new ChunkReply.Done());
-    } else if (phase == Phase.ENDED || ending.isOver()) {
-      effects.reply(answer, ending.gone());
-    } else if (phase == Phase.CLOSING || phase == Phase.SEALING) {
-      ending.hold(answer);
-    } else if (table == null || (phase == Phase.STARTING && startBound.isLarge())) {
+    } else if (!state.isBefore(Phase.REDIRECTING)) {
+      effects.reply(answer, Refusals.notTail(chunk.chunk()));
+    } else if (!state.isBefore(Phase.CLOSING)) {
+      hold(answer);
+    } else if (table == null || (state.is(Phase.STARTING) && startBound.isLarge())) {
       kept.keep(request, answer, now, effects);
     } else if (own) {
       share.used(now);
@@ -183,7 +160,7 @@ final class Primary {
       return;
     }
     tell(verdict, answer, effects);
-    if (phase == Phase.SERVING) {
+    if (state.is(Phase.SERVING)) {
       askSeal(SealReason.REQUESTED, effects);
     }
   }
@@ -210,24 +187,23 @@ final class Primary {
   void length(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
     if (turns.knowsLength()) {
       effects.reply(answer, new ChunkReply.CommittedTo(pipeline.committedAt().length()));
-    } else if (phase == Phase.SERVING) {
+    } else if (state.is(Phase.SERVING)) {
       kept.keep(request, answer, now, effects);
-    } else if (phase == Phase.ENDED || ending.isOver()) {
-      effects.reply(answer, ending.gone());
+    } else if (!state.isBefore(Phase.REDIRECTING)) {
+      effects.reply(answer, Refusals.notTail(chunk.chunk()));
     } else {
-      ending.hold(answer);
+      hold(answer);
     }
   }
 
   private void tell(Verdict verdict, Consumer<ChunkReply> answer, Effects effects) {
-    Waiting waiter = new Waiting(answer, verdict.reply());
     if (verdict.chunkFull()) {
-      phase = Phase.CLOSING;
-      ending.hold(waiter, verdict.rests());
+      state.enter(Phase.CLOSING);
+      held.add(new Held(answer, verdict.reply(), verdict.rests()));
     } else if (verdict.rests() < pipeline.committedAt().lsn()) {
       effects.reply(answer, verdict.reply());
     } else {
-      pipeline.await(verdict.rests(), waiter);
+      pipeline.await(verdict.rests(), new Waiting(answer, verdict.reply()));
     }
   }
 
@@ -237,16 +213,17 @@ final class Primary {
     lookAtStart(now, effects);
     lookAtMemory(now, effects);
     flush(now, effects);
-    if (phase == Phase.SERVING && (pipeline.isDue(chunk) || share.isAged(now))) {
-      ending.due(now, effects);
+    if (!leaderAsked && state.is(Phase.SERVING) && (pipeline.isDue(chunk) || share.isAged(now))) {
+      leaderAsked = true;
+      effects.add(new Effect.AskMaster(Question.LEADER, new ConfirmLeader(chunk.chunk())));
     }
-    if ((pipeline.sentCount() > 0 || turns.isOut()) && phase.compareTo(Phase.SEALING) < 0) {
+    if ((pipeline.sentCount() > 0 || turns.isOut()) && isLeading()) {
       timers.start(ChunkTimer.SILENCE, voting.lookNanos(), effects);
     }
     if (sending != null && sending.mayAnnounce()) {
       timers.start(ChunkTimer.COMMIT_NOTICE, settings.commitNoticeNanos(), effects);
     }
-    if (phase == Phase.CLOSING && pipeline.isIdle()) {
+    if (state.is(Phase.CLOSING) && pipeline.isIdle()) {
       close(now, effects);
     }
   }
@@ -269,10 +246,7 @@ final class Primary {
     if (!timers.takeDue(ChunkTimer.START)) {
       return;
     }
-    if (planned != null) {
-      planned.overdue(effects);
-      timers.start(ChunkTimer.START, settings.startNanos(), effects);
-    } else if (!started()) {
+    if (!started()) {
       long left = startBound.leftNanos(now);
       if (left <= 0) {
         askSeal(SealReason.TAIL_NOT_STARTED, effects);
@@ -283,17 +257,17 @@ final class Primary {
   }
 
   private void lookAtMemory(long now, Effects effects) {
-    if (timers.takeDue(ChunkTimer.TABLE_MEMORY) && phase == Phase.SERVING && share.mustGo(now)) {
-      ending.withoutSuccessor();
-      phase = Phase.CLOSING;
+    if (timers.takeDue(ChunkTimer.TABLE_MEMORY) && state.is(Phase.SERVING) && share.mustGo(now)) {
+      successorWanted = false;
+      state.enter(Phase.CLOSING);
     }
-    if (phase.compareTo(Phase.CLOSING) >= 0 && share.isSmall()) {
+    if (!state.isBefore(Phase.CLOSING) && share.isSmall()) {
       // It will leave memory soon; if it counted until then, others would go in its place.
       share.gone();
     } else if (desk != null) {
       share.is(desk.memoryBytes());
     }
-    if (phase.compareTo(Phase.SEALING) < 0) {
+    if (isLeading()) {
       timers.start(ChunkTimer.TABLE_MEMORY, share.lookNanos(), effects);
     }
   }
@@ -303,59 +277,11 @@ final class Primary {
     share.gone();
   }
 
-  /**
-   * A master leads: a chunk that is due may end. The next one will follow at once if somebody still
-   * appends.
-   */
-  void onPlan(MasterReply reply, long now) {
-    if (phase == Phase.SERVING) {
-      phase = Phase.CLOSING;
-      if (share.isCold(now)) {
-        ending.withoutSuccessor();
-      } else {
-        ending.planned(reply);
-      }
-    }
-  }
-
-  /**
-   * The log has the chunk: it is the tail, and what all replicas have voted for is committed. False
-   * if it has another one than was prepared: then nothing of this one ever is.
-   */
-  boolean logged(ChunkDescription as, long now, Effects effects) {
-    Planned before = planned;
-    if (before == null) {
-      return true;
-    }
-    if (!chunk.isSameAs(as)) {
-      return false;
-    }
-    planned = null;
-    SealReason troubled = before.logged();
-    if (troubled != null) {
-      askSeal(troubled, effects);
-    } else {
-      commit(now, effects);
-    }
-    return true;
-  }
-
-  boolean isLogged() {
-    return planned == null;
-  }
-
-  /** Whether the chunk was logged, if a master was asked for that. */
-  void onLogged(MasterReply reply, long now, Effects effects) {
-    if (planned == null) {
-      return;
-    }
-    if (reply instanceof MasterReply.Chunk known) {
-      ChunkDescription as = planned.hear(known, effects);
-      if (as != null) {
-        logged(as, now, effects);
-      }
-    } else {
-      sealed(effects);
+  /** There is a leader, so a chunk that is due can end without stalling its writers. */
+  void onLeaderConfirmed(long now) {
+    if (state.is(Phase.SERVING)) {
+      state.enter(Phase.CLOSING);
+      successorWanted = !share.isCold(now);
     }
   }
 
@@ -364,7 +290,7 @@ final class Primary {
   }
 
   private void flush(long now, Effects effects) {
-    if (sending != null && phase != Phase.SEALING && phase != Phase.ENDED) {
+    if (sending != null && isLeading()) {
       sending.flush(now, effects);
     }
   }
@@ -376,11 +302,11 @@ final class Primary {
         askSeal(SealReason.REPLICA_BROKEN, effects);
       }
       if (turns.isOut()) {
-        turns.stored(vote.prepared(), phase == Phase.SERVING, now, effects);
+        turns.stored(vote.prepared(), state.is(Phase.SERVING), now, effects);
       }
       commit(now, effects);
     } else if (of.lsn() == 0
-        && phase == Phase.STARTING
+        && state.is(Phase.STARTING)
         && sending != null
         && mayBeOfferedAgain(reply)) {
       sending.mayOfferAgain(of.replica());
@@ -401,13 +327,10 @@ final class Primary {
   }
 
   private void commit(long now, Effects effects) {
-    if (planned != null) {
-      return;
-    }
     for (Round each = voting.commitNext(now); each != null; each = voting.commitNext(now)) {
-      turns.answer(each, phase == Phase.SERVING && voting.isQuick(), now, effects);
-      if (phase == Phase.STARTING) {
-        phase = Phase.SERVING;
+      turns.answer(each, state.is(Phase.SERVING) && voting.isQuick(), now, effects);
+      if (state.is(Phase.STARTING)) {
+        state.enter(Phase.SERVING);
         if (sending != null) {
           sending.started();
         }
@@ -416,61 +339,119 @@ final class Primary {
     }
   }
 
-  /** The chunk is full and everything is committed: this is where it ends. */
+  /** Everything is committed: fences the local replica, then asks for a seal at that position. */
   private void close(long now, Effects effects) {
     Position at = pipeline.committedAt();
     invariant(own.staged().equals(at), "%s: own replica at %s, c is %s", chunk, own.staged(), at);
-    phase = Phase.SEALING;
-    kept.take().forEach(each -> ending.hold(each.answer()));
-    ending.close(chunk, own, Objects.requireNonNull(desk), now, effects);
+    stopSending(Phase.SEALING);
+    double seconds = Math.max(1, now - beganNanos) / 1e9;
+    CleanSeal clean = new CleanSeal(at, Math.max(1, (long) (at.length() / seconds)));
+    boolean wanted = successorWanted || !held.isEmpty();
+    SealChunk seal = new SealChunk(chunk.chunk(), SealReason.CHUNK_FULL, clean, wanted);
+    own.fenceThen(new Effect.AskMaster(Question.SEAL, seal), effects);
+    sealAsked(SealReason.CHUNK_FULL, effects);
   }
 
-  /** Trouble: asks for the seal and admits nothing more. */
+  /**
+   * Something failed: admits nothing more, and asks the masters to seal the chunk where they can.
+   */
   private void askSeal(SealReason reason, Effects effects) {
-    if (ending.isAsked() || phase == Phase.ENDED) {
+    if (!state.isBefore(Phase.SEALING)) {
       return;
     }
-    stopSending();
-    if (planned != null) {
-      planned.troubled(reason);
-      return;
-    }
-    ending.ask(chunk, reason, effects);
+    stopSending(Phase.SEALING);
+    boolean wanted = !held.isEmpty() || hasWaiting();
+    effects.add(
+        new Effect.AskMaster(Question.SEAL, new SealChunk(chunk.chunk(), reason, null, wanted)));
+    sealAsked(reason, effects);
   }
 
-  private void stopSending() {
-    phase = Phase.SEALING;
-    ending.stopSending(kept);
-  }
-
-  /** The own replica accepts no prepare any more: somebody else is sealing. */
-  void fencedHere(Effects effects) {
-    if (phase != Phase.SEALING && phase != Phase.ENDED) {
-      stopSending();
-      ending.bound(effects);
-    }
-  }
-
-  /** The chunk is sealed: who still waits must ask the next tail. */
-  void sealed(Effects effects) {
-    if (phase != Phase.ENDED) {
-      if (phase != Phase.SEALING) {
-        stopSending();
+  private boolean hasWaiting() {
+    for (Round each : pipeline.underWay()) {
+      if (!each.waiting().isEmpty()) {
+        return true;
       }
-      phase = Phase.ENDED;
-      ending.release(effects);
+    }
+    return false;
+  }
+
+  private void sealAsked(SealReason reason, Effects effects) {
+    standing.meter().sealAsked(reason);
+    effects.timer(ChunkTimer.SEAL_BOUND, settings.sealWaitNanos());
+  }
+
+  /** Holds every request whose batch has not been sent. */
+  private void stopSending(Phase next) {
+    state.enter(next);
+    kept.take().forEach(each -> hold(each.answer()));
+    pipeline.dropUnsent().forEach(round -> round.waiting().forEach(each -> hold(each.to())));
+  }
+
+  private void hold(Consumer<ChunkReply> answer) {
+    held.add(new Held(answer, null, Verdict.NOTHING));
+  }
+
+  /** Answers every waiting request. Those that were not committed are sent to the next tail. */
+  private void release(Effects effects) {
+    for (Round each : pipeline.underWay()) {
+      each.waiting().forEach(waiter -> hold(waiter.to()));
+      each.waiting().clear();
+    }
+    for (Held each : held) {
+      ChunkReply reply = each.rests() < pipeline.committedAt().lsn() ? each.reply() : null;
+      effects.reply(each.to(), reply == null ? Refusals.notTail(chunk.chunk()) : reply);
+    }
+    held.clear();
+  }
+
+  /** Stops holding requests for a seal that was refused or takes too long. */
+  private void redirect(Effects effects) {
+    release(effects);
+    askSeal(SealReason.REQUESTED, effects);
+    if (state.is(Phase.SEALING)) {
+      state.enter(Phase.REDIRECTING);
+    }
+  }
+
+  /** The local replica accepts no more prepares, because somebody else is sealing the chunk. */
+  void fencedHere(Effects effects) {
+    if (isLeading()) {
+      stopSending(Phase.FENCED);
+      effects.timer(ChunkTimer.SEAL_BOUND, settings.sealWaitNanos());
+    }
+  }
+
+  /** The chunk is sealed, so waiting clients must go to the next tail. */
+  void sealed(Effects effects) {
+    if (!state.is(Phase.ENDED)) {
+      stopSending(Phase.ENDED);
+      release(effects);
       effects.timer(ChunkTimer.RETIRE, settings.retireNanos());
     }
   }
 
-  /** The master's answer to the seal that was asked for. */
+  /** Handles the answer to the seal request, and starts the next tail if this server leads it. */
   void onSealAnswer(MasterReply reply, Effects effects) {
-    ending.answered(reply, effects);
+    if (!(reply instanceof MasterReply.SealDecided decided)) {
+      redirect(effects);
+      return;
+    }
+    ChunkInfo tail = decided.nextTail();
+    if (tail != null
+        && tail.isOpen()
+        && tail.description().primary().store().equals(standing.store())) {
+      effects.add(new Effect.OpenHere(tail.description()));
+    }
+  }
+
+  /** Whether it still sends prepares. */
+  boolean isLeading() {
+    return state.isBefore(Phase.FENCED);
   }
 
   /** What the master knows of this chunk by now. */
   void onDescribed(MasterReply reply, Effects effects) {
-    if (phase != Phase.LEARNING) {
+    if (!state.is(Phase.LEARNING)) {
       return;
     }
     if (reply instanceof MasterReply.Chunk known && known.chunk().isOpen()) {
@@ -484,7 +465,7 @@ final class Primary {
 
   /** The writer table, or none from whom it was asked. */
   void onWriters(Awaited.Writers awaited, @Nullable ChunkReply reply, long now, Effects effects) {
-    if (phase != Phase.LEARNING || !search.isCurrent(awaited)) {
+    if (!state.is(Phase.LEARNING) || !search.isCurrent(awaited)) {
       return;
     }
     if (reply instanceof ChunkReply.Writers found && TableChecks.isSound(found.table())) {
@@ -508,21 +489,16 @@ final class Primary {
       }
       case KEPT -> kept.tell(effects);
       case TABLE -> {
-        if (phase == Phase.LEARNING) {
+        if (state.is(Phase.LEARNING)) {
           search.goOn(effects);
         }
       }
       case OFFER_AGAIN -> {
-        if (sending != null && phase == Phase.STARTING) {
+        if (sending != null && state.is(Phase.STARTING)) {
           sending.offerAgain(effects);
         }
       }
-      case SEAL_BOUND -> {
-        ending.release(effects);
-        if (!ending.isAsked()) {
-          askSeal(SealReason.REQUESTED, effects);
-        }
-      }
+      case SEAL_BOUND -> redirect(effects);
       case SILENCE, START, TABLE_MEMORY -> timers.setDue(timer);
       case RETIRE, LOOKUP -> {} // the core's own
     }
@@ -536,10 +512,6 @@ final class Primary {
   /** How long it has had a writer table. */
   long writersForNanos(long now) {
     return desk == null ? 0 : desk.heldNanos(now);
-  }
-
-  Phase phase() {
-    return phase;
   }
 
   ChunkId chunk() {

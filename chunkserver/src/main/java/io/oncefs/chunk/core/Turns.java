@@ -1,5 +1,6 @@
 package io.oncefs.chunk.core;
 
+import io.oncefs.chunk.core.PrimaryState.Grant;
 import io.oncefs.common.Position;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply;
@@ -24,6 +25,7 @@ final class Turns {
   private final boolean others;
   private final Pipeline pipeline;
   private final KeptRequests kept;
+  private final PrimaryState state;
   private @Nullable WriterId writer;
   private int inARow;
 
@@ -34,25 +36,24 @@ final class Turns {
   private int made;
 
   private long answeredNanos;
-  private boolean out;
-  private boolean storing;
   private long heardNanos;
 
   /**
    * @param replicas of the chunk: without others there is no way to save
    * @param kept who waits until the turn is returned
    */
-  Turns(TurnTerms terms, int replicas, Pipeline pipeline, KeptRequests kept) {
+  Turns(TurnTerms terms, int replicas, Pipeline pipeline, KeptRequests kept, PrimaryState state) {
     this.terms = terms;
     this.wanted = terms.afterAppends();
     this.others = replicas > 1;
     this.pipeline = pipeline;
     this.kept = kept;
+    this.state = state;
   }
 
   /** Whether the next LSN is a writer's, or was and nobody knows what became of it. */
   boolean isOut() {
-    return out;
+    return !state.is(Grant.NONE);
   }
 
   /** A request is about to be admitted in the usual way. */
@@ -78,8 +79,8 @@ final class Turns {
     boolean gives = mayGive && others && inARow >= wanted;
     for (Waiting each : committed.waiting()) {
       ChunkReply reply = each.reply();
-      if (gives && !out && isFree() && reply instanceof Appended appended) {
-        out = true;
+      if (gives && !isOut() && isFree() && reply instanceof Appended appended) {
+        state.enter(Grant.OUT);
         made = 0;
         heardNanos = now;
         reply = appended.withTurn(pipeline.committedAt());
@@ -94,7 +95,7 @@ final class Turns {
 
   /** Whether this is what the writer whose turn it is has sent to the others. */
   boolean isOwn(ChunkRequest request) {
-    if (!out || !(request instanceof Append append)) {
+    if (!isOut() || !(request instanceof Append append)) {
       return false;
     }
     Position prepared = append.prepared();
@@ -105,13 +106,13 @@ final class Turns {
 
   /** What it has sent is on its way to this server's disk. */
   void storing() {
-    storing = true;
+    state.enter(Grant.STORING);
     made++;
   }
 
   /** The writer learns that it is stored here; it knows itself when it is everywhere. */
   void stored(Position at, boolean serving, long now, Effects effects) {
-    storing = false;
+    state.enter(Grant.OUT);
     heardNanos = now;
     Vote vote = new Vote(at, serving && kept.isEmpty());
     pipeline.votedHere(at.lsn() - 1, now).forEach(each -> effects.reply(each.to(), vote));
@@ -122,7 +123,7 @@ final class Turns {
    * where each append waits for somebody who reads the one before: the next one comes later.
    */
   void returned() {
-    out = false;
+    state.enter(Grant.NONE);
     inARow = 0;
     wanted =
         made >= wanted
@@ -137,7 +138,7 @@ final class Turns {
    * @param idleNanos what the writer may take while nobody else waits
    */
   boolean isOverdue(long now, long boundNanos, long idleNanos) {
-    if (!out || storing) {
+    if (!state.is(Grant.OUT)) {
       return false;
     }
     return now - heardNanos > idleNanos
@@ -146,6 +147,6 @@ final class Turns {
 
   /** Whether nobody was told of more than is known to be committed here. */
   boolean knowsLength() {
-    return !out || pipeline.isIdle();
+    return !isOut() || pipeline.isIdle();
   }
 }

@@ -52,10 +52,6 @@ final class EffectRunner {
       giveWriters(give);
     } else if (effect instanceof Effect.OpenHere open) {
       outside.openHere(open.description());
-    } else if (effect instanceof Effect.PrepareHere prepare) {
-      outside.prepareHere(prepare.description(), prepare.writers());
-    } else if (effect instanceof Effect.AbandonHere abandon) {
-      outside.abandonHere(abandon.chunk());
     } else {
       invariant(false, "%s is for the shard itself", effect);
     }

@@ -27,7 +27,6 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.PrepareContent;
 import io.oncefs.protocol.ReplicaLocation;
-import io.oncefs.protocol.WriterTable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -122,20 +121,6 @@ public final class CoreBench {
         effects);
     sort();
     return asking;
-  }
-
-  /** The chunk before has ended, and this one may follow. */
-  CoreBench planned(ChunkDescription description, WriterTable writers) {
-    core.onPlanned(description, writers, now, effects);
-    sort();
-    return this;
-  }
-
-  /** It does not. */
-  CoreBench abandoned() {
-    core.onAbandoned(effects);
-    sort();
-    return this;
   }
 
   /** Orders of the master, which reach a core without a request. */

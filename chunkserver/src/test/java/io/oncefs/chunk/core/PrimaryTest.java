@@ -45,8 +45,8 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.SealDecided;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
+import io.oncefs.protocol.MasterRequest.ConfirmLeader;
 import io.oncefs.protocol.MasterRequest.DescribeChunk;
-import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.RecordKind;
@@ -553,11 +553,11 @@ class PrimaryTest {
     bench.later(DAY_MILLIS).timer(ChunkTimer.TABLE_MEMORY);
     assertEquals(List.of(), bench.asked, "not yet");
     bench.later(1).timer(ChunkTimer.TABLE_MEMORY);
-    assertInstanceOf(PlanTail.class, bench.asked.get(0));
+    assertInstanceOf(ConfirmLeader.class, bench.asked.get(0));
     Asking used = bench.ask(append(random(1_000), 0, record(1, "abc")));
     bench.everybodyStores();
     used.answered(Appended.class);
-    bench.masterSays(new MasterReply.TailPlanned(null)).durable();
+    bench.masterSays(new MasterReply.LeaderConfirmed()).durable();
     assertTrue(lastAsked().wantTail());
   }
 
@@ -565,7 +565,7 @@ class PrimaryTest {
   void anOldChunkThatNobodyUsesHasNoSuccessor() {
     bench = CoreBench.leading();
     bench.later(DAY_MILLIS + 1).timer(ChunkTimer.TABLE_MEMORY);
-    bench.masterSays(new MasterReply.TailPlanned(null)).durable();
+    bench.masterSays(new MasterReply.LeaderConfirmed()).durable();
     assertTrue(!lastAsked().wantTail());
   }
 
@@ -719,7 +719,7 @@ class PrimaryTest {
     Asking fits = bench.ask(append(random(1), 0, record(1, "a".repeat(60))));
     Asking beyond = bench.ask(append(random(2), 0, record(1, "b".repeat(60))));
     bench.drain().durable().votes(SECOND);
-    assertEquals(List.of(new PlanTail(CHUNK, 1)), bench.asked);
+    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.asked);
     aMasterLeads();
     Asking late = bench.ask(append(random(3), 0, record(1, "c")));
     assertEquals(1, bench.asked.size(), "nothing is sealed while votes are due");
@@ -747,13 +747,13 @@ class PrimaryTest {
       bench.everybodyStores();
       fits.answered(Appended.class);
     }
-    long inHalfASecond = 60;
-    assertEquals(List.of(new PlanTail(CHUNK, 2 * inHalfASecond)), bench.asked, "it asks once");
+    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.asked, "it asks once");
     Asking tooMuch = bench.ask(append(random(1), 6, record(7, "a".repeat(60))));
     bench.drain().durable();
     tooMuch.unanswered();
     assertEquals(SealReason.CHUNK_FULL, lastAsked().reason());
     assertEquals(360, cleanSeal().at().length());
+    assertEquals(720, cleanSeal().bytesPerSecond());
   }
 
   @Test
@@ -764,7 +764,7 @@ class PrimaryTest {
   }
 
   private void aMasterLeads() {
-    bench.masterSays(new MasterReply.TailPlanned(null));
+    bench.masterSays(new MasterReply.LeaderConfirmed());
   }
 
   private CleanSeal cleanSeal() {

@@ -243,7 +243,7 @@ class TurnsTest {
     getsTheTurn();
     bench.later(86_400_001).timer(ChunkTimer.TABLE_MEMORY);
     bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    bench.masterSays(new MasterReply.TailPlanned(null)).durable();
+    bench.masterSays(new MasterReply.LeaderConfirmed()).durable();
     assertEquals(SealReason.CHUNK_FULL, sealAsked());
     SealChunk seal = (SealChunk) bench.asked.get(bench.asked.size() - 1);
     assertTrue(seal.wantTail());

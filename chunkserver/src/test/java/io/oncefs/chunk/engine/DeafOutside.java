@@ -8,7 +8,6 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.WriterTable;
 import java.util.function.Consumer;
 
 /** Nothing comes of what a shard wants done. */
@@ -33,10 +32,4 @@ public class DeafOutside implements Outside {
 
   @Override
   public void openHere(ChunkDescription description) {}
-
-  @Override
-  public void prepareHere(ChunkDescription description, WriterTable writers) {}
-
-  @Override
-  public void abandonHere(ChunkId chunk) {}
 }

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.oncefs.chunk.HandLoop;
-import io.oncefs.chunk.core.ChunkTimer;
 import io.oncefs.chunk.core.CoreBench;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
@@ -23,7 +22,6 @@ import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
@@ -33,7 +31,6 @@ import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
@@ -371,45 +368,5 @@ class ShardTest {
     runAll();
     assertInstanceOf(ChunkReply.Vote.class, second.get(0));
     assertInstanceOf(ChunkReply.Vote.class, third.get(0));
-  }
-
-  @Test
-  void whoAppendsToWhatMayNeverBeLoggedKeepsOthersOutForABoundedTimeOnly() {
-    ChunkDescription before = chunkLedBy(HERE, SECOND, THIRD);
-    ChunkDescription planned =
-        new ChunkDescription(
-            new ChunkId(before.chunk().value() + 1),
-            before.file(),
-            before.start(),
-            64 << 20,
-            before.replicas(),
-            new ChunkDescription.Predecessor(before.chunk(), AFTER_FIRST, before.replicas()));
-    ChunkId other = new ChunkId(planned.chunk().value() + 1);
-    Slice bytes = Slice.of(new byte[Limits.RECORD_BYTES_MAX]);
-    AppendRecord record = new AppendRecord(1, bytes, bytes.crc32c(), AppendRecord.ANY_LENGTH);
-    shard.tell(
-        planned.chunk(),
-        (core, now, effects) -> core.onPlanned(planned, WriterTable.EMPTY, now, effects));
-    runAll();
-
-    // A client whose primary is silent sends the same again.
-    List<ChunkReply> first = ask(append(planned.chunk(), record));
-    List<ChunkReply> last = first;
-    while (last.isEmpty()) {
-      last = ask(append(planned.chunk(), record));
-      runAll();
-    }
-    assertEquals(ChunkReply.Refused.Code.OVERLOADED, codeOf(last));
-    assertEquals(ChunkReply.Refused.Code.OVERLOADED, codeOf(ask(append(other, record))));
-
-    shard.tell(planned.chunk(), (core, now, effects) -> core.onTimer(ChunkTimer.START, effects));
-    runAll();
-    assertEquals(ChunkReply.Refused.Code.NOT_TAIL, codeOf(first));
-    assertEquals(List.of(), ask(append(other, record)), "it is taken");
-  }
-
-  private static ChunkRequest append(ChunkId chunk, AppendRecord record) {
-    WriterId writer = WriterId.random(new Id128(7, 7));
-    return new ChunkRequest.Append(chunk, writer, new WriterEpoch(0), 0, List.of(record), 0);
   }
 }

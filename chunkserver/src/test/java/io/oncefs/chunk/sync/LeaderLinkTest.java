@@ -13,7 +13,6 @@ import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.NotLeader;
 import io.oncefs.protocol.MasterReply.Noted;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.MasterRequest.Touch;
@@ -30,7 +29,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LeaderLinkTest {
-  private static final MasterRequest ANY = new PlanTail(new ChunkId(1), 0);
+  private static final MasterRequest ANY = new MasterRequest.ConfirmLeader(new ChunkId(1));
   private static final NotLeader KNOWS_NONE = new NotLeader(null);
 
   private final SimScheduler scheduler = new SimScheduler(1);

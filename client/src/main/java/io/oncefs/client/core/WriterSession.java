@@ -228,24 +228,6 @@ public final class WriterSession<T> {
     }
   }
 
-  /**
-   * An answer to {@link Send}: the chunk is full, nothing was taken.
-   *
-   * @param next the newest tail that is known; null if what follows was not told
-   */
-  public void onMoved(long number, @Nullable Tail next, long nowNanos) {
-    SentRequest<T> request = window.answered(number, nowNanos);
-    if (request == null || stopped != null) {
-      return;
-    }
-    outbox.heard(nowNanos);
-    if (tail == null || next == null || next.chunk().compareTo(tail.chunk()) <= 0) {
-      onTrouble(request, Trouble.MOVED, "the chunk is full", nowNanos);
-    } else if (window.isCurrent(request)) {
-      enter(next, nowNanos);
-    }
-  }
-
   /** No answer to {@link Send}. */
   public void onFailure(long number, CallFailure failure, String detail, long nowNanos) {
     SentRequest<T> request = window.answered(number, nowNanos);

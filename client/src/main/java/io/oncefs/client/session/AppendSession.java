@@ -309,12 +309,7 @@ public final class AppendSession {
             if (!isAllOutcomes(reply)) {
               context.events().requestRepeated();
             }
-            if (reply instanceof ChunkReply.Moved moved) {
-              Tail next = tails.told(effect.append().chunk(), moved.next());
-              session.onMoved(number, next, context.now());
-            } else {
-              session.onReply(number, reply, context.now());
-            }
+            session.onReply(number, reply, context.now());
             step();
           },
           (failure, detail) -> {

@@ -6,8 +6,6 @@ import io.oncefs.client.core.TailNeed;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
-import io.oncefs.protocol.ChunkDescription;
-import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.OpenTail;
@@ -50,7 +48,7 @@ final class FileTail {
     if (known != null && need.isMetBy(known)) {
       return CompletableFuture.completedFuture(known);
     }
-    ChunkId ending = need.troubled() == null ? null : toSeal(need.troubled());
+    ChunkId ending = need.troubled();
     if (ending != null && need.seal() != null && maySeal(ending)) {
       return seal(ending, need.seal(), deadlineNanos);
     }
@@ -92,21 +90,18 @@ final class FileTail {
       MasterReply.SealDecided decided, long sinceNanos, long deadlineNanos) {
     ChunkInfo next = decided.nextTail();
     return next != null && next.isOpen()
-        ? CompletableFuture.completedFuture(learn(Tail.logged(next, sinceNanos)))
+        ? CompletableFuture.completedFuture(learn(new Tail(next, sinceNanos)))
         : read(sinceNanos, deadlineNanos);
   }
 
-  /**
-   * Of a chunk that was planned and never came about, or that is from before the masters were
-   * restored; or of a file that is deleted.
-   */
+  /** The masters do not know the chunk: its file was deleted, or they were restored. */
   private CompletableFuture<Tail> unknown(
       ChunkId chunk, Throwable thrown, long sinceNanos, long deadlineNanos) {
     Failure failure = OperationFailed.failureOf(thrown);
     if (failure.kind() != Failure.Kind.NOT_FOUND) {
       return OperationFailed.future(failure);
     }
-    if (known != null && known.toSeal().equals(chunk)) {
+    if (known != null && known.chunk().equals(chunk)) {
       known = null;
     }
     return read(sinceNanos, deadlineNanos);
@@ -130,7 +125,7 @@ final class FileTail {
             found -> {
               ChunkInfo last = found.orElse(null);
               return last != null && last.isOpen()
-                  ? CompletableFuture.completedFuture(learn(Tail.logged(last, sinceNanos)))
+                  ? CompletableFuture.completedFuture(learn(new Tail(last, sinceNanos)))
                   : open(last, sinceNanos, deadlineNanos, stale);
             });
   }
@@ -141,7 +136,7 @@ final class FileTail {
     return context
         .masters()
         .ask(new OpenTail(file, predecessor, beside()), MasterReply.Chunk.class, deadlineNanos)
-        .thenApply(opened -> learn(Tail.logged(opened.chunk(), sinceNanos)))
+        .thenApply(opened -> learn(new Tail(opened.chunk(), sinceNanos)))
         .exceptionallyCompose(thrown -> again(thrown, sinceNanos, deadlineNanos, stale));
   }
 
@@ -158,26 +153,6 @@ final class FileTail {
         : OperationFailed.future(failure);
   }
 
-  /**
-   * The primary of a chunk has told what follows it.
-   *
-   * @return the newest tail known by now; null if that cannot follow
-   */
-  @Nullable Tail told(ChunkId by, ChunkDescription next) {
-    Predecessor before = next.predecessor();
-    return next.file().equals(file) && before != null && before.chunk().equals(by)
-        ? learn(Tail.planned(new ChunkInfo(next, null)))
-        : null;
-  }
-
-  /**
-   * A chunk that no master knows yet becomes known, or is replaced, by the seal of the one before.
-   */
-  private ChunkId toSeal(ChunkId chunk) {
-    Tail tail = known;
-    return tail != null && tail.chunk().equals(chunk) ? tail.toSeal() : chunk;
-  }
-
   /** Keeps the newest; says what who has asked for it may go on with. */
   private Tail learn(Tail found) {
     Tail before = known;
@@ -187,7 +162,7 @@ final class FileTail {
       }
       known = found;
     } else if (found.chunk().compareTo(before.chunk()) < 0) {
-      known = before.confirmedBy(found);
+      known = new Tail(before.info(), Math.max(before.readNanos(), found.readNanos()));
       return known;
     }
     return found;

@@ -46,8 +46,6 @@ final class Goodbye {
         reply -> {
           if (reply instanceof ChunkReply.Done) {
             over.complete(null);
-          } else if (reply instanceof ChunkReply.Moved moved) {
-            goOn(chunk, moved.next());
           } else {
             lookBehind(chunk);
           }

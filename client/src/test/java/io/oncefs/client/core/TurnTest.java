@@ -53,7 +53,7 @@ class TurnTest {
   void getTheTurn() {
     offer("a");
     long question = only(NeedTail.class).question();
-    session.onTail(question, Tail.logged(chunk(4), now), now);
+    session.onTail(question, new Tail(chunk(4), now), now);
     step();
     Send<String> first = onlySend();
     assertTrue(first.append().takesTurns());
@@ -282,14 +282,5 @@ class TurnTest {
     session.abandon(Failure.of(Failure.Kind.CLOSED, "closed"));
     step();
     assertTrue(only(ReturnTurn.class).turn().everywhere());
-  }
-
-  @Test
-  void anotherTailEndsIt() {
-    session.onMoved(99, null, now);
-    sendToAll("b");
-    session.onMoved(sent.number(), Tail.logged(chunk(5), now), now);
-    step();
-    assertNull(onlySend().append().prepared());
   }
 }

@@ -436,46 +436,6 @@ class WriterSessionTest {
     assertEquals(List.of("a", "b"), texts(again));
   }
 
-  @Test
-  void aChunkThatNamesWhatFollowsItIsLeftAtOnce() {
-    tail(1);
-    offer("a");
-    session.onMoved(1, Tail.planned(chunk(2)), now);
-    step();
-    Send<String> again = onlySend();
-    assertEquals(new ChunkId(2), again.append().chunk());
-    assertEquals(List.of("a"), texts(again));
-  }
-
-  @Test
-  void aTailThatNoMasterHasNamedIsNotBelievedWhenItRefuses() {
-    tail(1);
-    offer("a");
-    session.onMoved(1, Tail.planned(chunk(2)), now);
-    step();
-    session.onReply(2, refused(Refused.Code.OUT_OF_SEQUENCE, 7), now);
-    step();
-    assertEquals(new TailNeed(now, null, null), needTail().need());
-  }
-
-  /** Its primary was replaced since, and may not know that. */
-  @Test
-  void aLateAnswerDoesNotLeadBackToAChunkThatWasLeft() {
-    tail(2);
-    offer("a");
-    session.onFailure(onlySend().number(), CallFailure.BROKEN, "", now);
-    step();
-    session.onFailure(onlySend().number(), CallFailure.BROKEN, "", now);
-    step();
-    long early = needTail().question();
-    now = session.wakeNanos();
-    step();
-    session.onMoved(onlySend().number(), Tail.planned(chunk(3)), now);
-    step();
-    session.onTail(early, Tail.logged(chunk(2), now), now);
-    assertEquals(new ChunkId(3), session.tail().chunk());
-  }
-
   /** The copy that came first may still arrive, whole. */
   @Test
   void whatFollowsARecordInDoubtIsInDoubtToo() {
@@ -500,15 +460,6 @@ class WriterSessionTest {
     List<Failure.Kind> failures = new ArrayList<>();
     effects.forEach(each -> failures.add(((Fail<String>) each).failure().kind()));
     assertEquals(List.of(Failure.Kind.OUTCOME_UNKNOWN, Failure.Kind.OUTCOME_UNKNOWN), failures);
-  }
-
-  @Test
-  void aChunkThatNamesAnEarlierOneIsNotFollowed() {
-    tail(2);
-    offer("a");
-    session.onMoved(1, Tail.planned(chunk(1)), now);
-    step();
-    assertEquals(new TailNeed(now, new ChunkId(2), null), needTail().need());
   }
 
   @Test
@@ -594,7 +545,7 @@ class WriterSessionTest {
   }
 
   private void tail(long chunk) {
-    session.onTail(question, Tail.logged(chunk(chunk), now), now);
+    session.onTail(question, new Tail(chunk(chunk), now), now);
     question = 0;
     step();
   }

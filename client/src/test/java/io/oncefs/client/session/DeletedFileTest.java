@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failure.Kind;
-import io.oncefs.protocol.ChunkReply.Moved;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.concurrent.CompletableFuture;
@@ -90,29 +89,5 @@ class DeletedFileTest {
     cluster.deleted = true;
     cluster.sealsNothing = true;
     world.awaitFailure(Kind.OUTCOME_UNKNOWN, appender.append(bytes("b")));
-  }
-
-  @Test
-  void whatWentToAChunkThatNeverCameAboutWasNotWritten() {
-    AppendSession appender = world.random();
-    world.await(appender.append(bytes("a")));
-    FakeChunk first = cluster.tail();
-    first.staleAnswer = new Moved(cluster.plan(first));
-    CompletableFuture<Appended> second = appender.append(bytes("b"));
-    world.runMillis(100);
-    cluster.deleted = true;
-    world.awaitFailure(Kind.NOT_FOUND, second);
-    assertNotNull(first.sealedAt);
-  }
-
-  @Test
-  void whatWentToAPlannedChunkThatCameAboutWasWritten() {
-    AppendSession appender = world.random();
-    world.await(appender.append(bytes("a")));
-    FakeChunk first = cluster.tail();
-    FakeChunk second = cluster.moveOn();
-    first.staleAnswer = new Moved(second.description);
-    assertEquals(1, world.await(appender.append(bytes("b"))).offset());
-    assertEquals(new Appended(3, 2, 1, true), world.await(appendUnheard(appender, "c")));
   }
 }

@@ -1,7 +1,6 @@
 package io.oncefs.client.session;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.Digest;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
@@ -23,7 +22,6 @@ import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.PlannedTail;
 import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.ReplicaLocation;
 import java.io.ByteArrayOutputStream;
@@ -66,12 +64,9 @@ public final class FakeCluster {
   /** Whether chunks cannot be sealed, as when no replica answers. */
   boolean sealsNothing;
 
-  /**
-   * Whether the primary of a chunk that no master knows sends appenders away; else it is silent.
-   */
-  boolean plannedRefuses;
+  /** Whether a request for an unknown chunk is refused; otherwise it gets no answer. */
+  boolean unknownChunkRefuses;
 
-  int requestsToPlanned;
   int reads;
   long capacity = 1 << 20;
   private long ids;
@@ -124,14 +119,6 @@ public final class FakeCluster {
 
   FakeChunk chunk(ChunkId id) {
     return chunks.stream().filter(each -> each.id().equals(id)).findFirst().orElseThrow();
-  }
-
-  /** What may follow a chunk, under an id of its own. */
-  ChunkDescription plan(FakeChunk before) {
-    ids++;
-    return before.description.next(
-        new PlannedTail(new ChunkId(ids), before.description.replicas()),
-        new Position(2, before.bytes.size(), Digest.NONE));
   }
 
   /** Ends the tail and opens the next. */
@@ -252,8 +239,7 @@ public final class FakeCluster {
             .findFirst()
             .orElse(null);
     if (chunk == null) {
-      requestsToPlanned++;
-      return plannedRefuses ? FakePrimary.refused(Code.NOT_TAIL, 0) : null;
+      return unknownChunkRefuses ? FakePrimary.refused(Code.NOT_TAIL, 0) : null;
     }
     if (request instanceof ChunkRequest.Append append) {
       return primary.append(chunk, append);

@@ -402,7 +402,7 @@ class FollowTest {
     assertEquals(first, next(file));
     world.cluster.restore(1);
     world.cluster.lost.clear();
-    world.cluster.plannedRefuses = true;
+    world.cluster.unknownChunkRefuses = true;
     world.appendElsewhere("new");
     assertEquals("new", nextOf(file, 3));
   }

@@ -18,7 +18,6 @@ import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.AppendOutcome;
-import io.oncefs.protocol.ChunkReply.Moved;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import io.oncefs.protocol.Destination;
@@ -100,8 +99,6 @@ final class LoneWriter implements Part {
   private void hear(Heard heard) {
     if (heard.replica() > 0) {
       session.onVote(heard.request(), heard.replica(), heard.reply(), NOW);
-    } else if (heard.reply() instanceof Moved) {
-      session.onMoved(heard.request(), null, NOW);
     } else {
       session.onReply(heard.request(), heard.reply(), NOW);
     }
@@ -127,7 +124,7 @@ final class LoneWriter implements Part {
     } else if (effect instanceof Succeed<Long> succeed) {
       outputs.add(new Output.Told(World.JUDGE, judged(succeed.appended())));
     } else if (effect instanceof NeedTail<Long> need && session.tail() == null) {
-      session.onTail(need.question(), Tail.logged(new ChunkInfo(chunk, null), NOW), NOW);
+      session.onTail(need.question(), new Tail(new ChunkInfo(chunk, null), NOW), NOW);
     }
   }
 

@@ -9,9 +9,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.MasterState;
-import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.tables.AppliedPosition;
-import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
@@ -27,8 +25,6 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** All masters go back to a backup while chunkservers and clients run on. */
 class RestoredMastersTest {
@@ -62,16 +58,8 @@ class RestoredMastersTest {
     await(append(writer));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void nothingIsAcknowledgedInATailThatIsInNoFile(boolean planned) {
-    if (planned) {
-      await(client.session().ask(new MasterRequest.PlanTail(FIRST, 1), MasterReply.class));
-      pass(1);
-      try (ReadView view = cluster.masters.get(0).tables().view()) {
-        assertEquals(new ChunkId(2), new ChunkIndex(view::rows).plannedBehind(FIRST));
-      }
-    }
+  @Test
+  void nothingIsAcknowledgedInATailThatIsInNoFile() {
     backUp();
     long end = 0;
     while (end < CHUNK_BYTES + 3 * RECORD_BYTES) {

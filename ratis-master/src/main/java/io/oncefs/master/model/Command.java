@@ -115,7 +115,8 @@ public sealed interface Command {
    *
    * @param valid the replicas that hold everything below {@code at}
    * @param nextTail candidates for the tail that follows; null if none is wanted
-   * @param planned what follows instead if it still can; null if nothing was prepared
+   * @param planned null, except in entries of release 09ea0a7b: a prepared chunk that follows
+   *     instead if it still can
    */
   record Seal(
       ChunkId chunk,
@@ -135,7 +136,10 @@ public sealed interface Command {
     }
   }
 
-  /** Takes the id of a chunk that may be opened behind this one, which is open: nobody else's. */
+  /**
+   * Reserves the id of a chunk that may follow this open one. Only release 09ea0a7b logs it; later
+   * releases still apply it.
+   */
   record PlanChunk(ChunkId behind) implements Command {
     @Override
     public <R> R choose(Cases<R> cases) {

@@ -28,10 +28,8 @@ import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
 import io.oncefs.protocol.MasterRequest.OpenTail;
-import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
-import io.oncefs.protocol.PlannedTail;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
@@ -173,10 +171,6 @@ final class Leader implements SealWorld {
 
   void openTail(OpenTail open, Consumer<Answer> answer) {
     tails.open(open, answer);
-  }
-
-  void planTail(PlanTail plan, Consumer<Answer> refused, Consumer<@Nullable PlannedTail> planned) {
-    tails.plan(plan, refused, planned);
   }
 
   void seal(
@@ -324,8 +318,9 @@ final class Leader implements SealWorld {
   }
 
   @Override
-  public @Nullable List<Candidate> nextTail(ChunkRow chunk, boolean misfired, SealReason reason) {
-    return tails.nextTail(chunk, misfired, reason);
+  public @Nullable List<Candidate> nextTail(
+      ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond) {
+    return tails.nextTail(chunk, misfired, reason, bytesPerSecond);
   }
 
   @Override

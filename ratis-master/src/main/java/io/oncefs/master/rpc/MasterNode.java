@@ -149,8 +149,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
       leader.openTail(open, applied -> answer.accept(replies.to(applied)));
     } else if (request instanceof MasterRequest.SealChunk seal) {
       seal(seal, answer);
-    } else if (request instanceof MasterRequest.PlanTail plan) {
-      planTail(plan, answer);
+    } else if (request instanceof MasterRequest.ConfirmLeader) {
+      confirmLeader(answer);
     } else if (request instanceof MasterRequest.RegisterServer register) {
       servers.register(register, answer);
     } else if (request instanceof MasterRequest.FetchOrders fetch) {
@@ -194,18 +194,14 @@ public final class MasterNode implements MasterService, AutoCloseable {
     }
   }
 
-  /** Who asks is told something only if a majority still follows this node. */
-  private void planTail(MasterRequest.PlanTail plan, Consumer<MasterReply> answer) {
+  /** Confirms only if a majority still follows this node. */
+  private void confirmLeader(Consumer<MasterReply> answer) {
     if (!proposer.leads()) {
       answer.accept(replies.to(proposer.notLeading()));
       return;
     }
     freshReads.read(
-        () ->
-            leader.planTail(
-                plan,
-                refused -> answer.accept(replies.to(refused)),
-                planned -> answer.accept(new MasterReply.TailPlanned(planned))),
+        () -> answer.accept(new MasterReply.LeaderConfirmed()),
         why -> answer.accept(replies.failed(why)));
   }
 

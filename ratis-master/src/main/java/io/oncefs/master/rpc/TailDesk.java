@@ -7,7 +7,6 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.FileTree;
-import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.lead.Answer;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.lead.Proposer;
@@ -26,9 +25,7 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.OpenTail;
-import io.oncefs.protocol.MasterRequest.PlanTail;
 import io.oncefs.protocol.MasterRequest.SealReason;
-import io.oncefs.protocol.PlannedTail;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.runtime.Clock;
 import java.util.List;
@@ -165,75 +162,23 @@ final class TailDesk {
     return views.look(rows -> sites.choose(rows, file.id(), from, wish));
   }
 
-  /** Candidates for a tail to be opened together with a seal; null if it should wait. */
-  @Nullable List<Candidate> nextTail(ChunkRow chunk, boolean misfired, SealReason reason) {
+  /**
+   * Chooses servers for a tail that is opened together with a seal; null if it should wait. After
+   * trouble, and for a quiet file, the tail stays on the same servers as far as possible.
+   *
+   * @param bytesPerSecond how fast the chunk was filled; 0 if unknown
+   */
+  @Nullable List<Candidate> nextTail(
+      ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond) {
     FileRow file = file(chunk.file());
     if (file == null || (misfired && backoff.hasFailed(chunk.file()))) {
       return null;
     }
     boolean trouble = reason != SealReason.CHUNK_FULL;
-    return behind(chunk, file, trouble, /* stays= */ trouble);
-  }
-
-  /**
-   * Places behind an open chunk.
-   *
-   * @param stays whether it should lie where that one does, as far as possible
-   */
-  private List<Candidate> behind(ChunkRow chunk, FileRow file, boolean trouble, boolean stays) {
+    boolean quiet = bytesPerSecond > 0 && bytesPerSecond <= QUIET_BYTES_PER_SECOND_MAX;
     List<StoreId> from = stores(chunk);
     var before = new Placement.Before(from.get(0), trouble);
-    return candidates(file, from, before, stays ? Company.after(from) : Company.none());
-  }
-
-  /**
-   * Takes an id for the tail behind an open chunk that will soon be full, and says where it may go;
-   * null if there are no places, or the chunk is not open. Nothing is opened: whether it will be is
-   * decided with the seal.
-   */
-  void plan(PlanTail plan, Consumer<Answer> refused, Consumer<@Nullable PlannedTail> planned) {
-    ChunkId id = plan.chunk();
-    List<ReplicaLocation> places = placesBehind(id, isQuiet(plan));
-    ChunkId known = views.look(rows -> new ChunkIndex(rows).plannedBehind(id));
-    if (places == null) {
-      planned.accept(null);
-    } else if (known != null) {
-      planned.accept(new PlannedTail(known, places));
-    } else {
-      proposer.propose(
-          new Command.PlanChunk(id),
-          answer -> {
-            if (answer instanceof Answer.Applied done
-                && done.result() instanceof Result.Planned taken) {
-              planned.accept(new PlannedTail(taken.id(), places));
-            } else {
-              refused.accept(answer);
-            }
-          });
-    }
-  }
-
-  private static boolean isQuiet(PlanTail plan) {
-    return plan.bytesPerSecond() > 0 && plan.bytesPerSecond() <= QUIET_BYTES_PER_SECOND_MAX;
-  }
-
-  private @Nullable List<ReplicaLocation> placesBehind(ChunkId id, boolean quiet) {
-    ChunkRow row = views.look(rows -> new ChunkIndex(rows).row(id));
-    FileRow file = row == null || !row.isOpen() ? null : file(row.file());
-    if (row == null || file == null) {
-      return null;
-    }
-    List<Candidate> places = behind(row, file, /* trouble= */ false, /* stays= */ quiet);
-    if (places.size() < file.options().minimumReplicas()) {
-      return null;
-    }
-    return views.look(
-        rows -> {
-          Registry registry = new Registry(rows);
-          return places.stream()
-              .map(each -> registry.locate(new Replica(each.store(), each.generation())))
-              .toList();
-        });
+    return candidates(file, from, before, trouble || quiet ? Company.after(from) : Company.none());
   }
 
   /** A chunk was sealed: whether it held anything says how soon the next may follow. */

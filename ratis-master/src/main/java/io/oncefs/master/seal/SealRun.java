@@ -7,7 +7,6 @@ import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.protocol.CallFailure;
@@ -16,7 +15,6 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
 import io.oncefs.protocol.MasterRequest.SealReason;
-import io.oncefs.protocol.PlannedTail;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,6 +46,9 @@ final class SealRun {
   private boolean begun;
   private boolean tailWanted;
   private boolean proposing;
+
+  /** How fast the chunk was filled; 0 unless its primary said so. */
+  private long bytesPerSecond;
 
   SealRun(ChunkRow row, SealReason reason, long startNanos, Sealer sealer) {
     this.row = row;
@@ -125,20 +126,11 @@ final class SealRun {
             begin();
           } else {
             List<StoreId> all = row.replicas().stream().map(Replica::store).toList();
-            propose(clean.at(), all, planned(clean.next()));
+            bytesPerSecond = clean.bytesPerSecond();
+            propose(clean.at(), all);
           }
         },
         failure -> begin());
-  }
-
-  private static @Nullable PlannedChunk planned(@Nullable PlannedTail next) {
-    return next == null
-        ? null
-        : new PlannedChunk(
-            next.chunk(),
-            next.replicas().stream()
-                .map(each -> new Candidate(each.store(), each.generation()))
-                .toList());
   }
 
   void wake() {
@@ -157,7 +149,7 @@ final class SealRun {
         carryOut(coordinator.searched(result, sealer.nowNanos()));
       } else if (effect instanceof SealEffect.Propose proposal) {
         suspects().forEach(sealer.world()::suspect);
-        propose(proposal.at(), proposal.valid(), null);
+        propose(proposal.at(), proposal.valid());
       } else if (effect instanceof SealEffect.Alarm alarm) {
         LOG.error("{}", alarm.message());
         sealer.metrics().alarm();
@@ -221,22 +213,21 @@ final class SealRun {
     sealer.world().suspect(store);
   }
 
-  private void propose(Position at, List<StoreId> valid, @Nullable PlannedChunk planned) {
+  private void propose(Position at, List<StoreId> valid) {
     if (proposing) {
       return;
     }
     proposing = true;
     List<Candidate> candidates =
-        tailWanted ? sealer.world().nextTail(row, at.lsn() == 0, reason) : null;
+        tailWanted ? sealer.world().nextTail(row, at.lsn() == 0, reason, bytesPerSecond) : null;
     sealer
         .proposer()
         .propose(
-            new Command.Seal(row.id(), at, valid, candidates, planned),
-            answer -> proposed(answer, at, valid, planned));
+            new Command.Seal(row.id(), at, valid, candidates, null),
+            answer -> proposed(answer, at, valid));
   }
 
-  private void proposed(
-      Answer answer, Position at, List<StoreId> valid, @Nullable PlannedChunk planned) {
+  private void proposed(Answer answer, Position at, List<StoreId> valid) {
     proposing = false;
     if (!sealer.isRunning(this)) {
       return;
@@ -252,7 +243,7 @@ final class SealRun {
         sealer.abandoned(this, lost);
       } else {
         // A repeated Seal changes nothing, so it does not matter whether this one was logged.
-        sealer.later(this, PROPOSE_AGAIN_NANOS, () -> propose(at, valid, planned));
+        sealer.later(this, PROPOSE_AGAIN_NANOS, () -> propose(at, valid));
       }
     }
   }

@@ -46,7 +46,8 @@ public interface SealWorld {
    * @param misfired whether the chunk is to be sealed before it has begun
    * @param reason why it is sealed: after trouble the next primary is another server
    */
-  @Nullable List<Candidate> nextTail(ChunkRow chunk, boolean misfired, SealReason reason);
+  @Nullable List<Candidate> nextTail(
+      ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond);
 
   /** The decision about a chunk was applied, the first one or not. */
   void decided(ChunkInfo sealed);

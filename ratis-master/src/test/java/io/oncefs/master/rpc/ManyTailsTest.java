@@ -86,9 +86,9 @@ class ManyTailsTest {
     List<ReplicaLocation> places = tails.get(0).replicas();
     assertTrue(tails.stream().allMatch(each -> each.replicas().equals(places)));
 
-    assertEquals(places, planned(tails.get(1), 100_000), "a quiet one goes on where it was");
-    assertNotEquals(places.get(0), planned(tails.get(2), 100 << 20).get(0));
-    assertNotEquals(places.get(0), planned(tails.get(3), 0).get(0), "nobody knows");
+    assertEquals(places, after(tails.get(1), 100_000), "a quiet one goes on where it was");
+    assertNotEquals(places.get(0), after(tails.get(2), 100 << 20).get(0));
+    assertNotEquals(places.get(0), after(tails.get(3), 0).get(0), "nobody knows");
 
     // Ended while nobody appended: whoever comes next finds it so.
     Set<List<ReplicaLocation>> next = new HashSet<>();
@@ -104,9 +104,11 @@ class ManyTailsTest {
     assertEquals(Set.of(places), next);
   }
 
-  private List<ReplicaLocation> planned(ChunkDescription full, long bytesPerSecond) {
-    var plan = new MasterRequest.PlanTail(full.chunk(), bytesPerSecond);
-    return world.ask(world.leader(), plan, MasterReply.TailPlanned.class).next().replicas();
+  private List<ReplicaLocation> after(ChunkDescription full, long bytesPerSecond) {
+    world.servers.stand(full.chunk(), 7);
+    var clean = new MasterRequest.CleanSeal(FakeServers.at(7), bytesPerSecond);
+    var seal = new MasterRequest.SealChunk(full.chunk(), SealReason.CHUNK_FULL, clean, true);
+    return settled(world.send(world.leader(), seal)).nextTail().description().replicas();
   }
 
   private MasterReply.SealDecided settled(World.Pending seal) {

@@ -14,6 +14,10 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.log.codec.EntryCodec;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.LogEntry;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
@@ -143,7 +147,10 @@ class RestoredTest {
   void soIsOneThatWasPlannedThen() {
     world.pass(3_000);
     ChunkId full = world.tailAt("/full", 7).description().chunk();
-    world.ask(world.leader(), new MasterRequest.PlanTail(full, 1));
+    // As a master of release 09ea0a7b logs it.
+    var plan = new LogEntry(new Stamp(0, 0), new Command.PlanChunk(full));
+    world.runUntil(world.members.get(world.leader() - 1).submit(EntryCodec.encode(plan))::isDone);
+    world.pass(100);
     ChunkId planned = look(rows -> new ChunkIndex(rows).plannedBehind(full));
     restore();
     world.servers.holdOpen(store(spare), planned, 3);

@@ -530,7 +530,7 @@ class SealTest {
     return world.send(
         1,
         new MasterRequest.SealChunk(
-            tail.description().chunk(), SealReason.CHUNK_FULL, new CleanSeal(at(lsn), null), true));
+            tail.description().chunk(), SealReason.CHUNK_FULL, new CleanSeal(at(lsn), 0), true));
   }
 
   private SealDecided decided(World.Pending pending) {

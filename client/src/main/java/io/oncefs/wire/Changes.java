@@ -1,6 +1,8 @@
 package io.oncefs.wire;
 
-import io.oncefs.common.InvariantBroken;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CreateFile;
@@ -16,61 +18,138 @@ import io.oncefs.wire.proto.DeleteRequest;
 import io.oncefs.wire.proto.ExpungeRequest;
 import io.oncefs.wire.proto.MakeDirectoryRequest;
 import io.oncefs.wire.proto.MasterCall;
+import io.oncefs.wire.proto.MasterCall.RequestCase;
 import io.oncefs.wire.proto.RenameRequest;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.TouchRequest;
 import io.oncefs.wire.proto.UndeleteRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
-/** Changes of the namespace, which carry a request id, from and to messages. */
-final class Changes {
-  private Changes() {}
-
-  static void write(Change change, MasterCall.Builder call) {
-    RequestIdProto request = write(change.request());
-    if (change instanceof CreateFile create) {
-      call.setCreateFile(
-          CreateFileRequest.newBuilder()
-              .setRequest(request)
-              .setPath(create.path())
-              .setOptions(Files.write(create.options()))
-              .setParents(create.parents())
-              .setExclusive(create.exclusive()));
-    } else if (change instanceof MakeDirectory make) {
-      call.setMakeDirectory(
-          MakeDirectoryRequest.newBuilder()
-              .setRequest(request)
-              .setPath(make.path())
-              .setParents(make.parents()));
-    } else if (change instanceof Rename rename) {
-      call.setRename(
-          RenameRequest.newBuilder()
-              .setRequest(request)
-              .setFrom(rename.from())
-              .setTo(rename.to())
-              .setReplace(rename.replace()));
-    } else if (change instanceof Delete delete) {
-      call.setDelete(
-          DeleteRequest.newBuilder()
-              .setRequest(request)
-              .setPath(delete.path())
-              .setRecursive(delete.recursive()));
-    } else if (change instanceof Undelete undelete) {
-      call.setUndelete(
-          UndeleteRequest.newBuilder()
-              .setRequest(request)
-              .setPath(undelete.path())
-              .setTo(undelete.to()));
-    } else if (change instanceof Expunge expunge) {
-      call.setExpunge(
-          ExpungeRequest.newBuilder().setRequest(request).addAllDeletions(expunge.deletions()));
-    } else if (change instanceof Touch touch) {
-      call.setTouch(TouchRequest.newBuilder().setRequest(request).setPath(touch.path()));
-    } else {
-      throw new InvariantBroken("no message for " + change.getClass());
+/** Converts namespace changes to and from Protobuf. Each change has one row in the codec table. */
+public final class Changes {
+  private record Codec<C extends Change>(
+      Class<C> type,
+      RequestCase kind,
+      BiConsumer<C, MasterCall.Builder> write,
+      Function<MasterCall, C> read) {
+    void writeAny(Change change, MasterCall.Builder call) {
+      write.accept(type.cast(change), call);
     }
   }
 
-  static CreateFile read(CreateFileRequest create) {
+  private static final List<Codec<?>> CODECS =
+      List.of(
+          new Codec<>(
+              CreateFile.class,
+              RequestCase.CREATE_FILE,
+              (create, call) ->
+                  call.setCreateFile(
+                      CreateFileRequest.newBuilder()
+                          .setRequest(write(create.request()))
+                          .setPath(create.path())
+                          .setOptions(Files.write(create.options()))
+                          .setParents(create.parents())
+                          .setExclusive(create.exclusive())),
+              call -> read(call.getCreateFile())),
+          new Codec<>(
+              MakeDirectory.class,
+              RequestCase.MAKE_DIRECTORY,
+              (make, call) ->
+                  call.setMakeDirectory(
+                      MakeDirectoryRequest.newBuilder()
+                          .setRequest(write(make.request()))
+                          .setPath(make.path())
+                          .setParents(make.parents())),
+              call -> read(call.getMakeDirectory())),
+          new Codec<>(
+              Rename.class,
+              RequestCase.RENAME,
+              (rename, call) ->
+                  call.setRename(
+                      RenameRequest.newBuilder()
+                          .setRequest(write(rename.request()))
+                          .setFrom(rename.from())
+                          .setTo(rename.to())
+                          .setReplace(rename.replace())),
+              call -> read(call.getRename())),
+          new Codec<>(
+              Delete.class,
+              RequestCase.DELETE,
+              (delete, call) ->
+                  call.setDelete(
+                      DeleteRequest.newBuilder()
+                          .setRequest(write(delete.request()))
+                          .setPath(delete.path())
+                          .setRecursive(delete.recursive())),
+              call -> read(call.getDelete())),
+          new Codec<>(
+              Undelete.class,
+              RequestCase.UNDELETE,
+              (undelete, call) ->
+                  call.setUndelete(
+                      UndeleteRequest.newBuilder()
+                          .setRequest(write(undelete.request()))
+                          .setPath(undelete.path())
+                          .setTo(undelete.to())),
+              call -> read(call.getUndelete())),
+          new Codec<>(
+              Expunge.class,
+              RequestCase.EXPUNGE,
+              (expunge, call) ->
+                  call.setExpunge(
+                      ExpungeRequest.newBuilder()
+                          .setRequest(write(expunge.request()))
+                          .addAllDeletions(expunge.deletions())),
+              call -> read(call.getExpunge())),
+          new Codec<>(
+              Touch.class,
+              RequestCase.TOUCH,
+              (touch, call) ->
+                  call.setTouch(
+                      TouchRequest.newBuilder()
+                          .setRequest(write(touch.request()))
+                          .setPath(touch.path())),
+              call -> read(call.getTouch())));
+
+  private static final Map<Class<?>, Codec<?>> BY_TYPE = Maps.uniqueIndex(CODECS, Codec::type);
+  private static final Map<RequestCase, Codec<?>> BY_CASE = Maps.uniqueIndex(CODECS, Codec::kind);
+
+  private Changes() {}
+
+  static void write(Change change, MasterCall.Builder call) {
+    Objects.requireNonNull(BY_TYPE.get(change.getClass())).writeAny(change, call);
+  }
+
+  /** Reads the change in a call, or throws {@link IllegalArgumentException} if it has none. */
+  static Change read(MasterCall call) {
+    Codec<?> codec = BY_CASE.get(call.getRequestCase());
+    if (codec == null) {
+      throw new IllegalArgumentException("the request is missing or newer than this process");
+    }
+    return codec.read().apply(call);
+  }
+
+  /** Encodes a change for the masters' log. */
+  public static ByteString encode(Change change) {
+    MasterCall.Builder call = MasterCall.newBuilder();
+    write(change, call);
+    return call.build().toByteString();
+  }
+
+  /**
+   * Decodes what {@link #encode} returned.
+   *
+   * @throws IllegalArgumentException if this version does not know the change
+   */
+  public static Change decode(ByteString bytes) throws InvalidProtocolBufferException {
+    return read(MasterCall.parseFrom(bytes));
+  }
+
+  private static CreateFile read(CreateFileRequest create) {
     return new CreateFile(
         read(create.hasRequest(), create.getRequest()),
         Bounds.path(create.getPath()),
@@ -79,12 +158,12 @@ final class Changes {
         create.getExclusive());
   }
 
-  static MakeDirectory read(MakeDirectoryRequest make) {
+  private static MakeDirectory read(MakeDirectoryRequest make) {
     return new MakeDirectory(
         read(make.hasRequest(), make.getRequest()), Bounds.path(make.getPath()), make.getParents());
   }
 
-  static Rename read(RenameRequest rename) {
+  private static Rename read(RenameRequest rename) {
     return new Rename(
         read(rename.hasRequest(), rename.getRequest()),
         Bounds.path(rename.getFrom()),
@@ -92,28 +171,28 @@ final class Changes {
         rename.getReplace());
   }
 
-  static Delete read(DeleteRequest delete) {
+  private static Delete read(DeleteRequest delete) {
     return new Delete(
         read(delete.hasRequest(), delete.getRequest()),
         Bounds.path(delete.getPath()),
         delete.getRecursive());
   }
 
-  static Undelete read(UndeleteRequest undelete) {
+  private static Undelete read(UndeleteRequest undelete) {
     return new Undelete(
         read(undelete.hasRequest(), undelete.getRequest()),
         Bounds.path(undelete.getPath()),
         Bounds.path(undelete.getTo()));
   }
 
-  static Expunge read(ExpungeRequest expunge) {
+  private static Expunge read(ExpungeRequest expunge) {
     return new Expunge(
         read(expunge.hasRequest(), expunge.getRequest()),
         Bounds.list(
             0, Limits.PAGE_MAX, "expunge.deletions", expunge.getDeletionsList(), order -> order));
   }
 
-  static Touch read(TouchRequest touch) {
+  private static Touch read(TouchRequest touch) {
     return new Touch(read(touch.hasRequest(), touch.getRequest()), Bounds.path(touch.getPath()));
   }
 

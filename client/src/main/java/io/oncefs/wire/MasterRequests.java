@@ -137,11 +137,6 @@ final class MasterRequests {
 
   private static MasterRequest readRequest(MasterCall call) {
     return switch (call.getRequestCase()) {
-      case CREATE_FILE -> Changes.read(call.getCreateFile());
-      case MAKE_DIRECTORY -> Changes.read(call.getMakeDirectory());
-      case RENAME -> Changes.read(call.getRename());
-      case DELETE -> Changes.read(call.getDelete());
-      case TOUCH -> Changes.read(call.getTouch());
       case STAT -> new Stat(Bounds.path(call.getStat().getPath()));
       case STAT_FILE -> new StatFile(new FileId(call.getStatFile().getFile()));
       case LIST_DIRECTORY -> read(call.getListDirectory());
@@ -154,8 +149,6 @@ final class MasterRequests {
       case HEARTBEAT -> read(call.getHeartbeat());
       case FETCH_ORDERS -> Orders.read(call.getFetchOrders());
       case SETTLE_ORDERS -> Orders.read(call.getSettleOrders());
-      case UNDELETE -> Changes.read(call.getUndelete());
-      case EXPUNGE -> Changes.read(call.getExpunge());
       case DRAIN_SERVER -> read(call.getDrainServer());
       case ASSIGN_DUTY -> read(call.getAssignDuty());
       case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
@@ -163,8 +156,7 @@ final class MasterRequests {
       case LIST_TRASH -> Trashes.read(call.getListTrash());
       case LIST_SERVERS -> new ListServers();
       case IDENTIFY -> new Identify();
-      case REQUEST_NOT_SET ->
-          throw new IllegalArgumentException("the request is missing or newer than this process");
+      default -> Changes.read(call);
     };
   }
 

@@ -14,7 +14,6 @@ import io.oncefs.master.core.MasterState;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
@@ -26,6 +25,7 @@ import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.Entropy;
@@ -215,7 +215,8 @@ class MetadataRestoreTest {
   private static Result create(TableStore tables, String path) {
     long index = tables.applied().index() + 1;
     RequestId request = new RequestId(new Id128(5, 6), index + 1);
-    Command create = new Command.CreateFile(request, new FilePath(path), Fixture.THREE, true, true);
+    Command create =
+        new Command.Change(new MasterRequest.CreateFile(request, path, Fixture.THREE, true, true));
     MasterState state = new MasterState(tables);
     List<Result> results = new ArrayList<>();
     tables.apply(

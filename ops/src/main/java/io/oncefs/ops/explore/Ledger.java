@@ -8,7 +8,6 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
@@ -18,6 +17,7 @@ import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -72,12 +72,13 @@ final class Ledger implements Fingerprinted {
     }
     Result made =
         log(
-            new Command.CreateFile(
-                new RequestId(new Id128(9, 9), 1),
-                new FilePath("/file"),
-                new FileOptions(Scope.SERVERS, Scope.SERVERS, 64 << 10),
-                true,
-                true));
+            new Command.Change(
+                new MasterRequest.CreateFile(
+                    new RequestId(new Id128(9, 9), 1),
+                    "/file",
+                    new FileOptions(Scope.SERVERS, Scope.SERVERS, 64 << 10),
+                    true,
+                    true)));
     Checks.invariant(made instanceof Result.Entry, "the file was not made: %s", made);
     FileId file = ((Result.Entry) made).status().file();
     Result tail = log(new Command.OpenTail(file, null, candidates(0)));

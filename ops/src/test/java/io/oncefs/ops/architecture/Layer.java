@@ -31,7 +31,7 @@ enum Layer {
   MASTER_TABLES("common"),
   MASTER_TABLES_MEMORY("master.tables", "common"),
   MASTER_TABLES_ROCKSDB("master.tables", "common"),
-  MASTER_LOG_CODEC("master.tables", "master.model", "protocol", "common"),
+  MASTER_LOG_CODEC("master.tables", "master.model", "wire", "protocol", "common"),
   MASTER_CORE("master.log.codec", "master.tables", "master.model", "protocol", "common"),
   MASTER_POLICY("master.core", "master.tables", "master.model", "protocol", "common"),
   MASTER_LOG("master.tables", "master.model", "protocol", "common"),

@@ -6,6 +6,7 @@ import io.oncefs.master.core.chunks.Orders;
 import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.NamespaceOperations;
 import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -18,9 +19,11 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.RequestId;
 import java.util.List;
 
 /**
@@ -59,15 +62,16 @@ public final class MasterState {
     chunks.complete();
     long ledMillis = counters.raise(Counter.LED_MILLIS, entry.stamp().ledMillis());
     Step step = new Step(entry.stamp().wallMillis(), ledMillis);
-    if (!(entry.command() instanceof Command.Change change)) {
+    if (!(entry.command() instanceof Command.Change command)) {
       return new Outcome(entry.command().choose(step), false);
     }
-    Result before = requests.find(change.request());
+    RequestId request = command.change().request();
+    Result before = requests.find(request);
     if (before != null) {
       return new Outcome(before, true);
     }
-    Result result = change.choose(step);
-    requests.remember(change.request(), result, ledMillis);
+    Result result = command.choose(step);
+    requests.remember(request, result, ledMillis);
     return new Outcome(result, false);
   }
 
@@ -113,33 +117,9 @@ public final class MasterState {
     }
 
     @Override
-    public Result createFile(Command.CreateFile command) {
-      return namespace.createFile(command, nowMillis);
-    }
-
-    @Override
-    public Result makeDirectory(Command.MakeDirectory command) {
-      return namespace.makeDirectory(command, nowMillis);
-    }
-
-    @Override
-    public Result rename(Command.Rename command) {
-      return namespace.rename(command, nowMillis, ledMillis);
-    }
-
-    @Override
-    public Result delete(Command.Delete command) {
-      return namespace.delete(command, nowMillis, ledMillis);
-    }
-
-    @Override
-    public Result undelete(Command.Undelete command) {
-      return namespace.undelete(command, nowMillis);
-    }
-
-    @Override
-    public Result expunge(Command.Expunge command) {
-      return namespace.expunge(command);
+    public Result change(Command.Change command) {
+      return NamespaceOperations.apply(
+          command.change(), namespace, new Stamp(nowMillis, ledMillis));
     }
 
     @Override
@@ -170,11 +150,6 @@ public final class MasterState {
     @Override
     public Result dropOrphans(Command.DropOrphans command) {
       return orders.dropOrphans(command);
-    }
-
-    @Override
-    public Result touch(Command.Touch command) {
-      return namespace.touch(command, nowMillis);
     }
 
     @Override

@@ -24,7 +24,8 @@ public final class MasterMetrics {
   }
 
   void logged(Command command, long nanos, boolean success) {
-    String kind = command.getClass().getSimpleName();
+    Object what = command instanceof Command.Change change ? change.change() : command;
+    String kind = what.getClass().getSimpleName();
     if (success) {
       registry.timer(labelled("commands", "kind", kind)).update(nanos, TimeUnit.NANOSECONDS);
     } else {

@@ -6,9 +6,8 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
-import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.ServerDuty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,77 +18,13 @@ public sealed interface Command {
   <R> R choose(Cases<R> cases);
 
   /**
-   * A change a client asked for: carried out once, whatever the number of times and masters it is
-   * asked of, while its request id is remembered.
+   * A namespace change that a client asked for, validated and with defaults filled in. It is
+   * applied once, however often it is logged, for as long as its request id is remembered.
    */
-  sealed interface Change extends Command {
-    RequestId request();
-  }
-
-  /**
-   * Makes an empty file.
-   *
-   * @param options complete: no zero stands for a default any more
-   */
-  record CreateFile(
-      RequestId request, FilePath path, FileOptions options, boolean parents, boolean exclusive)
-      implements Change {
+  record Change(MasterRequest.Change change) implements Command {
     @Override
     public <R> R choose(Cases<R> cases) {
-      return cases.createFile(this);
-    }
-  }
-
-  record MakeDirectory(RequestId request, FilePath path, boolean parents) implements Change {
-    @Override
-    public <R> R choose(Cases<R> cases) {
-      return cases.makeDirectory(this);
-    }
-  }
-
-  /** With {@code replace} a file takes the place of another one, which is deleted. */
-  record Rename(RequestId request, FilePath from, FilePath to, boolean replace) implements Change {
-    @Override
-    public <R> R choose(Cases<R> cases) {
-      return cases.rename(this);
-    }
-  }
-
-  record Delete(RequestId request, FilePath path, boolean recursive) implements Change {
-    @Override
-    public <R> R choose(Cases<R> cases) {
-      return cases.delete(this);
-    }
-  }
-
-  /** Takes the latest deletion of a path back. */
-  record Undelete(RequestId request, FilePath path, FilePath to) implements Change {
-    @Override
-    public <R> R choose(Cases<R> cases) {
-      return cases.undelete(this);
-    }
-  }
-
-  /**
-   * Gives up deletions before their time; those that are not in the trash are passed over.
-   *
-   * @param deletions their numbers
-   */
-  record Expunge(RequestId request, List<Long> deletions) implements Change {
-    public Expunge {
-      deletions = List.copyOf(deletions);
-    }
-
-    @Override
-    public <R> R choose(Cases<R> cases) {
-      return cases.expunge(this);
-    }
-  }
-
-  record Touch(RequestId request, FilePath path) implements Change {
-    @Override
-    public <R> R choose(Cases<R> cases) {
-      return cases.touch(this);
+      return cases.change(this);
     }
   }
 
@@ -292,19 +227,7 @@ public sealed interface Command {
 
   /** One method for each kind of command. */
   interface Cases<R> {
-    R createFile(CreateFile command);
-
-    R makeDirectory(MakeDirectory command);
-
-    R rename(Rename command);
-
-    R delete(Delete command);
-
-    R undelete(Undelete command);
-
-    R expunge(Expunge command);
-
-    R touch(Touch command);
+    R change(Change command);
 
     R openTail(OpenTail command);
 

@@ -3,6 +3,7 @@ package io.oncefs.master.rpc;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.model.Options;
 import io.oncefs.protocol.FileOptions;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

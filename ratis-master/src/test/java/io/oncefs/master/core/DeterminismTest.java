@@ -17,6 +17,7 @@ import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
+import io.oncefs.protocol.MasterRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,14 +64,22 @@ class DeterminismTest {
     Position at = random.nextBoolean() ? Position.ZERO : position(1 + random.nextInt(9), 100);
     return switch (random.nextInt(12)) {
       case 0 ->
-          new Command.CreateFile(
-              state.freshRequest(), deeper, Fixture.THREE, true, random.nextBoolean());
-      case 1 -> new Command.MakeDirectory(state.freshRequest(), path, random.nextBoolean());
-      case 2 -> new Command.Rename(state.freshRequest(), deeper, path, random.nextBoolean());
+          new Command.Change(
+              new MasterRequest.CreateFile(
+                  state.freshRequest(), deeper.text(), Fixture.THREE, true, random.nextBoolean()));
+      case 1 ->
+          new Command.Change(
+              new MasterRequest.MakeDirectory(
+                  state.freshRequest(), path.text(), random.nextBoolean()));
+      case 2 ->
+          new Command.Change(
+              new MasterRequest.Rename(
+                  state.freshRequest(), deeper.text(), path.text(), random.nextBoolean()));
       case 3 ->
           random.nextInt(4) == 0
-              ? new Command.Delete(state.freshRequest(), path, random.nextBoolean())
-              : new Command.Touch(state.freshRequest(), path);
+              ? new Command.Change(
+                  new MasterRequest.Delete(state.freshRequest(), path.text(), random.nextBoolean()))
+              : new Command.Change(new MasterRequest.Touch(state.freshRequest(), path.text()));
       case 4, 5 -> new Command.OpenTail(file, random.nextBoolean() ? null : chunk, candidates);
       case 6, 7 ->
           new Command.Seal(

@@ -12,7 +12,6 @@ import io.oncefs.master.log.codec.EntryCodec;
 import io.oncefs.master.log.codec.OutcomeCodec;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
@@ -24,6 +23,7 @@ import io.oncefs.master.tables.memory.MemoryTables;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,16 +105,18 @@ public final class Fixture {
 
   public FileId create(String path, FileOptions options) {
     return status(
-            apply(new Command.CreateFile(freshRequest(), new FilePath(path), options, true, true)))
+            apply(
+                new Command.Change(
+                    new MasterRequest.CreateFile(freshRequest(), path, options, true, true))))
         .file();
   }
 
   public void makeDirectory(String path) {
-    status(apply(new Command.MakeDirectory(freshRequest(), new FilePath(path), true)));
+    status(apply(new Command.Change(new MasterRequest.MakeDirectory(freshRequest(), path, true))));
   }
 
   public Result delete(String path) {
-    return apply(new Command.Delete(freshRequest(), new FilePath(path), true));
+    return apply(new Command.Change(new MasterRequest.Delete(freshRequest(), path, true)));
   }
 
   /** Lets go of all that was deleted. */

@@ -17,6 +17,7 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.rpc.KnownChildren;
+import io.oncefs.protocol.MasterRequest;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,26 +88,37 @@ class NamespaceModelTest {
         case 0 ->
             check(
                 oracle.create(path, one, other),
-                new Command.CreateFile(request, at, Fixture.THREE, one, other));
+                new Command.Change(
+                    new MasterRequest.CreateFile(request, at.text(), Fixture.THREE, one, other)));
         case 1 ->
-            check(oracle.makeDirectory(path, one), new Command.MakeDirectory(request, at, one));
+            check(
+                oracle.makeDirectory(path, one),
+                new Command.Change(new MasterRequest.MakeDirectory(request, at.text(), one)));
         case 2, 3 -> {
           String to = path();
           check(
-              oracle.rename(path, to, one), new Command.Rename(request, at, new FilePath(to), one));
+              oracle.rename(path, to, one),
+              new Command.Change(new MasterRequest.Rename(request, at.text(), to, one)));
         }
         case 4 -> {
           if (random.nextInt(3) == 0) {
-            check(oracle.delete(path, one), new Command.Delete(request, at, one));
+            check(
+                oracle.delete(path, one),
+                new Command.Change(new MasterRequest.Delete(request, at.text(), one)));
           } else {
             reclaimOnce();
           }
         }
         case 5 -> {
           String to = random.nextBoolean() ? path : path();
-          check(oracle.undelete(path, to), new Command.Undelete(request, at, new FilePath(to)));
+          check(
+              oracle.undelete(path, to),
+              new Command.Change(new MasterRequest.Undelete(request, at.text(), to)));
         }
-        default -> check(oracle.touch(path), new Command.Touch(request, at));
+        default ->
+            check(
+                oracle.touch(path),
+                new Command.Change(new MasterRequest.Touch(request, at.text())));
       }
     }
 
@@ -141,7 +153,7 @@ class NamespaceModelTest {
                       .filter(each -> each.path().equals(path))
                       .map(TrashKey::number)
                       .toList());
-      state.apply(new Command.Expunge(state.freshRequest(), deletions));
+      state.apply(new Command.Change(new MasterRequest.Expunge(state.freshRequest(), deletions)));
       oracle.expunge(path);
     }
 

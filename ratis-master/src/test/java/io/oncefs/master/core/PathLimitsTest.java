@@ -15,6 +15,7 @@ import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -38,12 +39,12 @@ class PathLimitsTest {
 
   private Result rename(String from, String to) {
     return state.apply(
-        new Command.Rename(state.freshRequest(), new FilePath(from), new FilePath(to), false));
+        new Command.Change(new MasterRequest.Rename(state.freshRequest(), from, to, false)));
   }
 
   private Result undelete(String path, String to) {
     return state.apply(
-        new Command.Undelete(state.freshRequest(), new FilePath(path), new FilePath(to)));
+        new Command.Change(new MasterRequest.Undelete(state.freshRequest(), path, to)));
   }
 
   private void refused(Result result) {
@@ -140,7 +141,9 @@ class PathLimitsTest {
       if (random.nextInt(3) == 0) {
         String chain = deep + chain("c", random.nextInt(120));
         if (FilePath.problemWith(chain) == null) {
-          state.apply(new Command.MakeDirectory(state.freshRequest(), new FilePath(chain), true));
+          state.apply(
+              new Command.Change(
+                  new MasterRequest.MakeDirectory(state.freshRequest(), chain, true)));
         }
       } else if (FilePath.problemWith(deep) == null) {
         String from = pick(paths, random, false);

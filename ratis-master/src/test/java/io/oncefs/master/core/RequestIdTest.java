@@ -9,15 +9,16 @@ import io.oncefs.common.Limits;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
+import io.oncefs.protocol.MasterRequest;
 import org.junit.jupiter.api.Test;
 
 class RequestIdTest {
   private final Fixture state = new Fixture();
   private final Command create =
-      new Command.CreateFile(state.freshRequest(), new FilePath("/a"), Fixture.THREE, false, true);
+      new Command.Change(
+          new MasterRequest.CreateFile(state.freshRequest(), "/a", Fixture.THREE, false, true));
 
   @Test
   void aRepeatedRequestHearsTheFirstResultAndChangesNothing() {
@@ -32,7 +33,7 @@ class RequestIdTest {
 
   @Test
   void aRefusalIsRememberedToo() {
-    Command touch = new Command.Touch(state.freshRequest(), new FilePath("/a"));
+    Command touch = new Command.Change(new MasterRequest.Touch(state.freshRequest(), "/a"));
     Result refused = state.apply(touch);
     state.apply(create);
     assertEquals(refused, state.apply(touch));
@@ -73,7 +74,7 @@ class RequestIdTest {
   }
 
   private Result touch(String path) {
-    return state.apply(new Command.Touch(state.freshRequest(), new FilePath(path)));
+    return state.apply(new Command.Change(new MasterRequest.Touch(state.freshRequest(), path)));
   }
 
   private long remembered() {

@@ -21,10 +21,10 @@ import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.protocol.MasterReply.CopyOrder;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.MasterRequest.SettledOrder.Kind;
 import java.util.List;
@@ -153,8 +153,9 @@ class ValidByStoreTest {
         }
         FileId file = new FileId(2 + random.nextInt(40));
         state.apply(
-            new Command.CreateFile(
-                state.freshRequest(), new FilePath(path), Fixture.THREE, true, true));
+            new Command.Change(
+                new MasterRequest.CreateFile(
+                    state.freshRequest(), path, Fixture.THREE, true, true)));
         state.openTail(file, last(chunks, file), candidates());
       }
       case 1, 2 -> {

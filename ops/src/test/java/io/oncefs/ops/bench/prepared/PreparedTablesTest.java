@@ -12,7 +12,6 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
@@ -21,6 +20,7 @@ import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -81,12 +81,13 @@ class PreparedTablesTest {
       apply(
           tables,
           state,
-          new Command.CreateFile(
-              new RequestId(new Id128(1, 1), file),
-              new FilePath(Population.path(file)),
-              population.options(),
-              true,
-              true));
+          new Command.Change(
+              new MasterRequest.CreateFile(
+                  new RequestId(new Id128(1, 1), file),
+                  Population.path(file),
+                  population.options(),
+                  true,
+                  true)));
       apply(
           tables,
           state,

@@ -3,7 +3,6 @@ package io.oncefs.master.core.namespace;
 import io.oncefs.common.FileId;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
-import io.oncefs.master.core.namespace.Trash.Deletion;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.TableSource;
@@ -11,18 +10,17 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
-import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.FileOptions;
-import io.oncefs.protocol.MasterReply.Failed.Code;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Changes the namespace. Whatever is in it has a path within the limits; see {@link Reaches} for
- * trees that are moved.
+ * The tables of the namespace, and the steps that each {@link NamespaceOperation} builds on. Every
+ * path in it stays within the limits; see {@link Reaches} for trees that are moved.
  */
 public final class Namespace {
   private static final int CLEARED_MAX = 1_024;
@@ -56,39 +54,21 @@ public final class Namespace {
     return tree;
   }
 
+  Trash trash() {
+    return trash;
+  }
+
+  Reaches reaches() {
+    return reaches;
+  }
+
   /** Replaces what is known of a file. */
   public void put(FileRow row) {
     files.put(row.id(), row);
   }
 
-  public Result createFile(Command.CreateFile command, long nowMillis) {
-    FilePath path = command.path();
-    Walk walk = tree.walk(path);
-    FileRow found = walk.found();
-    if (found == null) {
-      return add(walk, command.parents(), false, command.options(), nowMillis);
-    }
-    if (command.exclusive()) {
-      return new Refused(Code.ALREADY_EXISTS, path + " exists already");
-    }
-    return found.directory() ? isDirectory(path) : entry(path, found);
-  }
-
-  public Result makeDirectory(Command.MakeDirectory command, long nowMillis) {
-    FilePath path = command.path();
-    Walk walk = tree.walk(path);
-    FileRow found = walk.found();
-    if (found == null) {
-      return add(walk, command.parents(), true, FileOptions.DEFAULT, nowMillis);
-    }
-    return found.directory() && command.parents()
-        ? entry(path, found)
-        : new Refused(Code.ALREADY_EXISTS, path + " exists already");
-  }
-
   /** Adds what the walk did not find, with the directories above it if they may be made. */
-  private Result add(
-      Walk walk, boolean parents, boolean directory, FileOptions options, long nowMillis) {
+  Result add(Walk walk, boolean parents, boolean directory, FileOptions options, long nowMillis) {
     if (walk.isBlocked() || !(parents || walk.reachesParent())) {
       return walk.refusal();
     }
@@ -110,7 +90,7 @@ public final class Namespace {
   }
 
   /** Puts a row, new or moved here, under its name into its directory. */
-  private void settle(FileRow row, FileRow directory, long nowMillis) {
+  void settle(FileRow row, FileRow directory, long nowMillis) {
     put(row);
     children.put(new ChildKey(directory.id(), row.name()), row.id());
     FileRow modified = directory.modified(nowMillis);
@@ -118,70 +98,14 @@ public final class Namespace {
     reaches.raise(modified, row.name(), row.below());
   }
 
-  /** Moves one row; a file that it replaces goes into the trash in the same step. */
-  public Result rename(Command.Rename command, long nowMillis, long ledMillis) {
-    FilePath from = command.from();
-    FilePath to = command.to();
-    if (from.isRoot()) {
-      return new Refused(Code.INVALID, "the root directory cannot be renamed");
-    }
-    Walk source = tree.walk(from);
-    FileRow moving = source.found();
-    if (moving == null) {
-      return source.refusal();
-    }
-    Walk target = tree.walk(to);
-    FileRow there = target.found();
-    if (there != null) {
-      return command.replace()
-          ? replace(moving, there, command, nowMillis, ledMillis)
-          : new Refused(Code.ALREADY_EXISTS, to + " exists already");
-    }
-    if (to.isWithin(from)) {
-      return moving.directory()
-          ? new Refused(Code.INVALID, from + " cannot be moved into itself: " + to)
-          : target.refusal();
-    }
-    if (target.isBlocked() || !target.reachesParent()) {
-      return target.refusal();
-    }
-    Refused tooDeep = reaches.refusal(moving, from, to);
-    return tooDeep != null
-        ? tooDeep
-        : entry(to, move(tree.existing(moving.id()), target.deepest(), to, nowMillis));
-  }
-
-  private Result replace(
-      FileRow moving, FileRow there, Command.Rename command, long nowMillis, long ledMillis) {
-    if (there.id().equals(moving.id())) {
-      return entry(command.to(), moving);
-    }
-    if (there.directory() || moving.directory()) {
-      FilePath directory = there.directory() ? command.to() : command.from();
-      return new Refused(
-          Code.IS_A_DIRECTORY, directory + " is a directory; a file can only replace a file");
-    }
-    discard(there, command.to(), nowMillis, ledMillis);
-    FileRow parent = tree.existing(parentOf(there));
-    return entry(command.to(), move(moving, parent, command.to(), nowMillis));
-  }
-
-  private FileRow move(FileRow moving, FileRow newParent, FilePath to, long nowMillis) {
-    cutOff(moving, nowMillis);
-    String name = to.names().get(to.names().size() - 1);
-    FileRow moved = moving.moved(newParent.id(), name);
-    settle(moved, tree.existing(newParent.id()), nowMillis);
-    return moved;
-  }
-
   /** Takes a row's name out of its directory. */
-  private void cutOff(FileRow row, long nowMillis) {
+  void cutOff(FileRow row, long nowMillis) {
     FileId parent = parentOf(row);
     children.delete(new ChildKey(parent, row.name()));
     put(tree.existing(parent).modified(nowMillis));
   }
 
-  private static FileId parentOf(FileRow row) {
+  static FileId parentOf(FileRow row) {
     FileId parent = row.parent();
     if (parent == null) {
       throw new InvariantBroken(row.id() + " was reached by a path but has no parent");
@@ -189,63 +113,10 @@ public final class Namespace {
     return parent;
   }
 
-  /**
-   * Cuts the tree off in one step and puts it into the trash; from then on nothing in it exists for
-   * anybody, unless it is taken back. Once the trash has let go of it, {@link #reclaimDirectory}
-   * clears its rows away.
-   */
-  public Result delete(Command.Delete command, long nowMillis, long ledMillis) {
-    FilePath path = command.path();
-    if (path.isRoot()) {
-      return new Refused(Code.INVALID, "the root directory cannot be deleted");
-    }
-    Walk walk = tree.walk(path);
-    FileRow found = walk.found();
-    if (found == null) {
-      return walk.refusal();
-    }
-    if (found.directory() && !command.recursive() && !tree.isEmpty(found.id())) {
-      return new Refused(
-          Code.DIRECTORY_NOT_EMPTY, path + " is a directory with entries; delete it recursively");
-    }
-    discard(found, path, nowMillis, ledMillis);
-    return new Result.Deleted();
-  }
-
-  private void discard(FileRow row, FilePath path, long nowMillis, long ledMillis) {
-    cutOff(row, nowMillis);
+  void discard(FileRow row, FilePath path, Stamp now) {
+    cutOff(row, now.wallMillis());
     put(row.moved(null, row.name()));
-    trash.add(new TrashRow(row.id(), path.text(), nowMillis, ledMillis));
-  }
-
-  /** Puts the latest deletion of a path back into the tree, all of it in one step. */
-  public Result undelete(Command.Undelete command, long nowMillis) {
-    Walk target = tree.walk(command.to());
-    if (target.found() != null) {
-      return new Refused(
-          Code.ALREADY_EXISTS,
-          command.to()
-              + " exists already; put it elsewhere with `oncefs undelete PATH --to OTHER`");
-    }
-    if (target.isBlocked() || !target.reachesParent()) {
-      return target.refusal();
-    }
-    Deletion deletion = trash.latest(command.path().text());
-    if (deletion == null) {
-      return new Refused(
-          Code.NOT_FOUND,
-          command.path() + " is not in the trash; `oncefs undelete --list` shows what is");
-    }
-    FileId file = deletion.row().file();
-    Refused tooDeep = reaches.refusal(tree.existing(file), command.path(), command.to());
-    if (tooDeep != null) {
-      return tooDeep;
-    }
-    trash.remove(deletion);
-    List<String> names = command.to().names();
-    FileRow back = tree.existing(file).moved(target.deepest().id(), names.get(names.size() - 1));
-    settle(back, tree.existing(target.deepest().id()), nowMillis);
-    return entry(command.to(), back);
+    trash.add(new TrashRow(row.id(), path.text(), now.wallMillis(), now.ledMillis()));
   }
 
   /** Lets go of what has been in the trash for long enough; it is cleared away from then on. */
@@ -253,12 +124,7 @@ public final class Namespace {
     return letGo(trash.takeOlder(command.keptMillis(), ledMillis, command.rows()));
   }
 
-  /** The same with what is named, however long it has been there. */
-  public Result expunge(Command.Expunge command) {
-    return letGo(trash.take(command.deletions()));
-  }
-
-  private Result letGo(List<TrashRow> taken) {
+  Result letGo(List<TrashRow> taken) {
     taken.forEach(row -> detached.put(row.file(), row.deletedMillis()));
     return new Result.Cleared(taken.size());
   }
@@ -266,17 +132,6 @@ public final class Namespace {
   private void detach(FileRow row, long nowMillis) {
     put(row.moved(null, row.name()));
     detached.put(row.id(), nowMillis);
-  }
-
-  public Result touch(Command.Touch command, long nowMillis) {
-    Walk walk = tree.walk(command.path());
-    FileRow found = walk.found();
-    if (found == null) {
-      return walk.refusal();
-    }
-    FileRow touched = found.modified(nowMillis);
-    put(touched);
-    return entry(command.path(), touched);
   }
 
   public boolean isDetached(FileId id) {
@@ -319,11 +174,7 @@ public final class Namespace {
     return 1;
   }
 
-  private static Result entry(FilePath path, FileRow row) {
+  static Result entry(FilePath path, FileRow row) {
     return new Result.Entry(FileTree.status(path.text(), row));
-  }
-
-  private static Result isDirectory(FilePath path) {
-    return new Refused(Code.IS_A_DIRECTORY, path + " is a directory");
   }
 }

@@ -16,67 +16,8 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   }
 
   @Override
-  public Entries.Entry.Builder createFile(Command.CreateFile from) {
-    return entry.setCreateFile(
-        Entries.CreateFile.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .setPath(from.path().text())
-            .setOptions(Part.write(from.options()))
-            .setParents(from.parents())
-            .setExclusive(from.exclusive()));
-  }
-
-  @Override
-  public Entries.Entry.Builder makeDirectory(Command.MakeDirectory from) {
-    return entry.setMakeDirectory(
-        Entries.MakeDirectory.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .setPath(from.path().text())
-            .setParents(from.parents()));
-  }
-
-  @Override
-  public Entries.Entry.Builder rename(Command.Rename from) {
-    return entry.setRename(
-        Entries.Rename.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .setFrom(from.from().text())
-            .setTo(from.to().text())
-            .setReplace(from.replace()));
-  }
-
-  @Override
-  public Entries.Entry.Builder delete(Command.Delete from) {
-    return entry.setDelete(
-        Entries.Delete.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .setPath(from.path().text())
-            .setRecursive(from.recursive()));
-  }
-
-  @Override
-  public Entries.Entry.Builder undelete(Command.Undelete from) {
-    return entry.setUndelete(
-        Entries.Undelete.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .setPath(from.path().text())
-            .setTo(from.to().text()));
-  }
-
-  @Override
-  public Entries.Entry.Builder expunge(Command.Expunge from) {
-    return entry.setExpunge(
-        Entries.Expunge.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .addAllDeletions(from.deletions()));
-  }
-
-  @Override
-  public Entries.Entry.Builder touch(Command.Touch from) {
-    return entry.setTouch(
-        Entries.Touch.newBuilder()
-            .setRequest(Part.write(from.request()))
-            .setPath(from.path().text()));
+  public Entries.Entry.Builder change(Command.Change from) {
+    return ChangeEntries.write(from.change(), entry);
   }
 
   @Override

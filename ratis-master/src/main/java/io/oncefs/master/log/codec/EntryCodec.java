@@ -7,12 +7,12 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.ServerDuty;
+import io.oncefs.wire.Changes;
 
 /** Log entries as bytes. */
 public final class EntryCodec {
@@ -41,13 +41,13 @@ public final class EntryCodec {
     }
   }
 
-  private static Command command(Entries.Entry entry) {
+  private static Command command(Entries.Entry entry) throws InvalidProtocolBufferException {
     return switch (entry.getCommandCase()) {
-      case CREATE_FILE -> createFile(entry.getCreateFile());
-      case MAKE_DIRECTORY -> makeDirectory(entry.getMakeDirectory());
-      case RENAME -> rename(entry.getRename());
-      case DELETE -> delete(entry.getDelete());
-      case TOUCH -> touch(entry.getTouch());
+      case CREATE_FILE -> ChangeEntries.read(entry.getCreateFile());
+      case MAKE_DIRECTORY -> ChangeEntries.read(entry.getMakeDirectory());
+      case RENAME -> ChangeEntries.read(entry.getRename());
+      case DELETE -> ChangeEntries.read(entry.getDelete());
+      case TOUCH -> ChangeEntries.read(entry.getTouch());
       case OPEN_TAIL -> openTail(entry.getOpenTail());
       case SEAL -> seal(entry.getSeal());
       case PLAN_CHUNK -> new Command.PlanChunk(new ChunkId(entry.getPlanChunk().getBehind()));
@@ -61,10 +61,9 @@ public final class EntryCodec {
               0);
       case ASSIGN_DUTY -> OrderCodec.read(entry.getAssignDuty());
       case SWITCH_BALANCING -> new Command.SwitchBalancing(entry.getSwitchBalancing().getOn());
-      case UNDELETE -> undelete(entry.getUndelete());
-      case EXPUNGE ->
-          new Command.Expunge(
-              Part.read(entry.getExpunge().getRequest()), entry.getExpunge().getDeletionsList());
+      case UNDELETE -> ChangeEntries.read(entry.getUndelete());
+      case EXPUNGE -> ChangeEntries.read(entry.getExpunge());
+      case CHANGE -> new Command.Change(Changes.decode(entry.getChange()));
       case EMPTY_TRASH ->
           new Command.EmptyTrash(
               entry.getEmptyTrash().getKeptMillis(), entry.getEmptyTrash().getRows());
@@ -78,42 +77,6 @@ public final class EntryCodec {
               "the log holds a command this version does not know; it was written by a newer"
                   + " master: start this one with that version");
     };
-  }
-
-  private static Command createFile(Entries.CreateFile from) {
-    return new Command.CreateFile(
-        Part.read(from.getRequest()),
-        new FilePath(from.getPath()),
-        Part.read(from.getOptions()),
-        from.getParents(),
-        from.getExclusive());
-  }
-
-  private static Command makeDirectory(Entries.MakeDirectory from) {
-    return new Command.MakeDirectory(
-        Part.read(from.getRequest()), new FilePath(from.getPath()), from.getParents());
-  }
-
-  private static Command rename(Entries.Rename from) {
-    return new Command.Rename(
-        Part.read(from.getRequest()),
-        new FilePath(from.getFrom()),
-        new FilePath(from.getTo()),
-        from.getReplace());
-  }
-
-  private static Command delete(Entries.Delete from) {
-    return new Command.Delete(
-        Part.read(from.getRequest()), new FilePath(from.getPath()), from.getRecursive());
-  }
-
-  private static Command undelete(Entries.Undelete from) {
-    return new Command.Undelete(
-        Part.read(from.getRequest()), new FilePath(from.getPath()), new FilePath(from.getTo()));
-  }
-
-  private static Command touch(Entries.Touch from) {
-    return new Command.Touch(Part.read(from.getRequest()), new FilePath(from.getPath()));
   }
 
   private static Command openTail(Entries.OpenTail from) {

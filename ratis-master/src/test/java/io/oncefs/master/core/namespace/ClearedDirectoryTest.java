@@ -10,11 +10,13 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.master.tables.memory.MemoryTables;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,11 +61,17 @@ class ClearedDirectoryTest {
           () -> {
             for (char name = 'a'; name < 'a' + FILES; name++) {
               FilePath path = new FilePath(DIRECTORY + "/" + name);
-              namespace.createFile(
-                  new Command.CreateFile(request, path, FileOptions.DEFAULT, true, true), 0);
+              NamespaceOperations.apply(
+                  new MasterRequest.CreateFile(
+                      request, path.text(), FileOptions.DEFAULT, true, true),
+                  namespace,
+                  new Stamp(0, 0));
             }
             directory[0] = namespace.tree().walk(DIRECTORY).deepest().id();
-            namespace.delete(new Command.Delete(request, DIRECTORY, true), 0, 0);
+            NamespaceOperations.apply(
+                new MasterRequest.Delete(request, DIRECTORY.text(), true),
+                namespace,
+                new Stamp(0, 0));
             namespace.emptyTrash(new Command.EmptyTrash(0, 1), 0);
           });
       scannedFrom.clear();

@@ -7,12 +7,14 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.memory.MemoryTables;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +50,17 @@ class EmptiedInStepsTest {
     for (int i = 0; i < files; i++) {
       inAnEntry(
           () ->
-              namespace.createFile(
-                  new Command.CreateFile(REQUEST, path, FileOptions.DEFAULT, true, true), 0));
-      inAnEntry(() -> namespace.delete(new Command.Delete(REQUEST, path, false), 0, 0));
+              NamespaceOperations.apply(
+                  new MasterRequest.CreateFile(
+                      REQUEST, path.text(), FileOptions.DEFAULT, true, true),
+                  namespace,
+                  new Stamp(0, 0)));
+      inAnEntry(
+          () ->
+              NamespaceOperations.apply(
+                  new MasterRequest.Delete(REQUEST, path.text(), false),
+                  namespace,
+                  new Stamp(0, 0)));
     }
   }
 
@@ -70,7 +80,10 @@ class EmptiedInStepsTest {
   void whatWasGivenUpBeforeItsTimeIsPassedOnce() {
     delete(7);
     List<Long> all = LongStream.rangeClosed(1, 7).boxed().toList();
-    inAnEntry(() -> namespace.expunge(new Command.Expunge(REQUEST, all)));
+    inAnEntry(
+        () ->
+            NamespaceOperations.apply(
+                new MasterRequest.Expunge(REQUEST, all), namespace, new Stamp(0, 0)));
     assertEquals(new Result.Cleared(0), empty(3));
     delete(2);
     assertEquals(new Result.Cleared(2), empty(3));

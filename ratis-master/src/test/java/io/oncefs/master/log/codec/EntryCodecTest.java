@@ -11,6 +11,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
@@ -28,10 +29,12 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.ServerDuty;
+import io.oncefs.wire.Changes;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,14 +51,16 @@ class EntryCodecTest {
 
   static Stream<Command> commands() {
     return Stream.of(
-        new Command.CreateFile(REQUEST, PATH, new FileOptions(3, 2, 1L << 30), true, false),
-        new Command.MakeDirectory(REQUEST, FilePath.ROOT, true),
-        new Command.Rename(REQUEST, PATH, new FilePath("/b"), false),
-        new Command.Rename(REQUEST, PATH, new FilePath("/b"), true),
-        new Command.Delete(REQUEST, PATH, true),
-        new Command.Touch(REQUEST, PATH),
-        new Command.Undelete(REQUEST, PATH, new FilePath("/b")),
-        new Command.Expunge(REQUEST, List.of(1L, Long.MAX_VALUE)),
+        new Command.Change(
+            new MasterRequest.CreateFile(
+                REQUEST, PATH.text(), new FileOptions(3, 2, 1L << 30), true, false)),
+        new Command.Change(new MasterRequest.MakeDirectory(REQUEST, FilePath.ROOT.text(), true)),
+        new Command.Change(new MasterRequest.Rename(REQUEST, PATH.text(), "/b", false)),
+        new Command.Change(new MasterRequest.Rename(REQUEST, PATH.text(), "/b", true)),
+        new Command.Change(new MasterRequest.Delete(REQUEST, PATH.text(), true)),
+        new Command.Change(new MasterRequest.Touch(REQUEST, PATH.text())),
+        new Command.Change(new MasterRequest.Undelete(REQUEST, PATH.text(), "/b")),
+        new Command.Change(new MasterRequest.Expunge(REQUEST, List.of(1L, Long.MAX_VALUE))),
         new Command.AssignDuty(STORE, ServerDuty.MAINTENANCE, 60_000),
         new Command.SwitchBalancing(true),
         new Command.EmptyTrash(86_400_000, 100),
@@ -129,6 +134,15 @@ class EntryCodecTest {
       Outcome outcome = new Outcome(result, repeated);
       assertEquals(outcome, OutcomeCodec.decode(OutcomeCodec.encode(outcome)));
     }
+  }
+
+  /** As every change that is newer than format 1 is logged. */
+  @Test
+  void aChangeInItsWireEncodingIsRead() {
+    var touch = new MasterRequest.Touch(new RequestId(REQUEST.client(), 7), "/a");
+    byte[] entry =
+        Entries.Entry.newBuilder().setChange(Changes.encode(touch)).build().toByteArray();
+    assertEquals(new Command.Change(touch), EntryCodec.decode(entry).command());
   }
 
   /** An earlier version wrote none of the latter. */

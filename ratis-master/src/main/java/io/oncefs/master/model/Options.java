@@ -1,15 +1,15 @@
-package io.oncefs.master.rpc;
+package io.oncefs.master.model;
 
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.FileOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Rules for how a file is kept. */
-final class Options {
+public final class Options {
   private Options() {}
 
   /** What is wrong with complete options; null if nothing is. */
-  static @Nullable String problemWith(FileOptions options) {
+  public static @Nullable String problemWith(FileOptions options) {
     if (options.replication() < 1 || options.replication() > Limits.REPLICATION_MAX) {
       return "replication lies between 1 and "
           + Limits.REPLICATION_MAX
@@ -38,7 +38,7 @@ final class Options {
    * Puts defaults where there is a zero. A file that wants fewer replicas than the default minimum
    * has as many as its minimum.
    */
-  static FileOptions complete(FileOptions wanted, FileOptions defaults) {
+  public static FileOptions complete(FileOptions wanted, FileOptions defaults) {
     int replication = wanted.replication() == 0 ? defaults.replication() : wanted.replication();
     int minimum =
         wanted.minimumReplicas() == 0

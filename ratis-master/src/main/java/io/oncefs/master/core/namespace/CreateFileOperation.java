@@ -1,0 +1,49 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Options;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest.CreateFile;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Creates an empty file, or finds an existing one unless the request is exclusive. */
+final class CreateFileOperation implements NamespaceOperation<CreateFile> {
+  @Override
+  public List<String> paths(CreateFile change) {
+    return List.of(change.path());
+  }
+
+  @Override
+  public CreateFile withDefaults(CreateFile change, FileOptions defaults) {
+    FileOptions options = Options.complete(change.options(), defaults);
+    return new CreateFile(
+        change.request(), change.path(), options, change.parents(), change.exclusive());
+  }
+
+  @Override
+  public @Nullable String problemWith(CreateFile change) {
+    return Options.problemWith(change.options());
+  }
+
+  @Override
+  public Result apply(CreateFile change, Namespace namespace, Stamp now) {
+    FilePath path = new FilePath(change.path());
+    Walk walk = namespace.tree().walk(path);
+    FileRow found = walk.found();
+    if (found == null) {
+      return namespace.add(walk, change.parents(), false, change.options(), now.wallMillis());
+    }
+    if (change.exclusive()) {
+      return new Refused(Code.ALREADY_EXISTS, path + " exists already");
+    }
+    return found.directory()
+        ? new Refused(Code.IS_A_DIRECTORY, path + " is a directory")
+        : Namespace.entry(path, found);
+  }
+}

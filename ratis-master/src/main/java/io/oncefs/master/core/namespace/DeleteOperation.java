@@ -1,0 +1,40 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest.Delete;
+import java.util.List;
+
+/**
+ * Moves a file or a whole tree to the trash in one step. Its rows are removed when it leaves the
+ * trash.
+ */
+final class DeleteOperation implements NamespaceOperation<Delete> {
+  @Override
+  public List<String> paths(Delete change) {
+    return List.of(change.path());
+  }
+
+  @Override
+  public Result apply(Delete change, Namespace namespace, Stamp now) {
+    FilePath path = new FilePath(change.path());
+    if (path.isRoot()) {
+      return new Refused(Code.INVALID, "the root directory cannot be deleted");
+    }
+    Walk walk = namespace.tree().walk(path);
+    FileRow found = walk.found();
+    if (found == null) {
+      return walk.refusal();
+    }
+    if (found.directory() && !change.recursive() && !namespace.tree().isEmpty(found.id())) {
+      return new Refused(
+          Code.DIRECTORY_NOT_EMPTY, path + " is a directory with entries; delete it recursively");
+    }
+    namespace.discard(found, path, now);
+    return new Result.Deleted();
+  }
+}

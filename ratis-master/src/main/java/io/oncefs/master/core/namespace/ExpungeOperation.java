@@ -1,0 +1,19 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.MasterRequest.Expunge;
+import java.util.List;
+
+/** Removes the given deletions from the trash before their time. */
+final class ExpungeOperation implements NamespaceOperation<Expunge> {
+  @Override
+  public List<String> paths(Expunge change) {
+    return List.of();
+  }
+
+  @Override
+  public Result apply(Expunge change, Namespace namespace, Stamp now) {
+    return namespace.letGo(namespace.trash().take(change.deletions()));
+  }
+}

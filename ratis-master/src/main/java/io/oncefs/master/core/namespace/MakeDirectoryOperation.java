@@ -1,0 +1,32 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest.MakeDirectory;
+import java.util.List;
+
+/** Creates a directory and, if asked, the directories above it. */
+final class MakeDirectoryOperation implements NamespaceOperation<MakeDirectory> {
+  @Override
+  public List<String> paths(MakeDirectory change) {
+    return List.of(change.path());
+  }
+
+  @Override
+  public Result apply(MakeDirectory change, Namespace namespace, Stamp now) {
+    FilePath path = new FilePath(change.path());
+    Walk walk = namespace.tree().walk(path);
+    FileRow found = walk.found();
+    if (found == null) {
+      return namespace.add(walk, change.parents(), true, FileOptions.DEFAULT, now.wallMillis());
+    }
+    return found.directory() && change.parents()
+        ? Namespace.entry(path, found)
+        : new Refused(Code.ALREADY_EXISTS, path + " exists already");
+  }
+}

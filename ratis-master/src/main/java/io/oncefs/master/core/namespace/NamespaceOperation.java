@@ -1,0 +1,32 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterRequest.Change;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One kind of namespace change. The leader validates it before it is logged, and then every master
+ * applies it.
+ *
+ * @param <C> the record that is both the request and the logged command
+ */
+interface NamespaceOperation<C extends Change> {
+  /** The paths in the change, which must all be valid. */
+  List<String> paths(C change);
+
+  /** Fills in the leader's defaults, so that applying the change needs no configuration. */
+  default C withDefaults(C change, FileOptions defaults) {
+    return change;
+  }
+
+  /** Says what else makes the change invalid in any state; null if nothing does. */
+  default @Nullable String problemWith(C change) {
+    return null;
+  }
+
+  /** Applies a valid change. It must be deterministic, and change nothing if it refuses. */
+  Result apply(C change, Namespace namespace, Stamp now);
+}

@@ -1,0 +1,82 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest.Rename;
+import java.util.List;
+
+/** Moves a file or directory by rewriting one row. A file that it replaces goes to the trash. */
+final class RenameOperation implements NamespaceOperation<Rename> {
+  @Override
+  public List<String> paths(Rename change) {
+    return List.of(change.from(), change.to());
+  }
+
+  @Override
+  public Result apply(Rename change, Namespace namespace, Stamp now) {
+    FilePath from = new FilePath(change.from());
+    FilePath to = new FilePath(change.to());
+    if (from.isRoot()) {
+      return new Refused(Code.INVALID, "the root directory cannot be renamed");
+    }
+    Walk source = namespace.tree().walk(from);
+    FileRow moving = source.found();
+    if (moving == null) {
+      return source.refusal();
+    }
+    Walk target = namespace.tree().walk(to);
+    FileRow there = target.found();
+    if (there != null) {
+      return change.replace()
+          ? replace(namespace, moving, from, there, to, now)
+          : new Refused(Code.ALREADY_EXISTS, to + " exists already");
+    }
+    if (to.isWithin(from)) {
+      return moving.directory()
+          ? new Refused(Code.INVALID, from + " cannot be moved into itself: " + to)
+          : target.refusal();
+    }
+    if (target.isBlocked() || !target.reachesParent()) {
+      return target.refusal();
+    }
+    Refused tooDeep = namespace.reaches().refusal(moving, from, to);
+    return tooDeep != null
+        ? tooDeep
+        : Namespace.entry(
+            to,
+            move(
+                namespace,
+                namespace.tree().existing(moving.id()),
+                target.deepest(),
+                to,
+                now.wallMillis()));
+  }
+
+  private static Result replace(
+      Namespace namespace, FileRow moving, FilePath from, FileRow there, FilePath to, Stamp now) {
+    if (there.id().equals(moving.id())) {
+      return Namespace.entry(to, moving);
+    }
+    if (there.directory() || moving.directory()) {
+      FilePath directory = there.directory() ? to : from;
+      return new Refused(
+          Code.IS_A_DIRECTORY, directory + " is a directory; a file can only replace a file");
+    }
+    namespace.discard(there, to, now);
+    FileRow parent = namespace.tree().existing(Namespace.parentOf(there));
+    return Namespace.entry(to, move(namespace, moving, parent, to, now.wallMillis()));
+  }
+
+  private static FileRow move(
+      Namespace namespace, FileRow moving, FileRow newParent, FilePath to, long nowMillis) {
+    namespace.cutOff(moving, nowMillis);
+    String name = to.names().get(to.names().size() - 1);
+    FileRow moved = moving.moved(newParent.id(), name);
+    namespace.settle(moved, namespace.tree().existing(newParent.id()), nowMillis);
+    return moved;
+  }
+}

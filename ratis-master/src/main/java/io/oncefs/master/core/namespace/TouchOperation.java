@@ -1,0 +1,29 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.MasterRequest.Touch;
+import java.util.List;
+
+/** Sets the modification time of a file or directory. */
+final class TouchOperation implements NamespaceOperation<Touch> {
+  @Override
+  public List<String> paths(Touch change) {
+    return List.of(change.path());
+  }
+
+  @Override
+  public Result apply(Touch change, Namespace namespace, Stamp now) {
+    FilePath path = new FilePath(change.path());
+    Walk walk = namespace.tree().walk(path);
+    FileRow found = walk.found();
+    if (found == null) {
+      return walk.refusal();
+    }
+    FileRow touched = found.modified(now.wallMillis());
+    namespace.put(touched);
+    return Namespace.entry(path, touched);
+  }
+}

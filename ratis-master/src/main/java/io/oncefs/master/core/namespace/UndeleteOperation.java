@@ -1,0 +1,51 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.namespace.Trash.Deletion;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest.Undelete;
+import java.util.List;
+
+/** Restores the latest deletion of a path from the trash, in one step. */
+final class UndeleteOperation implements NamespaceOperation<Undelete> {
+  @Override
+  public List<String> paths(Undelete change) {
+    return List.of(change.path(), change.to());
+  }
+
+  @Override
+  public Result apply(Undelete change, Namespace namespace, Stamp now) {
+    FilePath path = new FilePath(change.path());
+    FilePath to = new FilePath(change.to());
+    Walk target = namespace.tree().walk(to);
+    if (target.found() != null) {
+      return new Refused(
+          Code.ALREADY_EXISTS,
+          to + " exists already; put it elsewhere with `oncefs undelete PATH --to OTHER`");
+    }
+    if (target.isBlocked() || !target.reachesParent()) {
+      return target.refusal();
+    }
+    Deletion deletion = namespace.trash().latest(path.text());
+    if (deletion == null) {
+      return new Refused(
+          Code.NOT_FOUND, path + " is not in the trash; `oncefs undelete --list` shows what is");
+    }
+    FileId file = deletion.row().file();
+    Refused tooDeep = namespace.reaches().refusal(namespace.tree().existing(file), path, to);
+    if (tooDeep != null) {
+      return tooDeep;
+    }
+    namespace.trash().remove(deletion);
+    List<String> names = to.names();
+    FileRow back =
+        namespace.tree().existing(file).moved(target.deepest().id(), names.get(names.size() - 1));
+    namespace.settle(back, namespace.tree().existing(target.deepest().id()), now.wallMillis());
+    return Namespace.entry(to, back);
+  }
+}

@@ -1,0 +1,106 @@
+package io.oncefs.master.log.codec;
+
+import io.oncefs.master.log.codec.proto.Entries;
+import io.oncefs.master.model.Command;
+import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.MasterRequest.CreateFile;
+import io.oncefs.protocol.MasterRequest.Delete;
+import io.oncefs.protocol.MasterRequest.Expunge;
+import io.oncefs.protocol.MasterRequest.MakeDirectory;
+import io.oncefs.protocol.MasterRequest.Rename;
+import io.oncefs.protocol.MasterRequest.Touch;
+import io.oncefs.protocol.MasterRequest.Undelete;
+import io.oncefs.wire.Changes;
+
+/**
+ * Writes namespace changes into log entries. A change is logged in its wire encoding, so a new one
+ * needs nothing here. The seven changes of format 1 keep their own messages, which masters of every
+ * release can read.
+ */
+final class ChangeEntries {
+  private ChangeEntries() {}
+
+  static Entries.Entry.Builder write(Change change, Entries.Entry.Builder entry) {
+    if (change instanceof CreateFile from) {
+      return entry.setCreateFile(
+          Entries.CreateFile.newBuilder()
+              .setRequest(Part.write(from.request()))
+              .setPath(from.path())
+              .setOptions(Part.write(from.options()))
+              .setParents(from.parents())
+              .setExclusive(from.exclusive()));
+    } else if (change instanceof MakeDirectory from) {
+      return entry.setMakeDirectory(
+          Entries.MakeDirectory.newBuilder()
+              .setRequest(Part.write(from.request()))
+              .setPath(from.path())
+              .setParents(from.parents()));
+    } else if (change instanceof Rename from) {
+      return entry.setRename(
+          Entries.Rename.newBuilder()
+              .setRequest(Part.write(from.request()))
+              .setFrom(from.from())
+              .setTo(from.to())
+              .setReplace(from.replace()));
+    } else if (change instanceof Delete from) {
+      return entry.setDelete(
+          Entries.Delete.newBuilder()
+              .setRequest(Part.write(from.request()))
+              .setPath(from.path())
+              .setRecursive(from.recursive()));
+    } else if (change instanceof Undelete from) {
+      return entry.setUndelete(
+          Entries.Undelete.newBuilder()
+              .setRequest(Part.write(from.request()))
+              .setPath(from.path())
+              .setTo(from.to()));
+    } else if (change instanceof Expunge from) {
+      return entry.setExpunge(
+          Entries.Expunge.newBuilder()
+              .setRequest(Part.write(from.request()))
+              .addAllDeletions(from.deletions()));
+    } else if (change instanceof Touch from) {
+      return entry.setTouch(
+          Entries.Touch.newBuilder().setRequest(Part.write(from.request())).setPath(from.path()));
+    }
+    return entry.setChange(Changes.encode(change));
+  }
+
+  static Command read(Entries.CreateFile from) {
+    return new Command.Change(
+        new CreateFile(
+            Part.read(from.getRequest()),
+            from.getPath(),
+            Part.read(from.getOptions()),
+            from.getParents(),
+            from.getExclusive()));
+  }
+
+  static Command read(Entries.MakeDirectory from) {
+    return new Command.Change(
+        new MakeDirectory(Part.read(from.getRequest()), from.getPath(), from.getParents()));
+  }
+
+  static Command read(Entries.Rename from) {
+    return new Command.Change(
+        new Rename(Part.read(from.getRequest()), from.getFrom(), from.getTo(), from.getReplace()));
+  }
+
+  static Command read(Entries.Delete from) {
+    return new Command.Change(
+        new Delete(Part.read(from.getRequest()), from.getPath(), from.getRecursive()));
+  }
+
+  static Command read(Entries.Undelete from) {
+    return new Command.Change(
+        new Undelete(Part.read(from.getRequest()), from.getPath(), from.getTo()));
+  }
+
+  static Command read(Entries.Touch from) {
+    return new Command.Change(new Touch(Part.read(from.getRequest()), from.getPath()));
+  }
+
+  static Command read(Entries.Expunge from) {
+    return new Command.Change(new Expunge(Part.read(from.getRequest()), from.getDeletionsList()));
+  }
+}

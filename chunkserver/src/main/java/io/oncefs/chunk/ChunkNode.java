@@ -26,6 +26,8 @@ import io.oncefs.chunk.sync.Sealing;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkDescription;
@@ -44,6 +46,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReadAnswer;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -58,6 +61,10 @@ import org.slf4j.LoggerFactory;
  * opened it, after {@link #close} has said that nothing runs any more.
  */
 public final class ChunkNode implements ChunkService {
+  /** Requests that this server sends to itself, also on behalf of a master that it has asked. */
+  private static final CallContext SELF =
+      new CallContext("this server", Set.of(Role.CHUNKSERVER, Role.MASTER));
+
   private static final Logger LOG = LoggerFactory.getLogger(ChunkNode.class);
 
   /** The floor is raised on disk in steps: each step is a sync, and nothing waits for it. */
@@ -148,8 +155,9 @@ public final class ChunkNode implements ChunkService {
   }
 
   @Override
-  public void handle(StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
-    Refused refusal = refusal(target);
+  public void handle(
+      CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
+    Refused refusal = refusal(caller, target, request);
     if (refusal != null) {
       answer.accept(refusal);
     } else if (request instanceof ListReplicas || ids.mayBeGiven(request.chunk())) {
@@ -164,8 +172,8 @@ public final class ChunkNode implements ChunkService {
   }
 
   @Override
-  public void read(StoreId target, Read request, ReadAnswer answer) {
-    Refused refusal = refusal(target);
+  public void read(CallContext caller, StoreId target, Read request, ReadAnswer answer) {
+    Refused refusal = refusal(caller, target, request);
     if (refusal != null) {
       answer.accept(refusal);
     } else {
@@ -173,7 +181,10 @@ public final class ChunkNode implements ChunkService {
     }
   }
 
-  private @Nullable Refused refusal(StoreId target) {
+  private @Nullable Refused refusal(CallContext caller, StoreId target, ChunkRequest request) {
+    if (!caller.maySend(request)) {
+      return new Refused(Code.INVALID, 0, caller.refusal(request));
+    }
     if (closed) {
       return new Refused(Code.UNAVAILABLE, 0, "this server is stopping; ask another one");
     }
@@ -284,7 +295,7 @@ public final class ChunkNode implements ChunkService {
         long timeoutNanos,
         CallListener<ChunkReply> listener) {
       if (to.store().equals(store.store())) {
-        handle(to.store(), request, listener::onReply);
+        handle(SELF, to.store(), request, listener::onReply);
       } else {
         calls.call(to, request, timeoutNanos, listener);
       }
@@ -312,7 +323,7 @@ public final class ChunkNode implements ChunkService {
 
     @Override
     public void openHere(ChunkDescription description) {
-      handle(store.store(), new OpenChunk(description), ignored -> {});
+      handle(SELF, store.store(), new OpenChunk(description), ignored -> {});
     }
   }
 

@@ -1,5 +1,6 @@
 package io.oncefs.chunk;
 
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
@@ -118,9 +119,13 @@ class ClusterPropertyTest {
     }
 
     private void sealEverything() {
+      // If the last append filled its chunk, another tail is about to open.
+      long later = cluster.scheduler.nowNanos() + 2 * TestCluster.SECOND;
+      cluster.until("the last rollover is over", () -> cluster.scheduler.nowNanos() >= later);
       for (ChunkInfo each : cluster.master.chunksOf(TestCluster.FILE)) {
         if (each.isOpen()) {
           cluster.master.handle(
+              CallContext.UNAUTHENTICATED,
               new SealChunk(each.description().chunk(), SealReason.REQUESTED, null, false),
               ignored -> {});
         }

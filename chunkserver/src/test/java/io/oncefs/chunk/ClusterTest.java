@@ -16,6 +16,7 @@ import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -212,6 +213,7 @@ class ClusterTest {
         .get(0)
         .node
         .handle(
+            CallContext.UNAUTHENTICATED,
             new StoreId(new Id128(0, 0)),
             new ChunkRequest.Fence(new ChunkId(1)),
             reply -> heard[0] = reply);
@@ -285,6 +287,7 @@ class ClusterTest {
     ReadBytes[] heard = new ReadBytes[1];
     TestCluster.Server server = cluster.servers.get(0);
     server.node.handle(
+        CallContext.UNAUTHENTICATED,
         server.disk.storeId(),
         new Read(tail(), end, 100, 0, 5_000),
         reply -> heard[0] = (ReadBytes) reply);
@@ -378,7 +381,7 @@ class ClusterTest {
       Append append =
           new Append(
               tail(), WriterId.random(new Id128(50, i)), new WriterEpoch(0), 0, List.of(record), 0);
-      primary.node.handle(primary.disk.storeId(), append, heard::add);
+      primary.node.handle(CallContext.UNAUTHENTICATED, primary.disk.storeId(), append, heard::add);
     }
     assertTrue(heard.size() > 10);
     heard.forEach(

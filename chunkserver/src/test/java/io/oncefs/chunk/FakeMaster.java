@@ -5,6 +5,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkDescription;
@@ -61,7 +62,7 @@ final class FakeMaster implements MasterService {
   }
 
   @Override
-  public void handle(MasterRequest request, Consumer<MasterReply> answer) {
+  public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
     if (request instanceof RegisterServer register) {
       if (registers) {
         servers.put(register.store(), new Server(register, scheduler.nowNanos()));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import java.util.ArrayList;
@@ -19,7 +20,11 @@ class HangingDiskTest {
   private final List<ChunkReply> answers = new ArrayList<>();
 
   private void fence() {
-    server.node.handle(server.disk.storeId(), new ChunkRequest.Fence(new ChunkId(1)), answers::add);
+    server.node.handle(
+        CallContext.UNAUTHENTICATED,
+        server.disk.storeId(),
+        new ChunkRequest.Fence(new ChunkId(1)),
+        answers::add);
   }
 
   /** It cannot be told from a dead one then, and what it has is made anew elsewhere. */

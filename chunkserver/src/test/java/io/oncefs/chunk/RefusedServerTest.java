@@ -16,6 +16,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkReply;
@@ -108,7 +109,7 @@ class RefusedServerTest {
     assertEquals(List.of("because of STALE_GENERATION"), rejections);
     assertEquals("because of STALE_GENERATION", disk.retired());
     List<ChunkReply> heard = new ArrayList<>();
-    node.handle(STORE, new Fence(new ChunkId(1)), heard::add);
+    node.handle(CallContext.UNAUTHENTICATED, STORE, new Fence(new ChunkId(1)), heard::add);
     assertInstanceOf(ChunkReply.Refused.class, heard.get(0), "it would say that it has nothing");
   }
 

@@ -21,6 +21,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
@@ -115,7 +116,8 @@ final class TestCluster {
   /** Asks a server directly and waits for the answer. */
   ChunkReply ask(Server server, ChunkRequest request) {
     ChunkReply[] heard = new ChunkReply[1];
-    server.node.handle(server.disk.storeId(), request, reply -> heard[0] = reply);
+    server.node.handle(
+        CallContext.UNAUTHENTICATED, server.disk.storeId(), request, reply -> heard[0] = reply);
     until("an answer to " + request, () -> heard[0] != null);
     return heard[0];
   }
@@ -203,9 +205,10 @@ final class TestCluster {
       ChunkNode serves = node;
       network.chunkServer(
           address,
-          (target, request, answer) -> {
+          (caller, target, request, answer) -> {
             if (!incarnation.isDead()) {
-              serves.handle(target, request, guarded(incarnation, answer));
+              serves.handle(
+                  CallContext.UNAUTHENTICATED, target, request, guarded(incarnation, answer));
             }
           });
       node.start();

@@ -1,5 +1,6 @@
 package io.oncefs.chunk;
 
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkCalls;
@@ -100,7 +101,7 @@ final class TestNetwork {
             (ignored, answer) -> {
               ChunkService service = chunkServers.get(to.address());
               if (service != null) {
-                service.handle(to.store(), request, answer);
+                service.handle(CallContext.UNAUTHENTICATED, to.store(), request, answer);
               }
             };
         lane(from, to.address(), request.lane().name())
@@ -115,7 +116,7 @@ final class TestNetwork {
           (ignored, answer) -> {
             MasterService service = masters.get(address);
             if (service != null) {
-              service.handle(request, answer);
+              service.handle(CallContext.UNAUTHENTICATED, request, answer);
             }
           };
       String each = MasterRequest.class.getSimpleName() + scheduler.random().nextInt(1 << 20);

@@ -7,6 +7,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkCalls;
@@ -155,7 +156,9 @@ final class TestWriter {
   private void unreachable(ChunkId chunk, CallFailure failure) {
     if (failure == CallFailure.TIMEOUT || failure == CallFailure.UNREACHABLE) {
       cluster.master.handle(
-          new SealChunk(chunk, SealReason.PRIMARY_UNREACHABLE, null, false), ignored -> {});
+          CallContext.UNAUTHENTICATED,
+          new SealChunk(chunk, SealReason.PRIMARY_UNREACHABLE, null, false),
+          ignored -> {});
     }
     cluster.scheduler.after(5 * MILLISECOND, this::findTail);
   }

@@ -1,5 +1,10 @@
 package io.oncefs.protocol;
 
+import static io.oncefs.protocol.CallContext.Role.ADMIN;
+import static io.oncefs.protocol.CallContext.Role.CHUNKSERVER;
+import static io.oncefs.protocol.CallContext.Role.CLIENT;
+import static io.oncefs.protocol.CallContext.Role.MASTER;
+
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
@@ -35,6 +40,7 @@ public sealed interface ChunkRequest {
    *     replicas itself, and this is where the chunk stands with it. Everything before it has the
    *     votes of all replicas. Answered with {@link ChunkReply.Vote}
    */
+  @SentBy(CLIENT)
   record Append(
       ChunkId chunk,
       WriterId writer,
@@ -88,6 +94,7 @@ public sealed interface ChunkRequest {
    * @param everywhere whether all of them have voted for it; otherwise nobody knows, and the chunk
    *     has to be sealed
    */
+  @SentBy(CLIENT)
   record ReturnTurn(ChunkId chunk, Position at, boolean everywhere) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -99,6 +106,7 @@ public sealed interface ChunkRequest {
    * Client to primary: a named writer opens. Grants a fresh epoch if the current one is {@code
    * ifEpoch} (0: there is no row yet); the current holder's nonce gets the same answer again.
    */
+  @SentBy(CLIENT)
   record OpenWriter(ChunkId chunk, WriterId writer, long nonce, WriterEpoch ifEpoch)
       implements ChunkRequest {
     @Override
@@ -108,6 +116,7 @@ public sealed interface ChunkRequest {
   }
 
   /** Client to primary: a random-id writer will not come back. */
+  @SentBy(CLIENT)
   record CloseWriter(ChunkId chunk, WriterId writer, WriterEpoch epoch) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -119,6 +128,7 @@ public sealed interface ChunkRequest {
    * Operator to primary: a named writer is no more. What is left of it answers WRITER_EXPIRED for
    * ever; one that the file does not know is fine.
    */
+  @SentBy(CLIENT)
   record RemoveWriter(ChunkId chunk, WriterId writer) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -132,6 +142,7 @@ public sealed interface ChunkRequest {
    * @param from the least one wanted; null for the first of all
    * @param max at most this many, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
+  @SentBy(CLIENT)
   record ListWriters(ChunkId chunk, @Nullable WriterId from, int max) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -145,6 +156,7 @@ public sealed interface ChunkRequest {
    *
    * @param committed the LSN below which everything is committed
    */
+  @SentBy({CLIENT, CHUNKSERVER})
   record Prepare(
       ChunkId chunk, Position before, PrepareContent content, Position after, long committed)
       implements ChunkRequest {
@@ -157,6 +169,7 @@ public sealed interface ChunkRequest {
   /**
    * Primary to replica: everything below this LSN is committed, when no prepare is due to say it.
    */
+  @SentBy(CHUNKSERVER)
   record CommitNotice(ChunkId chunk, long committed) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -167,6 +180,7 @@ public sealed interface ChunkRequest {
   /**
    * Seal coordinator to replica: accept no prepare from now on, durably, and say where you stand.
    */
+  @SentBy(MASTER)
   record Fence(ChunkId chunk) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -175,6 +189,7 @@ public sealed interface ChunkRequest {
   }
 
   /** Master to replica: the decision is logged; cut to it. Repeated until acknowledged. */
+  @SentBy(MASTER)
   record Sealed(ChunkId chunk, Position sealedAt) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -183,6 +198,7 @@ public sealed interface ChunkRequest {
   }
 
   /** Master's leader to primary: this chunk was logged and is yours. */
+  @SentBy(MASTER)
   record OpenChunk(ChunkDescription description) implements ChunkRequest {
     @Override
     public ChunkId chunk() {
@@ -199,6 +215,7 @@ public sealed interface ChunkRequest {
    * Next primary to a valid replica: the writer table as of {@code sealedAt}. The replica first
    * makes the seal durable.
    */
+  @SentBy(CHUNKSERVER)
   record FetchWriters(ChunkId chunk, Position sealedAt) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -215,6 +232,7 @@ public sealed interface ChunkRequest {
    * @param fromLsn where to begin to look: 0, or what the page before said
    * @param max at most this many, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
+  @SentBy(CLIENT)
   record FindRecords(
       ChunkId chunk,
       WriterId writer,
@@ -231,6 +249,7 @@ public sealed interface ChunkRequest {
   }
 
   /** Client to the tail's primary: how long is what is committed? */
+  @SentBy(CLIENT)
   record CommittedLength(ChunkId chunk) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -247,6 +266,7 @@ public sealed interface ChunkRequest {
    *     acknowledgement or the primary; 0 if none
    * @param waitMillis how long to hold the answer back when there is nothing at {@code offset} yet
    */
+  @SentBy(CLIENT)
   record Read(ChunkId chunk, long offset, int max, long provenLength, int waitMillis)
       implements ChunkRequest {
     @Override
@@ -263,6 +283,7 @@ public sealed interface ChunkRequest {
    * @param maxBytes of payload, up to {@link io.oncefs.common.Limits#READ_BYTES_MAX}; one batch may
    *     be larger
    */
+  @SentBy(CHUNKSERVER)
   record FetchBatches(ChunkId chunk, Position sealedAt, long fromLsn, int maxBytes)
       implements ChunkRequest {
     @Override
@@ -275,6 +296,7 @@ public sealed interface ChunkRequest {
    * To a replica: read all of it, and say whether it is what was decided. Answered with Done, or
    * with CORRUPT, DIVERGED or NOT_HERE; UNAVAILABLE says nothing about it.
    */
+  @SentBy({MASTER, ADMIN})
   record Verify(ChunkId chunk, Position sealedAt) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -288,6 +310,7 @@ public sealed interface ChunkRequest {
    * @param chunk the first one that is of interest
    * @param max at most so many, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
+  @SentBy({MASTER, ADMIN})
   record ListReplicas(ChunkId chunk, int max) implements ChunkRequest {
     @Override
     public Lane lane() {
@@ -296,6 +319,7 @@ public sealed interface ChunkRequest {
   }
 
   /** Operator to a replica: what is there? */
+  @SentBy(ADMIN)
   record Inspect(ChunkId chunk) implements ChunkRequest {
     @Override
     public Lane lane() {

@@ -11,10 +11,12 @@ public interface ChunkService {
    *
    * @param target the store the caller means
    */
-  void handle(StoreId target, ChunkRequest request, Consumer<ChunkReply> answer);
+  void handle(
+      CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer);
 
   /** The same for a read by somebody who can send bytes right from a file. */
-  default void read(StoreId target, ChunkRequest.Read request, ReadAnswer answer) {
-    handle(target, request, answer);
+  default void read(
+      CallContext caller, StoreId target, ChunkRequest.Read request, ReadAnswer answer) {
+    handle(caller, target, request, answer);
   }
 }

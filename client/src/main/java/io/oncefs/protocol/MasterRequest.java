@@ -1,6 +1,10 @@
 package io.oncefs.protocol;
 
 import static io.oncefs.common.Checks.argument;
+import static io.oncefs.protocol.CallContext.Role.ADMIN;
+import static io.oncefs.protocol.CallContext.Role.CHUNKSERVER;
+import static io.oncefs.protocol.CallContext.Role.CLIENT;
+import static io.oncefs.protocol.CallContext.Role.MASTER;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
@@ -27,11 +31,13 @@ public sealed interface MasterRequest {
    * @param parents make missing directories above it
    * @param exclusive fail if it exists; otherwise an existing file is the answer
    */
+  @SentBy(CLIENT)
   record CreateFile(
       RequestId request, String path, FileOptions options, boolean parents, boolean exclusive)
       implements Change {}
 
   /** Creates a directory; with {@code parents} those above it, and one that exists is fine. */
+  @SentBy(CLIENT)
   record MakeDirectory(RequestId request, String path, boolean parents) implements Change {}
 
   /**
@@ -39,9 +45,11 @@ public sealed interface MasterRequest {
    *
    * @param replace a file may take the place of another file, which is deleted in the same step
    */
+  @SentBy(CLIENT)
   record Rename(RequestId request, String from, String to, boolean replace) implements Change {}
 
   /** Removes a file or directory. */
+  @SentBy(CLIENT)
   record Delete(RequestId request, String path, boolean recursive) implements Change {}
 
   /**
@@ -49,6 +57,7 @@ public sealed interface MasterRequest {
    *
    * @param to where it goes; must not exist, its parent must
    */
+  @SentBy(CLIENT)
   record Undelete(RequestId request, String path, String to) implements Change {}
 
   /**
@@ -57,6 +66,7 @@ public sealed interface MasterRequest {
    * @param deletions {@link TrashMark#order} of each, at most {@link Limits#PAGE_MAX}; those that
    *     are not in the trash any more are passed over
    */
+  @SentBy(CLIENT)
   record Expunge(RequestId request, List<Long> deletions) implements Change {
     public Expunge {
       deletions = List.copyOf(deletions);
@@ -64,6 +74,7 @@ public sealed interface MasterRequest {
   }
 
   /** Sets a file's or directory's modification time to the leader's clock. */
+  @SentBy(CLIENT)
   record Touch(RequestId request, String path) implements Change {}
 
   /** A linearizable read, which any master answers. */
@@ -73,12 +84,15 @@ public sealed interface MasterRequest {
    * A read by one who asks other masters for their terms at the same time: a leader may answer with
    * {@link MasterReply.Claimed}. Any other answer is what the read alone would have got.
    */
+  @SentBy(CLIENT)
   record Witnessed(Look look) implements MasterRequest {}
 
   /** What is at a path. */
+  @SentBy(CLIENT)
   record Stat(String path) implements Look {}
 
   /** For holders of an id, whatever its path is now. */
+  @SentBy(CLIENT)
   record StatFile(FileId file) implements Look {}
 
   /**
@@ -86,6 +100,7 @@ public sealed interface MasterRequest {
    *
    * @param startAfter the last name of the page before; empty for the first page
    */
+  @SentBy(CLIENT)
   record ListDirectory(String path, String startAfter, int max) implements Look {}
 
   /**
@@ -95,6 +110,7 @@ public sealed interface MasterRequest {
    * @param deletedToo also of a file in the trash, for who reads it. Who appends has to hear that
    *     it was deleted.
    */
+  @SentBy(CLIENT)
   record ListChunks(FileId file, long offset, int max, boolean deletedToo) implements Look {
     /** Of a file that was not deleted. */
     public ListChunks(FileId file, long offset, int max) {
@@ -103,6 +119,7 @@ public sealed interface MasterRequest {
   }
 
   /** Where a chunk lies, and where it is sealed if it is. */
+  @SentBy({CLIENT, CHUNKSERVER})
   record DescribeChunk(ChunkId chunk) implements Look {}
 
   /**
@@ -113,6 +130,7 @@ public sealed interface MasterRequest {
    * @param beside the client whose other tails it should share servers with; null if it should lie
    *     where there is the least to do
    */
+  @SentBy(CLIENT)
   record OpenTail(FileId file, @Nullable ChunkId predecessor, @Nullable Id128 beside)
       implements MasterRequest {}
 
@@ -122,6 +140,7 @@ public sealed interface MasterRequest {
    * @param clean set by a primary that has fenced itself with everything committed (a full chunk)
    * @param wantTail an appender waits: open the next tail with it
    */
+  @SentBy({CLIENT, CHUNKSERVER})
   record SealChunk(ChunkId chunk, SealReason reason, @Nullable CleanSeal clean, boolean wantTail)
       implements MasterRequest {}
 
@@ -142,6 +161,7 @@ public sealed interface MasterRequest {
    * Asks whether there is a leader that could seal this full chunk and open the next one. The
    * primary keeps admitting appends until it gets any answer.
    */
+  @SentBy(CHUNKSERVER)
   record ConfirmLeader(ChunkId chunk) implements MasterRequest {}
 
   /** Who asks for a seal, and why; for the metrics and the log. */
@@ -165,6 +185,7 @@ public sealed interface MasterRequest {
    * @param startId random bits of this start: a copy of the store's directory may come with the
    *     same generation; null if it does not say
    */
+  @SentBy(CHUNKSERVER)
   record RegisterServer(
       ClusterId cluster,
       StoreId store,
@@ -181,6 +202,7 @@ public sealed interface MasterRequest {
    *
    * @param sealedHere chunks whose seal this server has carried out, named by the last answer
    */
+  @SentBy(CHUNKSERVER)
   record Heartbeat(
       ClusterId cluster,
       StoreId store,
@@ -203,10 +225,12 @@ public sealed interface MasterRequest {
    * @param from the first chunk to look at for drops: 1, or where the answer before said
    * @param max orders of each kind, at most {@link io.oncefs.common.Limits#PAGE_MAX}
    */
+  @SentBy(CHUNKSERVER)
   record FetchOrders(ClusterId cluster, StoreId store, Generation generation, ChunkId from, int max)
       implements MasterRequest {}
 
   /** What came of orders: logged. Each is ordered again until this was answered. */
+  @SentBy(CHUNKSERVER)
   record SettleOrders(ClusterId cluster, StoreId store, List<SettledOrder> settled)
       implements MasterRequest {
     public SettleOrders {
@@ -239,15 +263,18 @@ public sealed interface MasterRequest {
    *
    * @param forMillis how long a maintenance lasts; 0 for the other duties
    */
+  @SentBy(ADMIN)
   record AssignDuty(StoreId store, ServerDuty duty, long forMillis) implements MasterRequest {}
 
   /** Whether replicas are moved to other racks and emptier servers; answered when it is logged. */
+  @SentBy(ADMIN)
   record SwitchBalancing(boolean on) implements MasterRequest {}
 
   /**
    * A replica was read and is not what was written. The leader has it read once more before it
    * believes that; answered at once.
    */
+  @SentBy({CLIENT, CHUNKSERVER})
   record ReportDamage(ChunkId chunk, StoreId store) implements MasterRequest {}
 
   /**
@@ -255,6 +282,7 @@ public sealed interface MasterRequest {
    *
    * @param startAfter the last entry of the page before; null for the first page
    */
+  @SentBy(CLIENT)
   record ListTrash(@Nullable TrashMark startAfter, int max) implements Look {}
 
   /**
@@ -265,8 +293,10 @@ public sealed interface MasterRequest {
   record TrashMark(String path, long order) {}
 
   /** The registry as the node that answers sees it. */
+  @SentBy(ADMIN)
   record ListServers() implements MasterRequest {}
 
   /** Who this node is and which cluster it serves; never needs a leader. */
+  @SentBy({CLIENT, ADMIN, CHUNKSERVER, MASTER})
   record Identify() implements MasterRequest {}
 }

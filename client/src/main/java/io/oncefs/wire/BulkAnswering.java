@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.DefaultFileRegion;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkRequest;
@@ -122,8 +123,8 @@ final class BulkAnswering extends BulkWire implements Quota.Holder {
       answer.mayUseFile = files.tryAcquire();
       Runnable reading =
           answer.mayUseFile
-              ? () -> service.read(target, read, answer)
-              : () -> service.handle(target, read, answer);
+              ? () -> service.read(CallContext.UNAUTHENTICATED, target, read, answer)
+              : () -> service.handle(CallContext.UNAUTHENTICATED, target, read, answer);
       if (!handlers.run(reading)) {
         answer.giveIfDue(ChunkAnswers.failed(), Unpooled.EMPTY_BUFFER, 0);
       }

@@ -1,6 +1,7 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkService;
@@ -40,7 +41,7 @@ record ChunkAnswering(ChunkService service)
   public Runnable taken(ChunkCall call, Consumer<ChunkReply> answer) throws MalformedMessage {
     StoreId target = ChunkRequests.readTarget(call);
     ChunkRequest request = ChunkRequests.read(call);
-    return () -> service.handle(target, request, answer);
+    return () -> service.handle(CallContext.UNAUTHENTICATED, target, request, answer);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.oncefs.wire;
 
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterService;
@@ -38,7 +39,7 @@ record MasterAnswering(MasterService service)
   @Override
   public Runnable taken(MasterCall call, Consumer<MasterReply> answer) throws MalformedMessage {
     MasterRequest request = MasterRequests.read(call);
-    return () -> service.handle(request, answer);
+    return () -> service.handle(CallContext.UNAUTHENTICATED, request, answer);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkRequest;
@@ -34,12 +35,13 @@ class BulkAnsweringTest {
   /** Answers from memory. */
   private final class Service implements ChunkService {
     @Override
-    public void handle(StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
+    public void handle(
+        CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
       copiedReads++;
     }
 
     @Override
-    public void read(StoreId target, Read request, ReadAnswer answer) {
+    public void read(CallContext caller, StoreId target, Read request, ReadAnswer answer) {
       Slice bytes = Slice.of(new byte[request.max()]);
       answer.accept(new ReadBytes(bytes, bytes.crc32c(), BYTES, true));
     }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
@@ -63,12 +64,13 @@ class BulkTransportTest {
     private volatile BiConsumer<Read, ReadAnswer> reads = this::lend;
 
     @Override
-    public void handle(StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
+    public void handle(
+        CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
       answer.accept(new Refused(Refused.Code.OVERLOADED, 0, "by the way of all others"));
     }
 
     @Override
-    public void read(StoreId target, Read request, ReadAnswer answer) {
+    public void read(CallContext caller, StoreId target, Read request, ReadAnswer answer) {
       assertEquals(SampleValues.STORE, target);
       reads.accept(request, answer);
     }

@@ -56,7 +56,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   targets.add(target);
                   answer.accept(new CommittedTo(request.chunk().value()));
                 })
@@ -72,7 +72,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   heard.add(request);
                   answer.accept(new Done());
                 })
@@ -88,7 +88,9 @@ class ChunkTransportTest {
   void everySampleComesBack() throws Exception {
     List<ChunkReply> replies = SampleMessages.chunkReplies();
     int port =
-        loopback.chunks((t, request, answer) -> answer.accept(replies.get(index(request)))).port();
+        loopback
+            .chunks((caller, t, request, answer) -> answer.accept(replies.get(index(request))))
+            .port();
 
     for (int i = 0; i < replies.size(); i++) {
       assertEquals(replies.get(i), await(loopback.ask(port, fence(i + 1))).reply());
@@ -102,7 +104,7 @@ class ChunkTransportTest {
   /** A server that hears a request asks others on the same thread. */
   @Test
   void aCallOutlivesTheRequestThatWasHeardWhenItWasMade() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     Context.CancellableContext request = Context.current().withCancellation();
     Context before = request.attach();
     CompletableFuture<Outcome<ChunkReply>> asked;
@@ -123,7 +125,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   String thread = Thread.currentThread().getName();
                   loopback.chunkCalls.afterReading(
                       () -> {
@@ -156,7 +158,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   heard.add(request.chunk().value());
                   answer.accept(new Done());
                 })
@@ -175,7 +177,8 @@ class ChunkTransportTest {
   /** More than gRPC is asked for when a stream begins, one after the other. */
   @Test
   void aStreamHearsAnswersHoweverManyThereWere() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> answer.accept(new Done())).port();
+    int port =
+        loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
 
     for (int i = 1; i <= 10_000; i++) {
       assertEquals(new Done(), await(loopback.ask(port, fence(i))).reply(), "call " + i);
@@ -184,7 +187,7 @@ class ChunkTransportTest {
 
   @Test
   void answersMayComeInAnyOrderFromAnyThread() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     CompletableFuture<Outcome<ChunkReply>> first = loopback.ask(port, fence(1));
     CompletableFuture<Outcome<ChunkReply>> second = loopback.ask(port, fence(2));
     eventually().until(() -> held.size() == 2);
@@ -200,7 +203,7 @@ class ChunkTransportTest {
 
   @Test
   void whenTheServerDiesEveryUnansweredCallFails() throws Exception {
-    GrpcServer server = loopback.chunks((target, request, answer) -> held.add(answer));
+    GrpcServer server = loopback.chunks((caller, target, request, answer) -> held.add(answer));
     List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
     for (int i = 1; i <= 100; i++) {
       outcomes.add(loopback.ask(server.port(), fence(i)));
@@ -219,11 +222,11 @@ class ChunkTransportTest {
   void theNextCallFindsTheServerThatCameBack() throws Exception {
     int port = Loopback.freePort();
     GrpcServer first =
-        loopback.chunks(port, (target, request, answer) -> answer.accept(new Done()));
+        loopback.chunks(port, (caller, target, request, answer) -> answer.accept(new Done()));
     assertEquals(new Done(), await(loopback.ask(port, fence(1))).reply());
     CompletableFuture<Outcome<ChunkReply>> last;
     first.kill();
-    loopback.chunks(port, (target, request, answer) -> answer.accept(new CommittedTo(5)));
+    loopback.chunks(port, (caller, target, request, answer) -> answer.accept(new CommittedTo(5)));
 
     do {
       last = loopback.ask(port, fence(1));
@@ -236,7 +239,7 @@ class ChunkTransportTest {
   void aServerThatClosesAnswersWhatItTook() throws Exception {
     GrpcServer server =
         loopback.chunks(
-            (target, request, answer) -> {
+            (caller, target, request, answer) -> {
               if (request instanceof ChunkRequest.Read) {
                 answer.accept(new Done());
               } else {
@@ -289,7 +292,7 @@ class ChunkTransportTest {
 
   @Test
   void silenceIsATimeout() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     // A call whose time is up before there is a connection is never sent.
     CompletableFuture<Outcome<ChunkReply>> before = loopback.ask(port, fence(1));
     eventually().until(() -> held.size() == 1);
@@ -313,7 +316,8 @@ class ChunkTransportTest {
 
   @Test
   void aRequestThatNoMessageHoldsIsRefused() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> answer.accept(new Done())).port();
+    int port =
+        loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
     Slice bytes = Slice.of(new byte[Limits.RECORD_BYTES_MAX]);
     AppendRecord record = new AppendRecord(1, bytes, 0, AppendRecord.ANY_LENGTH);
 
@@ -327,7 +331,8 @@ class ChunkTransportTest {
 
   @Test
   void aRecordOverTheLimitIsRefusedByTheServer() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> answer.accept(new Done())).port();
+    int port =
+        loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
     Slice bytes = Slice.of(new byte[Limits.RECORD_BYTES_MAX + 1]);
     AppendRecord record = new AppendRecord(1, bytes, 0, AppendRecord.ANY_LENGTH);
 
@@ -343,7 +348,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) ->
+                (caller, target, request, answer) ->
                     answer.accept(new ChunkReply.ReadBytes(bytes, 0, 0, false)))
             .port();
 
@@ -354,7 +359,8 @@ class ChunkTransportTest {
 
   @Test
   void anInvalidRequestIsRefusedAndTheStreamGoesOn() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> answer.accept(new Done())).port();
+    int port =
+        loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
 
     Outcome<ChunkReply> empty = await(loopback.ask(port, append(List.of())));
     Outcome<ChunkReply> good =
@@ -374,7 +380,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   if (request.chunk().value() == 1) {
                     throw new IllegalStateException("on purpose");
                   }
@@ -390,7 +396,7 @@ class ChunkTransportTest {
 
   @Test
   void aServerTakesOnlySoManyCallsItHasNotAnswered() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     int more = 500;
     List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
     for (int i = 1; i <= Limits.STREAM_UNANSWERED_MAX + more; i++) {
@@ -416,7 +422,7 @@ class ChunkTransportTest {
 
   @Test
   void aServerTakesOnlySoManyBytesItHasNotAnswered() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     ChunkRequest read = new ChunkRequest.Read(SampleValues.CHUNK, 0, Limits.READ_BYTES_MAX, 0, 0);
     List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -443,7 +449,7 @@ class ChunkTransportTest {
 
   @Test
   void callsThatWaitToBeSentAreBounded() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     Slice bytes = Slice.of(new byte[Limits.RECORD_BYTES_MAX]);
     AppendRecord record = new AppendRecord(1, bytes, 0, AppendRecord.ANY_LENGTH);
     List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
@@ -464,7 +470,7 @@ class ChunkTransportTest {
     int port =
         loopback
             .chunks(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   heard.add(request.chunk().value());
                   held.add(answer);
                 })
@@ -497,7 +503,7 @@ class ChunkTransportTest {
 
   @Test
   void afterCloseCallsFail() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     CompletableFuture<Outcome<ChunkReply>> before = loopback.ask(port, fence(1));
 
     loopback.chunkCalls.close();
@@ -508,10 +514,10 @@ class ChunkTransportTest {
 
   @Test
   void anAddressInUseNamesItselfAndItsSetting() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> held.add(answer)).port();
+    int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
 
     CannotListen taken =
-        assertThrows(CannotListen.class, () -> loopback.chunks(port, (t, r, answer) -> {}));
+        assertThrows(CannotListen.class, () -> loopback.chunks(port, (caller, t, r, answer) -> {}));
 
     String message = String.valueOf(taken.getMessage());
     assertTrue(message.contains("127.0.0.1:" + port) && message.contains(Loopback.KEY), message);
@@ -525,7 +531,7 @@ class ChunkTransportTest {
     for (BindAddress bind : List.of(elsewhere, nowhere)) {
       assertThrows(
           CannotListen.class,
-          () -> GrpcServer.forChunks(loopback.network, bind, (t, r, answer) -> {}));
+          () -> GrpcServer.forChunks(loopback.network, bind, (caller, t, r, answer) -> {}));
     }
   }
 

@@ -49,7 +49,7 @@ class ConnectionsTest {
         GrpcServer.forChunks(
             loopback.network,
             new BindAddress("127.0.0.1", 0, Loopback.KEY),
-            (target, request, answer) -> {
+            (caller, target, request, answer) -> {
               handled.incrementAndGet();
               answer.accept(REPLY);
             },

@@ -25,7 +25,8 @@ class FootprintTest {
   private static final int MANY = 3 << 20;
 
   private final ChunkAnswering chunks =
-      new ChunkAnswering((target, request, answer) -> assertTrue(false, "nothing is asked"));
+      new ChunkAnswering(
+          (caller, target, request, answer) -> assertTrue(false, "nothing is asked"));
 
   private static ChunkCall with(int number, Field field) {
     return ChunkCall.newBuilder()

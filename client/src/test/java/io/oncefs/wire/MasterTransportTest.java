@@ -48,7 +48,7 @@ class MasterTransportTest {
     int port =
         loopback
             .master(
-                (request, answer) -> {
+                (caller, request, answer) -> {
                   heard.add(request);
                   answer.accept(replies.peek());
                 })
@@ -66,12 +66,12 @@ class MasterTransportTest {
   @Test
   void whatAHandlerAsksOthersOutlivesTheRequestItAnswers() throws Exception {
     Queue<Consumer<ChunkReply>> late = new ConcurrentLinkedQueue<>();
-    int chunks = loopback.chunks((target, request, answer) -> late.add(answer)).port();
+    int chunks = loopback.chunks((caller, target, request, answer) -> late.add(answer)).port();
     CompletableFuture<CompletableFuture<Outcome<ChunkReply>>> asked = new CompletableFuture<>();
     int master =
         loopback
             .master(
-                (request, answer) -> {
+                (caller, request, answer) -> {
                   asked.complete(loopback.ask(chunks, Loopback.fence(1)));
                   answer.accept(new NotLeader(null));
                 })
@@ -87,7 +87,7 @@ class MasterTransportTest {
 
   @Test
   void aMasterThatDiesBreaksItsCalls() throws Exception {
-    GrpcServer server = loopback.master((request, answer) -> held.add(answer));
+    GrpcServer server = loopback.master((caller, request, answer) -> held.add(answer));
     CompletableFuture<Outcome<MasterReply>> outcome =
         loopback.ask(server.port(), new Identify(), LONG_NANOS);
     eventually().until(() -> held.size() == 1);
@@ -104,7 +104,7 @@ class MasterTransportTest {
   void aMasterThatClosesAnswersWhatItTook() throws Exception {
     GrpcServer server =
         loopback.master(
-            (request, answer) -> {
+            (caller, request, answer) -> {
               if (held.isEmpty()) {
                 held.add(answer);
               } else {
@@ -148,7 +148,7 @@ class MasterTransportTest {
 
   @Test
   void silenceIsATimeout() throws Exception {
-    int port = loopback.master((request, answer) -> held.add(answer)).port();
+    int port = loopback.master((caller, request, answer) -> held.add(answer)).port();
 
     Outcome<MasterReply> outcome =
         await(loopback.ask(port, new Identify(), TimeUnit.MILLISECONDS.toNanos(50)));
@@ -158,7 +158,8 @@ class MasterTransportTest {
 
   @Test
   void anInvalidRequestFailsTyped() throws Exception {
-    int port = loopback.master((request, answer) -> answer.accept(new NotLeader(null))).port();
+    int port =
+        loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
     String tooLong = SampleValues.LONGEST_PATH + "x";
 
     MasterReply reply = await(loopback.ask(port, new Stat(tooLong), LONG_NANOS)).reply();
@@ -168,7 +169,8 @@ class MasterTransportTest {
 
   @Test
   void aRequestThatNoMessageHoldsFailsTyped() throws Exception {
-    int port = loopback.master((request, answer) -> answer.accept(new NotLeader(null))).port();
+    int port =
+        loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
     List<ChunkId> sealed =
         Collections.nCopies(Limits.MASTER_REQUEST_BYTES_MAX / 8, SampleValues.LAST_CHUNK);
     MasterRequest heartbeat =
@@ -185,7 +187,7 @@ class MasterTransportTest {
     int port =
         loopback
             .master(
-                (request, answer) -> {
+                (caller, request, answer) -> {
                   throw new IllegalStateException("on purpose");
                 })
             .port();
@@ -197,7 +199,7 @@ class MasterTransportTest {
 
   @Test
   void callsThatWaitAtOneMasterAreBounded() throws Exception {
-    int port = loopback.master((request, answer) -> held.add(answer)).port();
+    int port = loopback.master((caller, request, answer) -> held.add(answer)).port();
     List<CompletableFuture<Outcome<MasterReply>>> outcomes = new ArrayList<>();
     for (int i = 0; i <= Limits.MASTER_CALLS_MAX; i++) {
       outcomes.add(loopback.ask(port, new Identify(), LONG_NANOS));

@@ -51,7 +51,7 @@ class QuotaTest {
     ServiceStream<?, ?, ?> stream =
         new ServiceStream<>(
             call,
-            new ChunkAnswering((target, request, answer) -> answer.accept(reply)),
+            new ChunkAnswering((caller, target, request, answer) -> answer.accept(reply)),
             new Handlers(new FailOnFault()),
             quota,
             streams::remove,

@@ -70,7 +70,7 @@ class ServiceStreamTest {
         new ServiceStream<>(
             on,
             new ChunkAnswering(
-                (target, request, answer) -> {
+                (caller, target, request, answer) -> {
                   taken.add(request.chunk().value());
                   unanswered.add(answer);
                 }),

@@ -44,11 +44,13 @@ class UnreadableBytesTest {
 
   @Test
   void aServerEndsTheStreamAndServesOthers() throws Exception {
-    int port = loopback.chunks((target, request, answer) -> answer.accept(new Done())).port();
+    int port =
+        loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
     assertFalse(await(send(port, Methods.ASK_CHUNKSERVER)).isOk());
     assertEquals(new Done(), await(loopback.ask(port, Loopback.fence(1))).reply());
 
-    int master = loopback.master((request, answer) -> answer.accept(new NotLeader(null))).port();
+    int master =
+        loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
     assertFalse(await(send(master, Methods.ASK_MASTER)).isOk());
     assertEquals(
         new NotLeader(null), await(loopback.ask(master, new Identify(), LONG_NANOS)).reply());

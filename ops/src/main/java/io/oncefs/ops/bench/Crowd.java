@@ -4,6 +4,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.bench.prepared.Content;
 import io.oncefs.ops.bench.prepared.Population;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
@@ -147,7 +148,8 @@ public final class Crowd implements AutoCloseable {
     }
   }
 
-  private void answer(StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
+  private void answer(
+      CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
     if (request instanceof ChunkRequest.ListReplicas list) {
       answer.accept(page(target, list));
     } else {

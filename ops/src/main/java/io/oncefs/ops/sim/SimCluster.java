@@ -6,6 +6,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.ops.check.Promises;
 import io.oncefs.ops.check.ReplicaOracle;
 import io.oncefs.ops.sim.watch.Watch;
+import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -53,7 +54,8 @@ final class SimCluster {
     this.clocksDiffer = expected.contains(Fault.CLOCK_RATES);
     this.disksRot = expected.contains(Fault.DAMAGE_BYTE);
     this.faults = faults;
-    this.outsider = new SimProcess("outsider:1", new SimHost(scheduler, faults));
+    this.outsider =
+        new SimProcess("outsider:1", new SimHost(scheduler, faults), Role.CLIENT, Role.ADMIN);
     for (int i = 1; i <= masterCount; i++) {
       masterAddresses.add("m" + i + ":1");
     }

@@ -1,5 +1,7 @@
 package io.oncefs.ops.sim;
 
+import static io.oncefs.common.Checks.invariant;
+
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.check.Promises;
@@ -199,7 +201,9 @@ final class SimNetwork {
       }
       Consumer<ChunkReply> watched =
           watch.heard(from.address(), from.host().isDead(), store, request, answer);
+      invariant(from.caller().maySend(request), "%s sent %s", from.address(), request);
       service.handle(
+          from.caller(),
           store,
           request,
           promises.heard(
@@ -227,7 +231,8 @@ final class SimNetwork {
     MasterService service = target.masterService();
     if (service != null) {
       watch.heard(from.address(), request);
-      service.handle(request, answer);
+      invariant(from.caller().maySend(request), "%s sent %s", from.address(), request);
+      service.handle(from.caller(), request, answer);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
 import io.oncefs.common.Checks;
+import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.sim.SimHost;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,11 @@ abstract class SimNode {
   final void start() {
     Checks.invariant(process == null, "%s runs already", address);
     SimProcess started =
-        new SimProcess(address, new SimHost(network.scheduler, this::stoppedItself, clockRate));
+        new SimProcess(
+            address,
+            new SimHost(network.scheduler, this::stoppedItself, clockRate),
+            Role.CLIENT,
+            Role.ADMIN);
     process = started;
     boot(started);
     network.attach(started);

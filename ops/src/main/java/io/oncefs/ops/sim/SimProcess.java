@@ -1,9 +1,12 @@
 package io.oncefs.ops.sim;
 
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.ChunkService;
 import io.oncefs.protocol.MasterService;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.sim.SimHost;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One incarnation of a process: its host, its address, and what answers there. */
@@ -11,10 +14,12 @@ final class SimProcess {
   private final String address;
   private final SimHost host;
   private final EventLoop inbox;
+  private CallContext caller;
   private @Nullable ChunkService chunkService;
   private @Nullable MasterService masterService;
 
-  SimProcess(String address, SimHost host) {
+  SimProcess(String address, SimHost host, Role... roles) {
+    this.caller = new CallContext(address, Set.of(roles));
     this.address = address;
     this.host = host;
     this.inbox = host.newLoop("network of " + address);
@@ -22,6 +27,11 @@ final class SimProcess {
 
   String address() {
     return address;
+  }
+
+  /** Who it is to the servers, so that every run checks the roles that requests declare. */
+  CallContext caller() {
+    return caller;
   }
 
   SimHost host() {
@@ -35,10 +45,12 @@ final class SimProcess {
 
   void serve(ChunkService service) {
     chunkService = service;
+    caller = new CallContext(address, Set.of(Role.CHUNKSERVER));
   }
 
   void serve(MasterService service) {
     masterService = service;
+    caller = new CallContext(address, Set.of(Role.MASTER));
   }
 
   @Nullable ChunkService chunkService() {

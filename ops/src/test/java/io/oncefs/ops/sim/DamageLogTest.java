@@ -19,6 +19,7 @@ import io.oncefs.chunk.store.memory.MemoryDisk;
 import io.oncefs.chunk.sync.ScrubSettings;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.runtime.sim.FailOnFault;
@@ -71,7 +72,8 @@ class DamageLogTest {
     logger.addAppender(log);
     List<ChunkReply> answers = new ArrayList<>();
     for (int i = 0; i < READS; i++) {
-      node.handle(STORE, new Read(script.chunk(), 0, 100, 0, 0), answers::add);
+      node.handle(
+          CallContext.UNAUTHENTICATED, STORE, new Read(script.chunk(), 0, 100, 0, 0), answers::add);
     }
     while (answers.size() < READS || scheduler.nowNanos() < 1_000_000_000L) {
       assertTrue(scheduler.step());

@@ -14,6 +14,7 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.seal.SealOutcome;
 import io.oncefs.master.tables.TableStore;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -129,8 +130,10 @@ public final class MasterNode implements MasterService, AutoCloseable {
   }
 
   @Override
-  public void handle(MasterRequest request, Consumer<MasterReply> answer) {
-    if (request instanceof MasterRequest.Look look) {
+  public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
+    if (!caller.maySend(request)) {
+      answer.accept(new Failed(Code.INVALID, caller.refusal(request)));
+    } else if (request instanceof MasterRequest.Look look) {
       reads.read(look, answer);
     } else if (request instanceof MasterRequest.Witnessed witnessed) {
       reads.readWitnessed(witnessed.look(), answer);

@@ -13,6 +13,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
@@ -145,7 +146,9 @@ final class World {
 
   Pending send(int node, MasterRequest request) {
     Pending pending = new Pending();
-    nodes.get(node - 1).handle(request, reply -> pending.reply = reply);
+    nodes
+        .get(node - 1)
+        .handle(CallContext.UNAUTHENTICATED, request, reply -> pending.reply = reply);
     return pending;
   }
 
@@ -256,6 +259,7 @@ final class World {
     nodes
         .get(node - 1)
         .handle(
+            CallContext.UNAUTHENTICATED,
             request,
             reply -> {
               if (reply instanceof Failed failed && failed.code() == Code.UNAVAILABLE) {

@@ -22,7 +22,7 @@ final class MasterElsewhere implements AutoCloseable {
         GrpcServer.forMaster(
             network,
             new BindAddress(Quorum.host(address), Quorum.port(address), "oncefs.master.address"),
-            (request, answer) ->
+            (caller, request, answer) ->
                 answer.accept(new Identity(cluster, "m-1", true, true, "test", 1, -1)));
   }
 

@@ -17,7 +17,7 @@
   <properties>
     <test.heap>2g</test.heap>
     <!-- The simulator runs long enough for all compilers. -->
-    <test.vm>-XX:+UseParallelGC -XX:CompileCommandFile=packaging/compiler-commands</test.vm>
+    <test.vm>-XX:+UseParallelGC</test.vm>
     <test.processes>@${project.build.directory}/test-processes/arguments</test.processes>
     <test.processes.skip>${skipTests}</test.processes.skip>
   </properties>

@@ -77,7 +77,6 @@
       </restrict>
     </copy>
     <move file="${dist}/lib/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
-    <copy file="${basedir}/compiler-commands" todir="${dist}/lib"/>
   </target>
 
   <target name="scripts">

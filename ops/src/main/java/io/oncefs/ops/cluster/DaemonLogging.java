@@ -7,7 +7,9 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
 import java.net.URL;
 import java.nio.file.Path;
+import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Turns the quiet logging of commands into that of servers. */
 public final class DaemonLogging {
@@ -40,8 +42,15 @@ public final class DaemonLogging {
     }
   }
 
+  /** Sends the warnings of libraries that use {@code java.util.logging}, such as gRPC, to SLF4J. */
+  static void bridgeJavaLogging() {
+    LogManager.getLogManager().reset();
+    java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
+    SLF4JBridgeHandler.install();
+  }
+
   private static void configure(String resource) {
-    JavaLogBridge.install();
+    bridgeJavaLogging();
     URL configuration = DaemonLogging.class.getClassLoader().getResource(resource);
     if (configuration == null) {
       throw new IllegalStateException(resource + " is missing from this build");

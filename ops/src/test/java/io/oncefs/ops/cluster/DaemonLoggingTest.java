@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-class JavaLogBridgeTest {
+class DaemonLoggingTest {
   private static final String NAME = "io.grpc.netty.Talkative";
 
   @AfterEach
@@ -28,8 +28,8 @@ class JavaLogBridgeTest {
     seen.start();
     target.addAppender(seen);
     target.setLevel(ch.qos.logback.classic.Level.INFO);
-    JavaLogBridge.install();
-    JavaLogBridge.install();
+    DaemonLogging.bridgeJavaLogging();
+    DaemonLogging.bridgeJavaLogging();
     Logger source = Logger.getLogger(NAME);
     source.info("connected");
     LogRecord warning = new LogRecord(Level.WARNING, "stream {0} was reset");

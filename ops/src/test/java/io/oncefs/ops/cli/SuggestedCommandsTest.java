@@ -34,13 +34,6 @@ class SuggestedCommandsTest {
 
   private static final Pattern MENTION = Pattern.compile("(?<![\\w/.-])oncefs [a-z]");
 
-  /** The masters give this advice without knowing the directory that it is for. */
-  private static final List<String> WITHOUT_DIRECTORY =
-      List.of(
-          "oncefs format chunkserver --cluster 1",
-          "oncefs metadata restore --beyond-chunk 1",
-          "oncefs metadata restore --from another master");
-
   private static final Hints HINTS = new Hints("oncefs", "file.conf", "host:1");
 
   @Test
@@ -81,7 +74,7 @@ class SuggestedCommandsTest {
       // A sentence may name a command without its arguments.
       String name = incomplete.getCommandLine().getCommandSpec().qualifiedName();
       boolean onlyName = command.equals(name) || command.equals(HINTS.complete(name));
-      if (!onlyName && !WITHOUT_DIRECTORY.contains(command)) {
+      if (!onlyName) {
         throw incomplete;
       }
     } catch (UnmatchedArgumentException extra) {

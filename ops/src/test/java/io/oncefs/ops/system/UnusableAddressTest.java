@@ -43,6 +43,16 @@ class UnusableAddressTest {
     assertRefused("--host ", "add-chunkserver", "--dir", home.toString(), "--host", host);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0.0.0.0:9640", "[::]:9640", "[::1%lo]:9640"})
+  void aNewQuorumRefusesAMasterThatOthersCouldNotReach(String master) {
+    String fresh = home.resolve("fresh").toString();
+    assertRefused("", "bootstrap-quorum", "--dir", fresh, "--cluster", "c", master);
+    assertRefused(
+        "", "format", "master", "--new", "--dir", fresh, "--self", master, "--masters", master);
+    assertFalse(Files.exists(Path.of(fresh)));
+  }
+
   @Test
   void addChunkserverRefusesAFirstPortThatLeavesNoRoomForTheLastServer() {
     assertRefused(

@@ -63,7 +63,8 @@ public final class Salvage {
           "the log lacks entry " + (tables.applied().index() + 1) + " and goes on behind it",
           null,
           null,
-          "oncefs metadata restore --from another master's directory, or a backup");
+          "`oncefs metadata restore --from SOURCE --dir DIR` with another master's directory or a"
+              + " backup");
     }
     return new Extent(tables.applied(), replayed);
   }

@@ -129,7 +129,7 @@ final class ServerDesk {
                 + "; start it with the masters of its own cluster, or format an empty directory"
                 + " with `oncefs format chunkserver --cluster "
                 + settings.cluster()
-                + "`");
+                + " --dir DIR`");
   }
 
   private static @Nullable Failed malformed(MasterRequest.RegisterServer request) {
@@ -184,7 +184,7 @@ final class ServerDesk {
           "store "
               + row.store()
               + " was forgotten with `oncefs server forget`; format an empty directory with"
-              + " `oncefs format chunkserver`");
+              + " `oncefs format chunkserver --cluster ID --dir DIR`");
     }
     if (row == null) {
       liveness.heardStranger(request.store(), clock.nanos());

@@ -71,7 +71,7 @@ final class Whereabouts {
             + known.address()
             + ", so the directory of the server at "
             + request.address()
-            + " is a copy: remove it and format an empty one with `oncefs format chunkserver`;"
-            + " or stop the other server first, if that is the copy");
+            + " is a copy: remove it and format an empty one with `oncefs format chunkserver"
+            + " --cluster ID --dir DIR`; or stop the other server first, if that is the copy");
   }
 }

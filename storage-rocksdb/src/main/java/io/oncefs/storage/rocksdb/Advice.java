@@ -1,14 +1,13 @@
 package io.oncefs.storage.rocksdb;
 
 import io.oncefs.common.DataDirectory;
+import io.oncefs.common.ShellWord;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /** The commands that messages name. None of them deletes anything or moves a mount point. */
 final class Advice {
-  private static final Pattern PLAIN = Pattern.compile("[\\w./:@%+=,-]+");
 
   private Advice() {}
 
@@ -59,7 +58,6 @@ final class Advice {
 
   /** Returns the path as one shell word that is valid in any working directory. */
   private static String quoted(Path path) {
-    String word = path.toAbsolutePath().toString();
-    return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    return ShellWord.of(path.toAbsolutePath().toString());
   }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.bootstrap;
 
+import io.oncefs.common.HostPort;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -7,7 +8,9 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Within;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +112,7 @@ public final class BootstrapCommand implements Callable<Integer> {
       return Quorum.local(count, LocalPorts.first(home, count, port, options::say));
     }
     if (!existing && count == null && port == null && name != null && !hosts.isEmpty()) {
-      return checked(MasterList.parse(String.join(",", hosts)));
+      return checked(MasterList.parse(String.join(",", hosts)), home);
     }
     throw new CommandFailure(
         ExitCode.USAGE,
@@ -117,10 +120,15 @@ public final class BootstrapCommand implements Callable<Integer> {
         EXAMPLE);
   }
 
-  private static List<String> checked(List<String> hosts) throws CommandFailure {
+  private static List<String> checked(List<String> hosts, DeploymentHome home)
+      throws CommandFailure {
     for (String each : hosts) {
       try {
         Within.check("the port of " + each, Quorum.port(each), 1, LocalPorts.FIRST_MAX);
+        // An existing quorum keeps the addresses that it was created with.
+        if (!Files.exists(home.configuration())) {
+          HostPort.parseAdvertised(each, MasterPorts.COUNT);
+        }
       } catch (IllegalArgumentException malformed) {
         throw new CommandFailure(
             ExitCode.USAGE, "master " + malformed.getMessage(), EXAMPLE, malformed);

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.daemon;
 
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.HostPort;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.master.ratis.MasterIdentity;
@@ -11,6 +12,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Quoted;
 import io.oncefs.ops.cluster.ChunkStores;
 import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
@@ -84,6 +86,7 @@ public final class FormatCommand {
       @Mixin OutputOptions options)
       throws IOException, CommandFailure {
     Quorum quorum = new Quorum(membership.id(), MasterList.parse(String.join(",", masters)));
+    quorum.masters().forEach(each -> HostPort.parseAdvertised(each, MasterPorts.COUNT));
     if (!quorum.masters().contains(self)) {
       throw new CommandFailure(
           ExitCode.USAGE, "--self " + self + " is not among --masters " + quorum.line());

@@ -42,7 +42,7 @@ public final class Registration {
               + " and now comes with "
               + command.generation()
               + ": its directory was restored from an older copy; format an empty one with"
-              + " `oncefs format chunkserver`");
+              + " `oncefs format chunkserver --cluster ID --dir DIR`");
     }
     if (isForgotten(command.store())) {
       return forgotten(command.store());
@@ -103,7 +103,7 @@ public final class Registration {
                 + " masters, and restore them once more with `oncefs metadata restore"
                 + " --beyond-chunk "
                 + command.highestChunk()
-                + "`"
+                + " --dir DIR`"
             : ": they were made again, or run on an older copy of their directories; start the"
                 + " masters this store belongs to, or format an empty directory with `oncefs format"
                 + " chunkserver`");
@@ -163,7 +163,7 @@ public final class Registration {
         "store "
             + store
             + " was forgotten with `oncefs server forget`: what it has does not count any more;"
-            + " format an empty directory with `oncefs format chunkserver`");
+            + " format an empty directory with `oncefs format chunkserver --cluster ID --dir DIR`");
   }
 
   private static Refused twice(ServerRow known, ServerRow row) {
@@ -178,6 +178,6 @@ public final class Registration {
             + " and now another start of it comes with that from "
             + row.address()
             + ": its directory was copied, or put back from an older copy; format an empty one with"
-            + " `oncefs format chunkserver`");
+            + " `oncefs format chunkserver --cluster ID --dir DIR`");
   }
 }

@@ -137,7 +137,7 @@ public final class ExploreCommand implements Callable<Integer> {
     }
     options.output().print(grid);
     if (outcome.violation() != null) {
-      options.say("state " + outcome.states() + ": " + outcome.violation());
+      ("state " + outcome.states() + ": " + outcome.violation()).lines().forEach(options::say);
       return ExitCode.FAILED.number();
     }
     options.say(outcome.complete() ? "every order was tried" : "not every order was tried");

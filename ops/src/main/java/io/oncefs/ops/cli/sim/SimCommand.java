@@ -125,7 +125,7 @@ public final class SimCommand implements Callable<Integer> {
         new Campaign(
             each -> SimulationPlan.ofSeed(each, workload, faults, operations),
             threads,
-            failed -> options.say(failed.report()),
+            failed -> failed.report().lines().forEach(options::say),
             this::progress);
     campaign.run(seed, seeds, twice, failures);
     print(campaign, (clock.nanos() - begun) / SECOND);

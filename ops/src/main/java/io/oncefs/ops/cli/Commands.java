@@ -5,22 +5,19 @@ import io.oncefs.ops.cli.admin.ClusterCommand;
 import io.oncefs.ops.cli.admin.RaftCommand;
 import io.oncefs.ops.cli.admin.ServerCommand;
 import io.oncefs.ops.cli.admin.WriterCommand;
-import io.oncefs.ops.cli.bench.BenchCommand;
 import io.oncefs.ops.cli.bootstrap.AddChunkserverCommand;
 import io.oncefs.ops.cli.bootstrap.BootstrapCommand;
 import io.oncefs.ops.cli.bootstrap.MetadataCommand;
 import io.oncefs.ops.cli.bootstrap.ReplaceMasterCommand;
 import io.oncefs.ops.cli.bootstrap.RollingRestartCommand;
 import io.oncefs.ops.cli.bootstrap.StopCommand;
-import io.oncefs.ops.cli.chaos.ChaosCommand;
-import io.oncefs.ops.cli.chaos.ChaosDetourCommand;
 import io.oncefs.ops.cli.chunk.ChunkCommand;
 import io.oncefs.ops.cli.chunk.FsckCommand;
+import io.oncefs.ops.cli.command.CommandProvider;
 import io.oncefs.ops.cli.config.ConfigCommand;
 import io.oncefs.ops.cli.daemon.ChunkserverCommand;
 import io.oncefs.ops.cli.daemon.FormatCommand;
 import io.oncefs.ops.cli.daemon.MasterCommand;
-import io.oncefs.ops.cli.explore.ExploreCommand;
 import io.oncefs.ops.cli.file.AppendCommand;
 import io.oncefs.ops.cli.file.CatCommand;
 import io.oncefs.ops.cli.file.ChecksumCommand;
@@ -38,17 +35,18 @@ import io.oncefs.ops.cli.file.TrashCommand;
 import io.oncefs.ops.cli.file.TruncateCommand;
 import io.oncefs.ops.cli.file.UndeleteCommand;
 import io.oncefs.ops.cli.file.UsageCommand;
-import io.oncefs.ops.cli.mutants.MutantsCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
-import io.oncefs.ops.cli.sim.SimCommand;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
 /** The commands there are, in the order in which the help lists them. */
 final class Commands {
-  static final List<Class<?>> ALL =
+  private static final List<Class<?>> BUILT_IN =
       List.of(
           ListCommand.class,
           StatCommand.class,
@@ -77,12 +75,6 @@ final class Commands {
           RollingRestartCommand.class,
           MetadataCommand.class,
           StopCommand.class,
-          BenchCommand.class,
-          SimCommand.class,
-          ChaosCommand.class,
-          ChaosDetourCommand.class,
-          ExploreCommand.class,
-          MutantsCommand.class,
           RaftCommand.class,
           ClusterCommand.class,
           ServerCommand.class,
@@ -106,12 +98,27 @@ final class Commands {
    * options of all takes picocli longer than most commands take for their work.
    */
   static List<Class<?>> in(String... arguments) {
-    for (Class<?> each : ALL) {
-      if (arguments.length > 0 && name(each).equals(arguments[0]) && !NEED_ALL.contains(each)) {
-        return List.of(each);
-      }
-    }
-    return ALL;
+    return named(BUILT_IN, arguments)
+        .orElseGet(
+            () -> {
+              List<Class<?>> all = all();
+              return named(all, arguments).orElse(all);
+            });
+  }
+
+  private static Optional<List<Class<?>>> named(List<Class<?>> commands, String... arguments) {
+    return commands.stream()
+        .filter(each -> arguments.length > 0 && name(each).equals(arguments[0]))
+        .filter(each -> !NEED_ALL.contains(each))
+        .findFirst()
+        .map(List::of);
+  }
+
+  /** The built-in commands, then those of every {@link CommandProvider} on the class path. */
+  static List<Class<?>> all() {
+    List<Class<?>> all = new ArrayList<>(BUILT_IN);
+    ServiceLoader.load(CommandProvider.class).forEach(each -> all.addAll(each.commands()));
+    return all;
   }
 
   private static String name(Class<?> command) {

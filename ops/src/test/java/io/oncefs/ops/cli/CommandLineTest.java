@@ -25,7 +25,7 @@ class CommandLineTest {
 
   @Test
   void everyCommandExplainsItself() {
-    assertHelpIsTakenBelow(Main.commandLine(Commands.ALL));
+    assertHelpIsTakenBelow(Main.commandLine(Commands.all()));
   }
 
   private static void assertHelpIsTakenBelow(CommandLine group) {

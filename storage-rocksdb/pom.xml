@@ -60,7 +60,7 @@
         <configuration>
           <excludes combine.children="append">
             <!-- Direct writes are an option of this JDK's, not of every one; it makes do without. -->
-            <exclude>io/oncefs/storage/rocksdb/DirectFile.class</exclude>
+            <exclude>io/oncefs/storage/rocksdb/disk/DirectFile.class</exclude>
           </excludes>
         </configuration>
       </plugin>

@@ -1,8 +1,8 @@
 <!-- Daemons in the foreground: one line an event on standard output, which the supervisor keeps. -->
 <configuration>
-  <conversionRule conversionWord="printable" class="io.oncefs.ops.cluster.PrintableConverter"/>
+  <conversionRule conversionWord="printable" class="io.oncefs.ops.daemon.PrintableConverter"/>
   <!-- A peer that is down is news for a while, not several times a second. -->
-  <turboFilter class="io.oncefs.ops.cluster.RepeatedWarnings"/>
+  <turboFilter class="io.oncefs.ops.daemon.RepeatedWarnings"/>
   <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
       <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSX, UTC} %-5level [%thread] %logger{20} - %printable(%msg%n%ex){}%nopex</pattern>

@@ -1,8 +1,8 @@
 <!-- A whole cluster in one process: everything goes to a bounded set of files, the screen stays readable. -->
 <configuration>
-  <conversionRule conversionWord="printable" class="io.oncefs.ops.cluster.PrintableConverter"/>
+  <conversionRule conversionWord="printable" class="io.oncefs.ops.daemon.PrintableConverter"/>
   <!-- A peer that is down is news for a while, not several times a second. -->
-  <turboFilter class="io.oncefs.ops.cluster.RepeatedWarnings"/>
+  <turboFilter class="io.oncefs.ops.daemon.RepeatedWarnings"/>
   <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${oncefs.log.file}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.FixedWindowRollingPolicy">

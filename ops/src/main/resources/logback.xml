@@ -1,6 +1,6 @@
 <!-- Commands: quiet unless something is wrong. Daemons load logback-daemon.xml instead. -->
 <configuration>
-  <conversionRule conversionWord="printable" class="io.oncefs.ops.cluster.PrintableConverter"/>
+  <conversionRule conversionWord="printable" class="io.oncefs.ops.daemon.PrintableConverter"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

@@ -1,12 +1,12 @@
 package io.oncefs.chunk;
 
 import com.typesafe.config.Config;
-import io.oncefs.chunk.core.CoreSettings;
-import io.oncefs.chunk.core.TableLimits;
+import io.oncefs.chunk.core.context.CoreSettings;
+import io.oncefs.chunk.core.context.WriterTableLimits;
 import io.oncefs.chunk.engine.EngineSettings;
+import io.oncefs.chunk.maintenance.CopySettings;
+import io.oncefs.chunk.maintenance.ScrubSettings;
 import io.oncefs.chunk.store.StoreSettings;
-import io.oncefs.chunk.sync.CopySettings;
-import io.oncefs.chunk.sync.ScrubSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.config.MasterList;
@@ -55,7 +55,7 @@ public record ChunkConfig(
             CoreSettings.DEFAULT
                 .withPipelineDepth(config.getInt("pipeline"))
                 .withTables(
-                    TableLimits.DEFAULT.withBytesMax(config.getBytes("writer-table-bytes"))),
+                    WriterTableLimits.DEFAULT.withBytesMax(config.getBytes("writer-table-bytes"))),
             new CopySettings(config.getInt("copies"), config.getBytes("copy-bytes-per-second")),
             new ScrubSettings(
                 config.getBytes("scrub-bytes-per-second"),

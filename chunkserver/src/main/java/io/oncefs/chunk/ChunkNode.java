@@ -1,28 +1,28 @@
 package io.oncefs.chunk;
 
-import io.oncefs.chunk.core.CoreMeter;
-import io.oncefs.chunk.core.CoreSettings;
-import io.oncefs.chunk.core.Standing;
-import io.oncefs.chunk.core.TableBudget;
+import io.oncefs.chunk.core.context.CoreMeter;
+import io.oncefs.chunk.core.context.CoreSettings;
+import io.oncefs.chunk.core.context.ServerContext;
+import io.oncefs.chunk.core.context.WriterTableBudget;
 import io.oncefs.chunk.engine.Committer;
+import io.oncefs.chunk.engine.EffectSink;
 import io.oncefs.chunk.engine.Engine;
 import io.oncefs.chunk.engine.EngineMeter;
-import io.oncefs.chunk.engine.Outside;
-import io.oncefs.chunk.engine.TableMemory;
+import io.oncefs.chunk.engine.SharedWriterTableBudget;
+import io.oncefs.chunk.maintenance.ChunkIdBound;
+import io.oncefs.chunk.maintenance.ClusterCheck;
+import io.oncefs.chunk.maintenance.DamageReporter;
+import io.oncefs.chunk.maintenance.HeartbeatSender;
+import io.oncefs.chunk.maintenance.LeaderClient;
+import io.oncefs.chunk.maintenance.Lease;
+import io.oncefs.chunk.maintenance.MembershipListener;
+import io.oncefs.chunk.maintenance.Registration;
+import io.oncefs.chunk.maintenance.ReplicaCommandExecutor;
+import io.oncefs.chunk.maintenance.ReplicaCopier;
+import io.oncefs.chunk.maintenance.Scrubber;
+import io.oncefs.chunk.maintenance.SealApplier;
+import io.oncefs.chunk.maintenance.SpaceReclaimer;
 import io.oncefs.chunk.store.ChunkStore;
-import io.oncefs.chunk.sync.ClusterCheck;
-import io.oncefs.chunk.sync.Copier;
-import io.oncefs.chunk.sync.DamageReports;
-import io.oncefs.chunk.sync.Heartbeats;
-import io.oncefs.chunk.sync.KnownIds;
-import io.oncefs.chunk.sync.LeaderLink;
-import io.oncefs.chunk.sync.Lease;
-import io.oncefs.chunk.sync.Membership;
-import io.oncefs.chunk.sync.OrderDesk;
-import io.oncefs.chunk.sync.Reclaiming;
-import io.oncefs.chunk.sync.Registration;
-import io.oncefs.chunk.sync.Scrub;
-import io.oncefs.chunk.sync.Sealing;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
@@ -73,19 +73,19 @@ public final class ChunkNode implements ChunkService {
   private final ChunkStore store;
   private final ChunkCalls calls;
   private final NodeSettings settings;
-  private final TableMemory tables;
+  private final SharedWriterTableBudget tables;
   private final Engine engine;
   private final EventLoop control;
-  private final LeaderLink leader;
-  private final KnownIds ids;
+  private final LeaderClient leader;
+  private final ChunkIdBound ids;
   private final Lease lease;
-  private final Heartbeats heartbeats;
+  private final HeartbeatSender heartbeats;
   private final Registration registration;
   private final ClusterCheck clusterCheck;
-  private final Reclaiming reclaiming;
-  private final OrderDesk orders;
-  private final DamageReports damage;
-  private final Scrub scrub;
+  private final SpaceReclaimer reclaiming;
+  private final ReplicaCommandExecutor orders;
+  private final DamageReporter damage;
+  private final Scrubber scrub;
   private final Members members = new Members();
   private final Consumer<String> onRejected;
   private volatile boolean registered;
@@ -112,15 +112,15 @@ public final class ChunkNode implements ChunkService {
     this.onRejected = onRejected;
     this.control = host.newLoop("control");
     this.lease = new Lease(host.clock());
-    this.leader = new LeaderLink(control, masters, settings.masters());
-    this.ids = new KnownIds(leader);
+    this.leader = new LeaderClient(control, masters, settings.masters());
+    this.ids = new ChunkIdBound(leader);
     this.registration = new Registration(control, leader, store, members);
     this.clusterCheck = new ClusterCheck(control, masters, store.cluster(), members);
-    this.tables = new TableMemory(settings.core().tables());
-    Standing here = new Here(meter, tables);
+    this.tables = new SharedWriterTableBudget(settings.core().tables());
+    ServerContext here = new Here(meter, tables);
     this.engine = new Engine(host, store, committers, here, new Others(), meter, settings.engine());
     this.heartbeats =
-        new Heartbeats(
+        new HeartbeatSender(
             control,
             host,
             masters,
@@ -129,13 +129,16 @@ public final class ChunkNode implements ChunkService {
             lease,
             members,
             registration,
-            new Sealing(control, engine),
+            new SealApplier(control, engine),
             settings.heartbeatNanos());
-    this.reclaiming = new Reclaiming(host, store);
-    Copier copier = new Copier(control, host, calls, store, engine, settings.copies());
-    this.damage = new DamageReports(control, leader, store.store(), engine::request);
-    this.scrub = new Scrub(host, store, settings.scrub(), damage::damaged);
-    this.orders = new OrderDesk(control, leader, store, engine::drop, copier, reclaiming::dropped);
+    this.reclaiming = new SpaceReclaimer(host, store);
+    ReplicaCopier copier =
+        new ReplicaCopier(control, host, calls, store, engine, settings.copies());
+    this.damage = new DamageReporter(control, leader, store.store(), engine::request);
+    this.scrub = new Scrubber(host, store, settings.scrub(), damage::damaged);
+    this.orders =
+        new ReplicaCommandExecutor(
+            control, leader, store, engine::drop, copier, reclaiming::dropped);
   }
 
   /**
@@ -220,7 +223,7 @@ public final class ChunkNode implements ChunkService {
   }
 
   /** What the writer tables of all chunks it leads take in memory. */
-  public TableMemory tables() {
+  public SharedWriterTableBudget tables() {
     return tables;
   }
 
@@ -239,13 +242,13 @@ public final class ChunkNode implements ChunkService {
   }
 
   /** What the cores know about this server. */
-  private final class Here implements Standing {
+  private final class Here implements ServerContext {
     private final CoreMeter meter;
     private final StoreId storeId = store.store();
     private final Generation generation = store.generation();
-    private final TableBudget tables;
+    private final WriterTableBudget tables;
 
-    Here(CoreMeter meter, TableBudget tables) {
+    Here(CoreMeter meter, WriterTableBudget tables) {
       this.meter = meter;
       this.tables = tables;
     }
@@ -281,13 +284,13 @@ public final class ChunkNode implements ChunkService {
     }
 
     @Override
-    public TableBudget tables() {
+    public WriterTableBudget tables() {
       return tables;
     }
   }
 
   /** Where the shards' messages go. */
-  private final class Others implements Outside {
+  private final class Others implements EffectSink {
     @Override
     public void send(
         Destination to,
@@ -328,7 +331,7 @@ public final class ChunkNode implements ChunkService {
   }
 
   /** What is done about what the masters say. */
-  private final class Members implements Membership {
+  private final class Members implements MembershipListener {
     @Override
     public void registered() {
       if (!registered && rejection == null) {

@@ -1,9 +1,9 @@
 package io.oncefs.chunk;
 
-import io.oncefs.chunk.core.CoreSettings;
+import io.oncefs.chunk.core.context.CoreSettings;
 import io.oncefs.chunk.engine.EngineSettings;
-import io.oncefs.chunk.sync.CopySettings;
-import io.oncefs.chunk.sync.ScrubSettings;
+import io.oncefs.chunk.maintenance.CopySettings;
+import io.oncefs.chunk.maintenance.ScrubSettings;
 import io.oncefs.common.Checks;
 import java.util.List;
 

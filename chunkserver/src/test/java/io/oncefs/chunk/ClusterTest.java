@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.chunk.maintenance.ChunkIdBound;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.StoredReplica.Phase;
-import io.oncefs.chunk.sync.KnownIds;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Slice;
@@ -225,7 +225,7 @@ class ClusterTest {
   void nothingIsKeptOfAChunkThatNoMasterCanHaveOpened() throws StoreException {
     cluster(1, BIG);
     TestCluster.Server server = cluster.servers.get(0);
-    for (long id : new long[] {KnownIds.AHEAD_MAX + 1_000, Long.MAX_VALUE}) {
+    for (long id : new long[] {ChunkIdBound.AHEAD_MAX + 1_000, Long.MAX_VALUE}) {
       ChunkId madeUp = new ChunkId(id);
       Refused refused = assertInstanceOf(Refused.class, cluster.ask(server, new Fence(madeUp)));
       assertEquals(Code.UNAVAILABLE, refused.code());
@@ -236,7 +236,7 @@ class ClusterTest {
   @Test
   void aServerThatHasHeardOfNoChunkForLongAsksWhetherThereIsOne() {
     cluster(3, BIG);
-    cluster.master.lastChunk = 10 * KnownIds.AHEAD_MAX;
+    cluster.master.lastChunk = 10 * ChunkIdBound.AHEAD_MAX;
     TestWriter writer = writes(1, 10);
     cluster.until("10 appends", writer::isDone);
   }

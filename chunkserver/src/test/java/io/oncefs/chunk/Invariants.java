@@ -3,7 +3,7 @@ package io.oncefs.chunk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.WriterFold;
+import io.oncefs.chunk.core.writers.WriterState;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.StoredReplica.Phase;
@@ -161,7 +161,7 @@ final class Invariants {
         ageless(before),
         ageless(first.writers()),
         where() + id + " inherits the fold of what came before");
-    WriterFold fold = WriterFold.of(first.writers());
+    WriterState fold = WriterState.of(first.writers());
     store.records(
         id,
         1,

@@ -2,9 +2,10 @@ package io.oncefs.client;
 
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.AppendSession;
+import io.oncefs.client.flow.ByteBudget;
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.OperationFailed;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
@@ -63,7 +64,7 @@ public final class Appender implements AutoCloseable {
   private final FileId file;
   private final long recordBytesMax;
   private final AppendSession session;
-  private final Callbacks callbacks;
+  private final CallbackDispatcher callbacks;
   private final ByteBudget budget;
   private final Duration maxBlock;
 
@@ -78,7 +79,7 @@ public final class Appender implements AutoCloseable {
       FileId file,
       long chunkBytes,
       AppendSession session,
-      Callbacks callbacks,
+      CallbackDispatcher callbacks,
       ByteBudget clients,
       AppenderSettings settings) {
     this.cluster = cluster;
@@ -198,15 +199,15 @@ public final class Appender implements AutoCloseable {
    *     throws it again
    */
   public void flush() throws OnceFsException {
-    Exceptions.await(session.flush());
+    ExceptionMapper.await(session.flush());
     if (givesFutures) {
       CompletableFuture<Void> told = callbacks.told();
       cluster.failAtEnd(told);
-      Exceptions.await(told);
+      ExceptionMapper.await(told);
     }
     Failure first = firstFailure.get();
     if (first != null) {
-      throw Exceptions.of(first);
+      throw ExceptionMapper.of(first);
     }
   }
 
@@ -223,7 +224,7 @@ public final class Appender implements AutoCloseable {
    * @throws NotFound if the file was deleted; the sequence can be resolved after an undelete
    */
   public Resolution resolve(long sequence) throws OnceFsException {
-    Optional<Appended> found = Exceptions.await(session.resolve(checked(sequence)));
+    Optional<Appended> found = ExceptionMapper.await(session.resolve(checked(sequence)));
     return found.isPresent()
         ? new Resolution.Committed(found.get().offset(), found.get().length())
         : new Resolution.Never();
@@ -278,7 +279,7 @@ public final class Appender implements AutoCloseable {
         session
             .append(sequence, take(bytes), ifLength)
             .whenComplete((appended, failed) -> budget.give(bytes.length()));
-    return resultOf(Exceptions.await(sent));
+    return resultOf(ExceptionMapper.await(sent));
   }
 
   /** The same, and room for a future. */

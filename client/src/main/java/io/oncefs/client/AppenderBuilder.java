@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * not thread-safe.
  */
 public final class AppenderBuilder {
-  private final Appenders appenders;
+  private final AppenderFactory appenders;
   private final String path;
   private AppenderSettings settings;
   private @Nullable String writer;
 
-  AppenderBuilder(Appenders appenders, String path, AppenderSettings settings) {
+  AppenderBuilder(AppenderFactory appenders, String path, AppenderSettings settings) {
     this.appenders = appenders;
     this.path = path;
     this.settings = settings;

@@ -1,6 +1,7 @@
 package io.oncefs.client;
 
-import io.oncefs.client.core.WriterTerms;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.flow.ByteBudget;
 import io.oncefs.common.Checks;
 import java.time.Duration;
 import java.util.Objects;
@@ -11,7 +12,7 @@ import java.util.Objects;
  * @param maxUnacked bytes that may be unacknowledged before {@code append*} blocks
  * @param maxBlock how long it blocks before it throws {@link Unavailable}; 0 for not at all
  */
-record AppenderSettings(WriterTerms terms, long maxUnacked, Duration maxBlock) {
+record AppenderSettings(WriterSettings terms, long maxUnacked, Duration maxBlock) {
   AppenderSettings {
     Checks.argument(maxUnacked >= 1, "maxUnacked must be at least 1, got %s", maxUnacked);
     Checks.argument(

@@ -2,8 +2,9 @@ package io.oncefs.client;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.oncefs.client.core.WriterTerms;
-import io.oncefs.client.session.SessionSettings;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.flow.ByteBudget;
+import io.oncefs.client.session.common.SessionSettings;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Validated;
@@ -51,8 +52,8 @@ record ClientConfig(
     }
     Config client = checked.config().getConfig("oncefs.client");
     Config append = client.getConfig("append");
-    WriterTerms terms =
-        new WriterTerms(
+    WriterSettings terms =
+        new WriterSettings(
             append.getDuration("delivery-timeout").toNanos(),
             append.getDuration("silence").toNanos(),
             append.getInt("requests-in-flight"));

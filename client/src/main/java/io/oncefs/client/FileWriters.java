@@ -35,7 +35,7 @@ public final class FileWriters {
     List<WriterInfo> all = new ArrayList<>();
     WriterId from = null;
     do {
-      WriterPage page = Exceptions.await(session.writers(file, from, Limits.PAGE_MAX));
+      WriterPage page = ExceptionMapper.await(session.writers(file, from, Limits.PAGE_MAX));
       page.rows().forEach(row -> all.add(info(row)));
       from = page.next();
     } while (from != null);
@@ -58,7 +58,7 @@ public final class FileWriters {
    */
   public WriterInfo fence(String name) throws OnceFsException {
     WriterRow row = known(name);
-    return info(Exceptions.await(session.fenceWriter(file, row.writer(), row.epoch())));
+    return info(ExceptionMapper.await(session.fenceWriter(file, row.writer(), row.epoch())));
   }
 
   /**
@@ -68,7 +68,7 @@ public final class FileWriters {
    * @throws NotFound if the file has no writer with this name
    */
   public void remove(String name) throws OnceFsException {
-    Exceptions.await(session.removeWriter(file, known(name).writer()));
+    ExceptionMapper.await(session.removeWriter(file, known(name).writer()));
   }
 
   private WriterRow known(String name) throws OnceFsException {
@@ -81,7 +81,7 @@ public final class FileWriters {
 
   private @Nullable WriterRow row(String name) throws OnceFsException {
     WriterId writer = WriterId.named(Objects.requireNonNull(name, "name"));
-    List<WriterRow> page = Exceptions.await(session.writers(file, writer, 1)).rows();
+    List<WriterRow> page = ExceptionMapper.await(session.writers(file, writer, 1)).rows();
     return !page.isEmpty() && page.get(0).writer().equals(writer) ? page.get(0) : null;
   }
 

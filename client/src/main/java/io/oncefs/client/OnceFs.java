@@ -48,12 +48,12 @@ public final class OnceFs implements AutoCloseable {
   private static final long CLOSE_MILLIS_MAX = 2_000;
 
   private final ClusterSession session;
-  private final Namespace namespace;
-  private final Listing listing;
-  private final Trash trash;
-  private final Readers readers;
-  private final Appenders appenders;
-  private final SharedAppenders shared;
+  private final NamespaceClient namespace;
+  private final DirectoryLister listing;
+  private final TrashClient trash;
+  private final ReaderFactory readers;
+  private final AppenderFactory appenders;
+  private final SharedAppenderCache shared;
   private final List<AutoCloseable> parts;
 
   /**
@@ -62,16 +62,16 @@ public final class OnceFs implements AutoCloseable {
   OnceFs(
       Host host,
       ClusterSession session,
-      ShortWaits waits,
+      SpinWait waits,
       ClientConfig config,
       List<AutoCloseable> parts) {
     this.session = session;
-    this.namespace = new Namespace(session, waits);
-    this.listing = new Listing(session);
-    this.trash = new Trash(session);
-    this.readers = new Readers(session, namespace, waits, config.readAhead());
-    this.appenders = new Appenders(session, namespace, config.appender(), host.faults());
-    this.shared = new SharedAppenders(appenders, namespace, host.clock(), config.rebind());
+    this.namespace = new NamespaceClient(session, waits);
+    this.listing = new DirectoryLister(session);
+    this.trash = new TrashClient(session);
+    this.readers = new ReaderFactory(session, namespace, waits, config.readAhead());
+    this.appenders = new AppenderFactory(session, namespace, config.appender(), host.faults());
+    this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
     this.parts = parts;
   }
 
@@ -284,7 +284,7 @@ public final class OnceFs implements AutoCloseable {
    */
   public FileInfo undelete(String path, String to) throws OnceFsException {
     FileStatus status = shared.forgetAfter(() -> namespace.undelete(path, to), to);
-    return Listing.info(status, status.sealedLength(), !status.openTail());
+    return DirectoryLister.info(status, status.sealedLength(), !status.openTail());
   }
 
   /** Returns all entries of the trash, sorted by path. */

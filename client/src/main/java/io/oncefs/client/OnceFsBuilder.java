@@ -1,12 +1,12 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.SessionEvents;
+import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.runtime.real.RealHost;
-import io.oncefs.wire.GrpcChunkCalls;
-import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcChunkCalls;
+import io.oncefs.wire.client.GrpcMasterCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -77,17 +77,17 @@ public final class OnceFsBuilder {
    * cluster is reported by the first operation.
    */
   public OnceFs connect() {
-    BrokenClient broken = new BrokenClient();
+    ClientFaultHandler broken = new ClientFaultHandler();
     RealHost host = RealHost.suspendProof(broken);
     Network network = Network.open(host);
     GrpcChunkCalls chunkCalls = new GrpcChunkCalls(network);
     GrpcMasterCalls masterCalls = new GrpcMasterCalls(network);
-    SessionEvents heard = new EventsOfSession(events);
+    SessionEvents heard = new SessionEventAdapter(events);
     ClusterSession session =
         new ClusterSession(host, chunkCalls, masterCalls, masters, config.session(), heard);
     broken.closes(session);
-    ShortWaits waits =
-        config.polls() ? new ShortWaits.Awake(host.clock(), network::alert) : ShortWaits.ASLEEP;
+    SpinWait waits =
+        config.polls() ? new SpinWait.Awake(host.clock(), network::alert) : SpinWait.ASLEEP;
     return new OnceFs(host, session, waits, config, List.of(chunkCalls, masterCalls, network));
   }
 }

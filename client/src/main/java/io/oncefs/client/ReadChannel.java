@@ -1,7 +1,7 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.FileReading;
+import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.Slice;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,14 +18,14 @@ public final class ReadChannel implements SeekableByteChannel {
   private static final int READ_BYTES_MAX = 8 << 20;
 
   private final ClusterSession session;
-  private final FileReading file;
-  private final ShortWaits waits;
+  private final FileReadSession file;
+  private final SpinWait waits;
   private final long readAheadBytes;
   private long position;
 
   /**
    * So much was once committed, and is read without asking how long the file is; whether a restore
-   * of the masters undid that is for {@link FileReading} to notice.
+   * of the masters undid that is for {@link FileReadSession} to notice.
    */
   private long knownLength;
 
@@ -34,7 +34,7 @@ public final class ReadChannel implements SeekableByteChannel {
   /**
    * @param readAheadBytes for who follows the file
    */
-  ReadChannel(ClusterSession session, FileReading file, ShortWaits waits, long readAheadBytes) {
+  ReadChannel(ClusterSession session, FileReadSession file, SpinWait waits, long readAheadBytes) {
     this.session = session;
     this.file = file;
     this.waits = waits;
@@ -59,7 +59,7 @@ public final class ReadChannel implements SeekableByteChannel {
       return 0;
     }
     if (position > knownLength - wanted) {
-      knownLength = Exceptions.await(file.length());
+      knownLength = ExceptionMapper.await(file.length());
     }
     if (position >= knownLength) {
       return -1;
@@ -76,7 +76,7 @@ public final class ReadChannel implements SeekableByteChannel {
   @Override
   public synchronized long size() throws ClosedChannelException, OnceFsException {
     checkOpen();
-    knownLength = Exceptions.await(file.length());
+    knownLength = ExceptionMapper.await(file.length());
     return knownLength;
   }
 
@@ -89,13 +89,13 @@ public final class ReadChannel implements SeekableByteChannel {
    */
   public synchronized InputStream tail(long from) throws OnceFsException {
     if (from > knownLength) {
-      knownLength = Exceptions.await(file.length());
+      knownLength = ExceptionMapper.await(file.length());
     }
     if (from < 0 || from > knownLength) {
       throw new InvalidArgument(
           "cannot follow the file from offset " + from + ": its length is " + knownLength);
     }
-    return new TailStream(Exceptions.await(session.follow(file.file(), from, readAheadBytes)));
+    return new TailStream(ExceptionMapper.await(session.follow(file.file(), from, readAheadBytes)));
   }
 
   /** Returns the offset of the next byte to be read. */

@@ -1,7 +1,7 @@
 package io.oncefs.client;
 
-import io.oncefs.client.session.FileReading;
-import io.oncefs.client.session.ReadAhead;
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.session.read.ReadAhead;
 import io.oncefs.common.Slice;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A file from front to back, up to a length it had; asks ahead. */
 final class ReadStream extends SliceStream {
-  private final FileReading file;
+  private final FileReadSession file;
   private final long end;
   private final long readAheadBytes;
 
   /** None once this is closed. */
   private final AtomicReference<@Nullable ReadAhead> coming;
 
-  ReadStream(FileReading file, long end, long readAheadBytes) {
+  ReadStream(FileReadSession file, long end, long readAheadBytes) {
     this(
         file,
         end,
@@ -25,7 +25,7 @@ final class ReadStream extends SliceStream {
   }
 
   private ReadStream(
-      FileReading file,
+      FileReadSession file,
       long end,
       long readAheadBytes,
       AtomicReference<@Nullable ReadAhead> coming) {
@@ -46,7 +46,7 @@ final class ReadStream extends SliceStream {
       throw closed();
     }
     try {
-      return Exceptions.await(ahead.next());
+      return ExceptionMapper.await(ahead.next());
     } catch (OnceFsException failed) {
       // Whoever reads again gets what failed, not what is behind it.
       restart();

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The appender that the calls for one path share, as long as the path leads to the same file. */
 final class SharedAppender {
-  private final Appenders appenders;
-  private final Namespace namespace;
+  private final AppenderFactory appenders;
+  private final NamespaceClient namespace;
   private final String path;
   private final Map<Appender, Integer> users = new HashMap<>();
   private @Nullable Appender current;
@@ -25,7 +25,7 @@ final class SharedAppender {
   /** A question where the path leads, since then, for an appender that was bound. */
   private record Look(Appender bound, long sinceNanos, CompletableFuture<Optional<FileId>> found) {}
 
-  SharedAppender(Appenders appenders, Namespace namespace, String path) {
+  SharedAppender(AppenderFactory appenders, NamespaceClient namespace, String path) {
     this.appenders = appenders;
     this.namespace = namespace;
     this.path = path;
@@ -42,7 +42,7 @@ final class SharedAppender {
   @Nullable Appender take(long nowNanos, long rebindNanos) throws OnceFsException {
     Look first = lookFirst(nowNanos, rebindNanos);
     if (first != null) {
-      Exceptions.await(first.found());
+      ExceptionMapper.await(first.found());
     }
     return take(nowNanos);
   }

@@ -1,6 +1,6 @@
 package io.oncefs.client;
 
-import io.oncefs.client.session.FileFollowing;
+import io.oncefs.client.session.read.TailSession;
 import io.oncefs.common.Slice;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A file that is followed. */
 final class TailStream extends SliceStream {
-  private final FileFollowing file;
+  private final TailSession file;
   private @Nullable CompletableFuture<List<Slice>> coming;
 
-  TailStream(FileFollowing file) {
+  TailStream(TailSession file) {
     super(file::end);
     this.file = file;
   }
@@ -22,7 +22,7 @@ final class TailStream extends SliceStream {
     coming = next;
     List<Slice> runs;
     try {
-      runs = Exceptions.await(next);
+      runs = ExceptionMapper.await(next);
     } catch (Interrupted again) {
       // Whoever reads again gets what was waited for.
       throw again;

@@ -161,7 +161,7 @@ public sealed interface MasterReply {
       implements MasterReply {}
 
   /** To Witnessed: the reply is linearizable only if the claim is borne out. */
-  record Claimed(MasterReply reply, Claim claim) implements MasterReply {}
+  record Claimed(MasterReply reply, LeaderClaim claim) implements MasterReply {}
 
   /**
    * Ask the leader instead.

@@ -264,7 +264,7 @@ public sealed interface MasterRequest {
    * @param forMillis how long a maintenance lasts; 0 for the other duties
    */
   @SentBy(ADMIN)
-  record AssignDuty(StoreId store, ServerDuty duty, long forMillis) implements MasterRequest {}
+  record AssignDuty(StoreId store, AdminState duty, long forMillis) implements MasterRequest {}
 
   /** Whether replicas are moved to other racks and emptier servers; answered when it is logged. */
   @SentBy(ADMIN)

@@ -24,6 +24,6 @@ public record ServerInfo(
     long capacityBytes,
     long freeBytes,
     long chunks,
-    ServerDuty duty,
+    AdminState duty,
     long dutyLeftMillis,
     long depending) {}

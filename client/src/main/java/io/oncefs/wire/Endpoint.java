@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A new channel knows nothing of earlier failures, so a call learns at once what is the case now;
  * gRPC's own reconnection would keep answering with the last failure while it backs off.
  */
-final class Endpoint {
+public final class Endpoint {
   private static final int CONNECT_MILLIS_MAX = 5_000;
 
   /** Servers of every release permit a ping each 2 s, with or without calls. */
@@ -25,7 +25,7 @@ final class Endpoint {
 
   private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
   private static final int METADATA_BYTES_MAX = 8 << 10;
-  static final int FLOW_WINDOW_BYTES = 4 << 20;
+  public static final int FLOW_WINDOW_BYTES = 4 << 20;
 
   private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long BACKOFF_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
@@ -43,7 +43,7 @@ final class Endpoint {
   private String lastFailure = "";
   private boolean closed;
 
-  Endpoint(Network network, String address, int answerBytesMax) {
+  public Endpoint(Network network, String address, int answerBytesMax) {
     this.network = network;
     this.address = address;
     this.answerBytesMax = answerBytesMax;
@@ -54,7 +54,7 @@ final class Endpoint {
    *
    * @throws Unreachable if the last attempt to connect failed too short a while ago
    */
-  synchronized ManagedChannel channel() throws Unreachable {
+  public synchronized ManagedChannel channel() throws Unreachable {
     if (closed) {
       throw new Unreachable("this client is closed");
     }
@@ -74,7 +74,7 @@ final class Endpoint {
    * A call that lives on its own. gRPC would end it with the request that is being answered on this
    * thread, if there is one.
    */
-  static <Q, A> ClientCall<Q, A> newCall(
+  public static <Q, A> ClientCall<Q, A> newCall(
       ManagedChannel channel, MethodDescriptor<Q, A> method, CallOptions options) {
     Context asked = Context.ROOT.attach();
     try {
@@ -89,7 +89,7 @@ final class Endpoint {
    *
    * @param connected whether there had been a connection at all
    */
-  synchronized void broke(
+  public synchronized void broke(
       ManagedChannel broken, boolean connected, @Nullable Throwable cause, String detail) {
     if (channel == broken) {
       channel = null;
@@ -108,7 +108,7 @@ final class Endpoint {
   }
 
   /** Breaks the connection; there will be no other one. */
-  synchronized void close() {
+  public synchronized void close() {
     closed = true;
     ManagedChannel current = channel;
     if (current != null) {
@@ -117,7 +117,7 @@ final class Endpoint {
   }
 
   /** Whether nothing would be lost if this were forgotten. */
-  synchronized boolean isIdle() {
+  public synchronized boolean isIdle() {
     long waited = network.host().clock().nanos() - failedAtNanos;
     return channel == null && waited > Math.max(BACKOFF_NANOS_MAX, backoffNanos);
   }
@@ -137,7 +137,7 @@ final class Endpoint {
           .disableServiceConfigLookUp()
           .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
           .withOption(ChannelOption.TCP_NODELAY, true)
-          .withOption(ChannelOption.ALLOCATOR, Buffers.POOL)
+          .withOption(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
           .flowControlWindow(FLOW_WINDOW_BYTES)
           .maxInboundMessageSize(answerBytesMax)
           .maxInboundMetadataSize(METADATA_BYTES_MAX)

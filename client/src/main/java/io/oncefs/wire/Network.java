@@ -49,7 +49,7 @@ public final class Network implements AutoCloseable {
   private final EventLoopGroup threads;
   private final ExecutorService lookups;
   private final EventLoop loop;
-  private final Deadlines deadlines;
+  private final DeadlineTracker deadlines;
 
   private volatile long alertUntilNanos;
 
@@ -63,7 +63,7 @@ public final class Network implements AutoCloseable {
             THREADS, new DefaultThreadFactory("oncefs-net", true), this::newHandler);
     this.lookups = DaemonPool.of("oncefs-lookup", LOOKUP_THREADS_MAX);
     this.loop = host.newLoop("oncefs-net-deadlines");
-    this.deadlines = new Deadlines(host.clock(), loop);
+    this.deadlines = new DeadlineTracker(host.clock(), loop);
   }
 
   /** Starts the threads. */
@@ -76,7 +76,7 @@ public final class Network implements AutoCloseable {
     return new Network(host, true);
   }
 
-  boolean isServer() {
+  public boolean isServer() {
     return server;
   }
 
@@ -84,7 +84,8 @@ public final class Network implements AutoCloseable {
     SingleThreadEventExecutor executor = (SingleThreadEventExecutor) thread;
     SelectStrategyFactory vigil =
         () ->
-            new Vigil(new Polling(host.clock()), this::isAlert, () -> executor.pendingTasks() > 0);
+            new BusyPoll(
+                new Polling(host.clock()), this::isAlert, () -> executor.pendingTasks() > 0);
     IoHandlerFactory handlers =
         Epoll.isAvailable()
             ? EpollIoHandler.newFactory(0, vigil)
@@ -104,25 +105,25 @@ public final class Network implements AutoCloseable {
     return alertUntilNanos - host.clock().nanos() > 0;
   }
 
-  Host host() {
+  public Host host() {
     return host;
   }
 
   /** Where failures are told: never inside the call that fails. */
-  EventLoop loop() {
+  public EventLoop loop() {
     return loop;
   }
 
-  Deadlines deadlines() {
+  public DeadlineTracker deadlines() {
     return deadlines;
   }
 
-  EventLoopGroup threads() {
+  public EventLoopGroup threads() {
     return threads;
   }
 
   /** The one of its threads this is; any of them if it is none. */
-  Executor thread() {
+  public Executor thread() {
     EventExecutor current = current();
     return current == null ? threads.next() : current;
   }
@@ -137,34 +138,34 @@ public final class Network implements AutoCloseable {
   }
 
   /** On one of its threads once that has nothing left of what it has read, else at once. */
-  void afterReading(Runnable task) {
+  public void afterReading(Runnable task) {
     EventExecutor current = current();
     if (current == null) {
       task.run();
     } else {
-      current.execute(() -> Outcomes.tell(host.faults(), task));
+      current.execute(() -> ListenerRunner.tell(host.faults(), task));
     }
   }
 
   /** Soon, on one of its threads; false if they have ended. */
-  boolean run(Runnable task) {
+  public boolean run(Runnable task) {
     try {
-      thread().execute(() -> Outcomes.tell(host.faults(), task));
+      thread().execute(() -> ListenerRunner.tell(host.faults(), task));
       return true;
     } catch (RejectedExecutionException closed) {
       return false;
     }
   }
 
-  ExecutorService lookups() {
+  public ExecutorService lookups() {
     return lookups;
   }
 
-  Class<? extends Channel> socketType() {
+  public Class<? extends Channel> socketType() {
     return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
-  Class<? extends ServerChannel> serverSocketType() {
+  public Class<? extends ServerChannel> serverSocketType() {
     return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 

@@ -1,6 +1,5 @@
 /**
- * The schema processes speak over the network, its conversion from and to the values of protocol,
- * and the gRPC transport behind the seams of protocol. The only importer of gRPC and Protobuf here.
+ * What both ends of a connection share: network threads, deadlines, framing and message batching.
  */
 @NullMarked
 package io.oncefs.wire;

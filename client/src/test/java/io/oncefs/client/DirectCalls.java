@@ -1,7 +1,7 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.SessionEvents;
+import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
@@ -52,7 +52,7 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
   /** A client of this cluster. */
   OnceFs connect(Duration requestTimeout, SessionEvents events) {
     ClientConfig config = ClientConfig.load().withRequestTimeout(requestTimeout);
-    return new OnceFs(HOST, session(config, events), ShortWaits.ASLEEP, config, List.of());
+    return new OnceFs(HOST, session(config, events), SpinWait.ASLEEP, config, List.of());
   }
 
   ClusterSession session(ClientConfig config, SessionEvents events) {

@@ -3,7 +3,7 @@ package io.oncefs.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.session.FakeCluster;
-import io.oncefs.client.session.SessionEvents;
+import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.client.session.SessionEvents;
+import io.oncefs.client.session.common.SessionEvents;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.HashSet;
@@ -60,7 +60,7 @@ class OnceFsTest {
             throw new AssertionError("a listener's own defect");
           }
         };
-    try (OnceFs heard = calls.connect(PATIENCE, new EventsOfSession(broken))) {
+    try (OnceFs heard = calls.connect(PATIENCE, new SessionEventAdapter(broken))) {
       assertEquals(0, heard.append(LOG, bytes("a")).offset());
       assertEquals(1, heard.append(LOG, bytes("b")).offset());
     }

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.FakeCluster;
-import io.oncefs.client.session.SessionEvents;
+import io.oncefs.client.session.common.SessionEvents;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,9 +27,9 @@ class SharedAppenderTest {
   private final ClientConfig config =
       ClientConfig.load().withRequestTimeout(Duration.ofMillis(300));
   private final ClusterSession session = calls.session(config, SessionEvents.NONE);
-  private final Namespace namespace = new Namespace(session, ShortWaits.ASLEEP);
-  private final Appenders appenders =
-      new Appenders(session, namespace, config.appender(), DirectCalls.HOST.faults());
+  private final NamespaceClient namespace = new NamespaceClient(session, SpinWait.ASLEEP);
+  private final AppenderFactory appenders =
+      new AppenderFactory(session, namespace, config.appender(), DirectCalls.HOST.faults());
   private final SharedAppender shared = new SharedAppender(appenders, namespace, LOG);
 
   @AfterEach

@@ -23,6 +23,11 @@ import io.oncefs.protocol.ReadAnswer;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.wire.Loopback.Outcome;
+import io.oncefs.wire.codec.ChunkReplyCodec;
+import io.oncefs.wire.codec.ChunkRequestCodec;
+import io.oncefs.wire.server.BindAddress;
+import io.oncefs.wire.server.BulkServer;
+import io.oncefs.wire.server.CannotListen;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -213,7 +218,7 @@ class BulkTransportTest {
   void readsDoNotWaitForSomebodyWhoListensThereAndSaysNothing() throws Exception {
     server.close();
     try (ServerSocket stranger =
-        new ServerSocket(port + BulkWire.PORT_ABOVE, 9, InetAddress.getLoopbackAddress())) {
+        new ServerSocket(port + BulkFrameHandler.PORT_ABOVE, 9, InetAddress.getLoopbackAddress())) {
       assertInstanceOf(Refused.class, await(ask(0, MIB)).reply());
       try (Socket asking = stranger.accept()) {
         assertInstanceOf(Refused.class, await(ask(0, MIB)).reply());
@@ -227,10 +232,10 @@ class BulkTransportTest {
   void whereNothingComesAnyMoreLaterReadsGoTheWayOfOthers() throws Exception {
     server.close();
     try (ServerSocket listening =
-        new ServerSocket(port + BulkWire.PORT_ABOVE, 9, InetAddress.getLoopbackAddress())) {
+        new ServerSocket(port + BulkFrameHandler.PORT_ABOVE, 9, InetAddress.getLoopbackAddress())) {
       await(ask(0, MIB));
       try (Socket silent = listening.accept()) {
-        silent.getOutputStream().write(ByteBufUtil.getBytes(BulkWire.hello()));
+        silent.getOutputStream().write(ByteBufUtil.getBytes(BulkFrameHandler.hello()));
         eventually()
             .until(
                 () ->
@@ -312,15 +317,16 @@ class BulkTransportTest {
   }
 
   private Socket greetedSocket() throws IOException {
-    Socket client = new Socket(InetAddress.getLoopbackAddress(), port + BulkWire.PORT_ABOVE);
-    client.getOutputStream().write(ByteBufUtil.getBytes(BulkWire.hello()));
+    Socket client =
+        new Socket(InetAddress.getLoopbackAddress(), port + BulkFrameHandler.PORT_ABOVE);
+    client.getOutputStream().write(ByteBufUtil.getBytes(BulkFrameHandler.hello()));
     new DataInputStream(client.getInputStream()).readLong();
     return client;
   }
 
   private static byte[] frame(long id, ChunkRequest request) {
     return ByteBufUtil.getBytes(
-        BulkWire.beginning(ChunkRequests.write(id, SampleValues.STORE, request), 0));
+        BulkFrameHandler.beginning(ChunkRequestCodec.write(id, SampleValues.STORE, request), 0));
   }
 
   @Test
@@ -342,7 +348,7 @@ class BulkTransportTest {
       Refused refused =
           assertInstanceOf(
               Refused.class,
-              ChunkReplies.read(io.oncefs.wire.proto.ChunkAnswer.parseFrom(message)));
+              ChunkReplyCodec.read(io.oncefs.wire.proto.ChunkAnswer.parseFrom(message)));
       assertEquals(Refused.Code.INVALID, refused.code());
     }
   }

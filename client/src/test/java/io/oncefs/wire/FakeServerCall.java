@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.oncefs.wire.proto.ChunkAnswer;
 
 /** A call that nobody cancels; what becomes of answers is up to each test. */
-abstract class FakeServerCall extends ServerCall<byte[], ChunkAnswer> {
+public abstract class FakeServerCall extends ServerCall<byte[], ChunkAnswer> {
   @Override
   public void request(int numMessages) {}
 
@@ -20,6 +20,6 @@ abstract class FakeServerCall extends ServerCall<byte[], ChunkAnswer> {
 
   @Override
   public MethodDescriptor<byte[], ChunkAnswer> getMethodDescriptor() {
-    return Methods.ANSWER_FOR_CHUNKSERVER;
+    return GrpcMethods.ANSWER_FOR_CHUNKSERVER;
   }
 }

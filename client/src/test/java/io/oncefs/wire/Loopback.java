@@ -12,6 +12,10 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterService;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.client.GrpcChunkCalls;
+import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.server.BindAddress;
+import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,7 +27,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Servers and clients of one test on 127.0.0.1. */
-final class Loopback implements AutoCloseable {
+public final class Loopback implements AutoCloseable {
   static final String KEY = "oncefs.chunkserver.listen";
 
   /** Longer than anything here takes on a busy machine. */
@@ -68,7 +72,7 @@ final class Loopback implements AutoCloseable {
     return FreePorts.one();
   }
 
-  static ChunkRequest fence(long chunk) {
+  public static ChunkRequest fence(long chunk) {
     return new ChunkRequest.Fence(new ChunkId(chunk));
   }
 
@@ -104,7 +108,7 @@ final class Loopback implements AutoCloseable {
     return Awaitility.await().atMost(WAIT_SECONDS, TimeUnit.SECONDS);
   }
 
-  static <T> T await(CompletableFuture<T> future) throws Exception {
+  public static <T> T await(CompletableFuture<T> future) throws Exception {
     return future.get(WAIT_SECONDS, TimeUnit.SECONDS);
   }
 

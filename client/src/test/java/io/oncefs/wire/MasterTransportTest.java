@@ -17,6 +17,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Identify;
 import io.oncefs.protocol.MasterRequest.Stat;
 import io.oncefs.wire.Loopback.Outcome;
+import io.oncefs.wire.server.GrpcServer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

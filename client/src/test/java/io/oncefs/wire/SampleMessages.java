@@ -38,21 +38,21 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
-import io.oncefs.protocol.Claim;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.ServerDuty;
 import io.oncefs.protocol.ServerInfo;
 import io.oncefs.protocol.WriterTable;
 import java.util.ArrayList;
@@ -61,14 +61,14 @@ import java.util.Collections;
 import java.util.List;
 
 /** At least one of every message: empty, usual and as large as it may be. */
-final class SampleMessages {
+public final class SampleMessages {
   private static final int MAX_INT = Integer.MAX_VALUE;
   private static final long MAX_LONG = Long.MAX_VALUE;
   private static final Slice LARGEST_RECORD = Slice.of(new byte[Limits.RECORD_BYTES_MAX]);
 
   private SampleMessages() {}
 
-  static List<ChunkRequest> chunkRequests() {
+  public static List<ChunkRequest> chunkRequests() {
     List<ChunkRequest> all = new ArrayList<>();
     AppendRecord plain = new AppendRecord(1, HELLO, HELLO.crc32c(), AppendRecord.ANY_LENGTH);
     AppendRecord empty = new AppendRecord(2, Slice.EMPTY, 0, 0);
@@ -130,7 +130,7 @@ final class SampleMessages {
     return records;
   }
 
-  static List<ChunkReply> chunkReplies() {
+  public static List<ChunkReply> chunkReplies() {
     List<ChunkReply> all = new ArrayList<>();
     Refused full = new Refused(Refused.Code.OVERLOADED, 0, "");
     List<AppendOutcome> outcomes =
@@ -181,7 +181,7 @@ final class SampleMessages {
     return all;
   }
 
-  static List<MasterRequest> masterRequests() {
+  public static List<MasterRequest> masterRequests() {
     List<MasterRequest> all = new ArrayList<>();
     RequestId zero = new RequestId(SampleValues.ZERO_ID, 0);
     all.add(new MasterRequest.CreateFile(REQUEST, LONGEST_PATH, OPTIONS, true, false));
@@ -238,7 +238,7 @@ final class SampleMessages {
               List.of(new MasterRequest.SettledOrder(MAX_LONG, LAST_CHUNK, kind, FAR))));
     }
     all.add(new MasterRequest.ReportDamage(LAST_CHUNK, STORE));
-    for (ServerDuty duty : ServerDuty.values()) {
+    for (AdminState duty : AdminState.values()) {
       all.add(new MasterRequest.AssignDuty(STORE, duty, MAX_LONG));
     }
     all.add(new MasterRequest.SwitchBalancing(true));
@@ -252,7 +252,7 @@ final class SampleMessages {
     return all;
   }
 
-  static List<MasterReply> masterReplies() {
+  public static List<MasterReply> masterReplies() {
     List<MasterReply> all = new ArrayList<>();
     all.add(new MasterReply.Status(ROOT));
     all.add(new MasterReply.Status(STATUS));
@@ -303,7 +303,7 @@ final class SampleMessages {
             0,
             0,
             0,
-            ServerDuty.LEAVING,
+            AdminState.LEAVING,
             0,
             -1);
     ServerInfo live =
@@ -318,7 +318,7 @@ final class SampleMessages {
             MAX_LONG,
             MAX_LONG,
             MAX_LONG,
-            ServerDuty.MAINTENANCE,
+            AdminState.MAINTENANCE,
             MAX_LONG,
             MAX_LONG);
     all.add(new MasterReply.Servers(List.of()));
@@ -328,7 +328,7 @@ final class SampleMessages {
     all.add(
         new MasterReply.Claimed(
             new MasterReply.Page(List.of(), true),
-            new Claim(CLUSTER, MAX_LONG, List.of("m2", "m3"))));
+            new LeaderClaim(CLUSTER, MAX_LONG, List.of("m2", "m3"))));
     all.add(new MasterReply.NotLeader(null));
     all.add(new MasterReply.NotLeader(LONGEST_ADDRESS));
     for (MasterReply.Failed.Code code : MasterReply.Failed.Code.values()) {

@@ -27,24 +27,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Parts that sample messages are made of: the least, the usual and the most of each. */
-final class SampleValues {
+public final class SampleValues {
   static final Id128 ID = new Id128(0x0123456789ABCDEFL, 0xFEDCBA9876543210L);
   static final Id128 ZERO_ID = new Id128(0, 0);
-  static final StoreId STORE = new StoreId(ID);
+  public static final StoreId STORE = new StoreId(ID);
   static final ClusterId CLUSTER = new ClusterId(new Id128(-1, -1));
-  static final ChunkId CHUNK = new ChunkId(7);
+  public static final ChunkId CHUNK = new ChunkId(7);
   static final ChunkId LAST_CHUNK = new ChunkId(Long.MAX_VALUE);
   static final FileId FILE = new FileId(1);
   static final Generation GENERATION = new Generation(3);
-  static final WriterId NAMED = WriterId.named("ingest-7 \u00e9\u4e16\ud83d\ude00");
-  static final WriterId RANDOM = WriterId.random(ID);
+  public static final WriterId NAMED = WriterId.named("ingest-7 \u00e9\u4e16\ud83d\ude00");
+  public static final WriterId RANDOM = WriterId.random(ID);
   static final WriterEpoch EPOCH = new WriterEpoch(Long.MAX_VALUE);
   static final WriterEpoch NO_EPOCH = new WriterEpoch(0);
   static final Position POSITION = new Position(12, 34_567, new Digest(-2));
   static final Position FAR = new Position(Long.MAX_VALUE, Long.MAX_VALUE, new Digest(-1));
-  static final Slice HELLO = Slice.of("hello".getBytes(StandardCharsets.UTF_8));
+  public static final Slice HELLO = Slice.of("hello".getBytes(StandardCharsets.UTF_8));
   static final Slice WINDOW = Slice.of(new byte[] {9, 1, 2, 3, 9}, 1, 3);
-  static final String LONGEST_PATH = "/" + "p".repeat(Limits.PATH_BYTES_MAX - 1);
+  public static final String LONGEST_PATH = "/" + "p".repeat(Limits.PATH_BYTES_MAX - 1);
   static final String LONGEST_NAME = "\u00e9".repeat(Limits.NAME_BYTES_MAX / 2) + "n";
   static final String LONGEST_ADDRESS = "h".repeat(Limits.ADDRESS_BYTES_MAX - 5) + ":9650";
   static final String LONGEST_TEXT = "t".repeat(Limits.TEXT_BYTES_MAX / 3);
@@ -100,7 +100,7 @@ final class SampleValues {
       new FileOptions(Limits.REPLICATION_MAX, 2, Limits.CHUNK_BYTES_MAX);
   static final FileStatus ROOT =
       new FileStatus("/", FILE, true, 0, false, 0, 0, -1, FileOptions.DEFAULT);
-  static final FileStatus STATUS =
+  public static final FileStatus STATUS =
       new FileStatus(
           LONGEST_PATH,
           FILE,

@@ -46,12 +46,12 @@ class UnreadableBytesTest {
   void aServerEndsTheStreamAndServesOthers() throws Exception {
     int port =
         loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
-    assertFalse(await(send(port, Methods.ASK_CHUNKSERVER)).isOk());
+    assertFalse(await(send(port, GrpcMethods.ASK_CHUNKSERVER)).isOk());
     assertEquals(new Done(), await(loopback.ask(port, Loopback.fence(1))).reply());
 
     int master =
         loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
-    assertFalse(await(send(master, Methods.ASK_MASTER)).isOk());
+    assertFalse(await(send(master, GrpcMethods.ASK_MASTER)).isOk());
     assertEquals(
         new NotLeader(null), await(loopback.ask(master, new Identify(), LONG_NANOS)).reply());
   }
@@ -61,8 +61,8 @@ class UnreadableBytesTest {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
-            .addService(answeringGarbage(Methods.ASK_CHUNKSERVER))
-            .addService(answeringGarbage(Methods.ASK_MASTER))
+            .addService(answeringGarbage(GrpcMethods.ASK_CHUNKSERVER))
+            .addService(answeringGarbage(GrpcMethods.ASK_MASTER))
             .build()
             .start();
     try {
@@ -115,7 +115,7 @@ class UnreadableBytesTest {
   }
 
   private static MethodDescriptor<byte[], byte[]> raw(MethodDescriptor<?, ?> method) {
-    return MethodDescriptor.newBuilder(new RawMessages(), new RawMessages())
+    return MethodDescriptor.newBuilder(new RawMarshaller(), new RawMarshaller())
         .setFullMethodName(method.getFullMethodName())
         .setType(method.getType())
         .build();

@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.HostPort;
-import io.oncefs.master.ratis.MasterQuorum;
-import io.oncefs.master.ratis.Member;
-import io.oncefs.master.ratis.RaftTiming;
-import io.oncefs.master.ratis.SnapshotPolicy;
-import io.oncefs.master.rpc.Upkeep;
+import io.oncefs.master.context.MaintenanceSettings;
+import io.oncefs.master.ratis.membership.MasterQuorum;
+import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.membership.RaftTiming;
+import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.protocol.FileOptions;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ public record MasterConfig(
     FileOptions defaults,
     long leaseMillis,
     long heartbeatMillis,
-    Upkeep upkeep,
+    MaintenanceSettings upkeep,
     RaftTiming timing,
     SnapshotPolicy snapshots,
     RocksMemory memory,
@@ -70,7 +70,7 @@ public record MasterConfig(
             config.getBytes("defaults.chunk-size")),
         config.getDuration("lease").toMillis(),
         config.getDuration("heartbeat").toMillis(),
-        new Upkeep(
+        new MaintenanceSettings(
             config.getDuration("trash").toMillis(),
             config.getDuration("repair-after").toMillis(),
             config.getInt("copies-per-server"),

@@ -4,18 +4,18 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.core.MasterState;
-import io.oncefs.master.lead.MasterMetrics;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
-import io.oncefs.master.ratis.MasterStorage;
 import io.oncefs.master.ratis.RatisCommandLog;
 import io.oncefs.master.ratis.RatisConfig;
-import io.oncefs.master.rpc.MasterNode;
-import io.oncefs.master.rpc.NodeSettings;
-import io.oncefs.master.rpc.NodeStatus;
+import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.service.MasterNode;
+import io.oncefs.master.service.NodeSettings;
+import io.oncefs.master.service.NodeStatus;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.runtime.ConnectionLimit;
@@ -23,12 +23,12 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DirectoryLock;
 import io.oncefs.runtime.real.RealHost;
-import io.oncefs.wire.BindAddress;
-import io.oncefs.wire.GrpcChunkCalls;
-import io.oncefs.wire.GrpcLimits;
-import io.oncefs.wire.GrpcMasterCalls;
-import io.oncefs.wire.GrpcServer;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcChunkCalls;
+import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.server.BindAddress;
+import io.oncefs.wire.server.GrpcLimits;
+import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +49,7 @@ public final class MasterServer implements AutoCloseable {
   private final RatisCommandLog log;
   private final GrpcChunkCalls calls;
   private final EventLoop handovers;
-  private final Handover handover;
+  private final FullDiskHandover handover;
   private final MasterNode node;
   private final GrpcServer server;
 
@@ -63,7 +63,7 @@ public final class MasterServer implements AutoCloseable {
       RatisCommandLog log,
       GrpcChunkCalls calls,
       EventLoop handovers,
-      Handover handover,
+      FullDiskHandover handover,
       MasterNode node,
       GrpcServer server) {
     this.config = config;
@@ -91,7 +91,7 @@ public final class MasterServer implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.take(config.directory(), LOCK);
     RealHost host = new RealHost(faults);
     MetricRegistry metrics = new MetricRegistry();
-    Opened opened = new Opened();
+    CloseOnFailure opened = new CloseOnFailure();
     opened.keep(lock);
     try {
       storage.requireRoom();
@@ -104,8 +104,8 @@ public final class MasterServer implements AutoCloseable {
               .withTiming(config.timing())
               .withSnapshots(config.snapshots());
       GrpcMasterCalls asking = opened.keep(new GrpcMasterCalls(network));
-      AskedMasters others =
-          new AskedMasters(config.cluster(), asking, config.timing().electionMin());
+      MasterPeerCalls others =
+          new MasterPeerCalls(config.cluster(), asking, config.timing().electionMin());
       DescriptorBudget budget = DescriptorBudget.ofProcess();
       ConnectionLimit raftLimit =
           new ConnectionLimit(
@@ -128,9 +128,9 @@ public final class MasterServer implements AutoCloseable {
                   new MasterMetrics(metrics)));
       node.start();
       EventLoop handovers = opened.keep(host.newLoop("handover"));
-      Handover handover =
-          new Handover(
-              handovers, log, log, log::permitsElection, asking, new KnownMasters(log)::address);
+      FullDiskHandover handover =
+          new FullDiskHandover(
+              handovers, log, log, log::permitsElection, asking, new MasterAddresses(log)::address);
       handover.start();
       BindAddress bind = new BindAddress(config.bindHost(), config.port(), "oncefs.master.address");
       GrpcLimits limits = GrpcLimits.of(budget, host.clock(), refusals(metrics, "grpc")::inc);
@@ -154,7 +154,7 @@ public final class MasterServer implements AutoCloseable {
     return new NodeSettings(
         self,
         config.cluster(),
-        new KnownMasters(log)::address,
+        new MasterAddresses(log)::address,
         config.version(),
         config.defaults(),
         config.leaseMillis(),

@@ -3,11 +3,11 @@ package io.oncefs.master;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.master.core.MasterState;
-import io.oncefs.master.ratis.Backup;
-import io.oncefs.master.ratis.MasterDirectory;
-import io.oncefs.master.ratis.MasterIdentity;
-import io.oncefs.master.ratis.MasterStorage;
-import io.oncefs.master.ratis.Salvage;
+import io.oncefs.master.ratis.snapshot.Backup;
+import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
+import io.oncefs.master.ratis.storage.MasterDirectory;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
@@ -96,10 +96,10 @@ public final class MetadataRestore {
 
   private Restored fromMaster(Path source, Path work, Path target) throws IOException {
     copyData(source, work);
-    MasterStorage remains = Salvage.remains(work);
+    MasterStorage remains = UnsafeRecovery.remains(work);
     try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
       MasterState state = new MasterState(tables);
-      Salvage.Extent extent = new Salvage(remains, tables, state::apply).replay();
+      UnsafeRecovery.Extent extent = new UnsafeRecovery(remains, tables, state::apply).replay();
       return found(tables, state, extent, target);
     }
   }
@@ -121,7 +121,7 @@ public final class MetadataRestore {
             unusable);
       }
       return found(
-          tables, new MasterState(tables), new Salvage.Extent(tables.applied(), 0), target);
+          tables, new MasterState(tables), new UnsafeRecovery.Extent(tables.applied(), 0), target);
     }
   }
 
@@ -132,14 +132,15 @@ public final class MetadataRestore {
     }
   }
 
-  private Restored found(TableStore tables, MasterState state, Salvage.Extent extent, Path target)
+  private Restored found(
+      TableStore tables, MasterState state, UnsafeRecovery.Extent extent, Path target)
       throws IOException {
     AppliedPosition last = extent.position();
     long floor = MasterState.behind(beyondChunk, idsLeftOut(host.clock().wallMillis()));
     tables.apply(
         new AppliedPosition(last.term(), last.index() + 1), () -> state.leaveOutIds(floor));
     MasterIdentity identity =
-        Salvage.found(
+        UnsafeRecovery.found(
             target, cluster, logAddress, host.entropy().nextId(), host.entropy().nextId(), tables);
     return new Restored(identity, last, extent.replayed());
   }

@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.master.ratis.MasterStorage;
-import io.oncefs.master.ratis.RaftTiming;
-import io.oncefs.master.ratis.SnapshotPolicy;
-import io.oncefs.master.ratis.StorageRefused;
-import io.oncefs.master.rpc.Upkeep;
+import io.oncefs.master.context.MaintenanceSettings;
+import io.oncefs.master.ratis.membership.RaftTiming;
+import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
+import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.ratis.storage.StorageRefused;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.FileOptions;
@@ -23,8 +23,8 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.SmallDisk;
-import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcMasterCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ class FullDiskTest {
         new FileOptions(3, 2, MIB),
         10_000,
         1_000,
-        Upkeep.DEFAULT,
+        MaintenanceSettings.DEFAULT,
         RaftTiming.quick(),
         SnapshotPolicy.standard(),
         RocksMemory.small(),

@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
+import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.log.LogStatus.Role;
-import io.oncefs.master.ratis.MasterStorage;
-import io.oncefs.master.ratis.RaftTiming;
-import io.oncefs.master.ratis.SnapshotPolicy;
-import io.oncefs.master.rpc.Upkeep;
+import io.oncefs.master.ratis.membership.RaftTiming;
+import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.FileOptions;
@@ -22,9 +22,9 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;
-import io.oncefs.wire.CannotListen;
-import io.oncefs.wire.GrpcMasterCalls;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.server.CannotListen;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -91,7 +91,7 @@ class MasterServerTest {
         new FileOptions(3, 2, 1 << 20),
         10_000,
         1_000,
-        Upkeep.DEFAULT,
+        MaintenanceSettings.DEFAULT,
         timing,
         SnapshotPolicy.standard(),
         RocksMemory.small(),

@@ -17,9 +17,9 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.master.ratis.Backup;
-import io.oncefs.master.ratis.MasterStorage;
-import io.oncefs.master.ratis.Salvage;
+import io.oncefs.master.ratis.snapshot.Backup;
+import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
@@ -72,7 +72,7 @@ class MetadataRestoreTest {
         earlierManifests.add(Files.readAllBytes(manifest(directory.resolve(name))));
         assertInstanceOf(Result.Entry.class, create(tables, "/" + name));
       }
-      Salvage.found(lost, CLUSTER, LOG, new Id128(1, 2), new Id128(3, 4), tables);
+      UnsafeRecovery.found(lost, CLUSTER, LOG, new Id128(1, 2), new Id128(3, 4), tables);
     }
     backup = backUp(lost);
   }
@@ -205,9 +205,9 @@ class MetadataRestoreTest {
 
   /** At the tables that this master would start with. */
   private static <T> T look(Path master, Function<TableStore, T> body) throws IOException {
-    MasterStorage storage = Salvage.remains(master);
+    MasterStorage storage = UnsafeRecovery.remains(master);
     try (TableStore tables = RocksTables.open(storage.tables(), RocksMemory.small())) {
-      new Salvage(storage, tables, new MasterState(tables)::apply).replay();
+      new UnsafeRecovery(storage, tables, new MasterState(tables)::apply).replay();
       return body.apply(tables);
     }
   }

@@ -1,5 +1,18 @@
 package io.oncefs.chunk.core;
 
+import io.oncefs.chunk.core.context.Refusals;
+import io.oncefs.chunk.core.context.ServerContext;
+import io.oncefs.chunk.core.effect.AwaitedReply;
+import io.oncefs.chunk.core.effect.ChunkTimer;
+import io.oncefs.chunk.core.effect.Effect;
+import io.oncefs.chunk.core.effect.Effects;
+import io.oncefs.chunk.core.effect.MasterQuery;
+import io.oncefs.chunk.core.primary.Primary;
+import io.oncefs.chunk.core.primary.PrimaryCreation;
+import io.oncefs.chunk.core.replica.Replica;
+import io.oncefs.chunk.core.replica.ReplicaView;
+import io.oncefs.chunk.core.replica.StoredChunk;
+import io.oncefs.chunk.core.replica.WriterAge;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkDescription;
@@ -35,23 +48,23 @@ import org.jspecify.annotations.Nullable;
  * before anything of {@code then} is done, or {@link #storeFull}.
  */
 public final class ChunkCore {
-  private final Standing standing;
+  private final ServerContext standing;
   private final ChunkId chunk;
   private final Replica replica;
-  private final Creation creation;
-  private final Holding holding;
+  private final PrimaryCreation creation;
+  private final WriterAge holding;
   private @Nullable Primary primary;
 
   /**
    * @param stored null if the store knows nothing of the chunk
    */
-  public ChunkCore(Standing standing, ChunkId chunk, @Nullable StoredChunk stored) {
+  public ChunkCore(ServerContext standing, ChunkId chunk, @Nullable StoredChunk stored) {
     this.standing = standing;
     this.chunk = chunk;
     this.replica =
         stored == null ? Replica.absent(standing, chunk) : Replica.stored(standing, stored);
-    this.creation = new Creation(standing, chunk, replica);
-    this.holding = new Holding(standing.settings().retireNanos());
+    this.creation = new PrimaryCreation(standing, chunk, replica);
+    this.holding = new WriterAge(standing.settings().retireNanos());
   }
 
   /** A request of another server, a client, or the master. */
@@ -210,19 +223,19 @@ public final class ChunkCore {
   }
 
   /** The answer to an {@link Effect.Send}. */
-  public void onAnswer(Awaited awaited, ChunkReply reply, long now, Effects effects) {
-    if (primary != null && awaited instanceof Awaited.VoteOf vote) {
+  public void onAnswer(AwaitedReply awaited, ChunkReply reply, long now, Effects effects) {
+    if (primary != null && awaited instanceof AwaitedReply.VoteOf vote) {
       primary.onVote(vote, reply, now, effects);
-    } else if (primary != null && awaited instanceof Awaited.Writers writers) {
+    } else if (primary != null && awaited instanceof AwaitedReply.Writers writers) {
       primary.onWriters(writers, reply, now, effects);
     }
   }
 
   /** There will be no answer to an {@link Effect.Send}. */
-  public void onNoAnswer(Awaited awaited, long now, Effects effects) {
-    if (primary != null && awaited instanceof Awaited.VoteOf) {
+  public void onNoAnswer(AwaitedReply awaited, long now, Effects effects) {
+    if (primary != null && awaited instanceof AwaitedReply.VoteOf) {
       primary.onBroken(effects);
-    } else if (primary != null && awaited instanceof Awaited.Writers writers) {
+    } else if (primary != null && awaited instanceof AwaitedReply.Writers writers) {
       primary.onWriters(writers, null, now, effects);
     }
   }
@@ -230,16 +243,16 @@ public final class ChunkCore {
   /** How this server's own replica took a prepare. */
   public void onOwnVote(Effect.OwnVote vote, long now, Effects effects) {
     if (primary != null) {
-      primary.onVote(new Awaited.VoteOf(0, vote.lsn()), vote.reply(), now, effects);
+      primary.onVote(new AwaitedReply.VoteOf(0, vote.lsn()), vote.reply(), now, effects);
     }
     followReplica(effects);
   }
 
   /** The master's answer to an {@link Effect.AskMaster}. */
-  public void onMaster(Question question, MasterReply reply, long now, Effects effects) {
-    if (question == Question.SEAL) {
+  public void onMaster(MasterQuery question, MasterReply reply, long now, Effects effects) {
+    if (question == MasterQuery.SEAL) {
       onSealAnswer(reply, effects);
-    } else if (primary != null && question == Question.LEADER) {
+    } else if (primary != null && question == MasterQuery.LEADER) {
       primary.onLeaderConfirmed(now);
     } else if (primary != null) {
       primary.onDescribed(reply, effects);
@@ -287,7 +300,7 @@ public final class ChunkCore {
       standing.meter().sealAsked(SealReason.PRIMARY_RESTARTED);
       effects.add(
           new Effect.AskMaster(
-              Question.SEAL, new SealChunk(chunk, SealReason.PRIMARY_RESTARTED, null, false)));
+              MasterQuery.SEAL, new SealChunk(chunk, SealReason.PRIMARY_RESTARTED, null, false)));
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * The append protocol as pure state machines: what one server holds of a chunk ({@code Replica}),
- * and what the server that leads it decides ({@code Primary}); events in, effects out.
+ * The state machine of one chunk on one server. It takes events and returns ordered effects, and
+ * does no I/O.
  */
 @NullMarked
 package io.oncefs.chunk.core;

@@ -2,10 +2,10 @@ package io.oncefs.chunk.engine;
 
 import static io.oncefs.common.Checks.invariant;
 
-import io.oncefs.chunk.core.Awaited;
-import io.oncefs.chunk.core.ChunkTimer;
-import io.oncefs.chunk.core.Effect;
-import io.oncefs.chunk.core.RunningFolds;
+import io.oncefs.chunk.core.effect.AwaitedReply;
+import io.oncefs.chunk.core.effect.ChunkTimer;
+import io.oncefs.chunk.core.effect.Effect;
+import io.oncefs.chunk.core.writers.WriterStateCache;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.CallListener;
@@ -17,11 +17,16 @@ import io.oncefs.runtime.EventLoop;
 final class EffectRunner {
   private final EventLoop loop;
   private final Inbox inbox;
-  private final Readers readers;
-  private final RunningFolds folds;
-  private final Outside outside;
+  private final ReadExecutor readers;
+  private final WriterStateCache folds;
+  private final EffectSink outside;
 
-  EffectRunner(EventLoop loop, Inbox inbox, Readers readers, RunningFolds folds, Outside outside) {
+  EffectRunner(
+      EventLoop loop,
+      Inbox inbox,
+      ReadExecutor readers,
+      WriterStateCache folds,
+      EffectSink outside) {
     this.loop = loop;
     this.inbox = inbox;
     this.readers = readers;
@@ -66,8 +71,8 @@ final class EffectRunner {
     }
   }
 
-  private CallListener<ChunkReply> listener(ChunkId chunk, Awaited awaited) {
-    if (awaited instanceof Awaited.Nothing) {
+  private CallListener<ChunkReply> listener(ChunkId chunk, AwaitedReply awaited) {
+    if (awaited instanceof AwaitedReply.Nothing) {
       return new CallListener<>() {
         @Override
         public void onReply(ChunkReply reply) {}

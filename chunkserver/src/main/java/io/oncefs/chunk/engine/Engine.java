@@ -1,6 +1,6 @@
 package io.oncefs.chunk.engine;
 
-import io.oncefs.chunk.core.Standing;
+import io.oncefs.chunk.core.context.ServerContext;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
@@ -27,7 +27,7 @@ import java.util.function.IntFunction;
  */
 public final class Engine {
   private final List<Shard> shards = new ArrayList<>();
-  private final Readers readers;
+  private final ReadExecutor readers;
 
   /**
    * @param committers gives each shard its own, by number
@@ -36,12 +36,12 @@ public final class Engine {
       Host host,
       ChunkStore store,
       IntFunction<Committer> committers,
-      Standing standing,
-      Outside outside,
+      ServerContext standing,
+      EffectSink outside,
       EngineMeter meter,
       EngineSettings settings) {
-    Views views = new Views();
-    this.readers = new Readers(host, store, views, outside, meter, settings.readers());
+    ReplicaViews views = new ReplicaViews();
+    this.readers = new ReadExecutor(host, store, views, outside, meter, settings.readers());
     for (int i = 0; i < settings.shards(); i++) {
       shards.add(
           new Shard(

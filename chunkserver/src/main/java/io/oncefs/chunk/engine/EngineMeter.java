@@ -1,6 +1,6 @@
 package io.oncefs.chunk.engine;
 
-import io.oncefs.chunk.core.CoreMeter;
+import io.oncefs.chunk.core.context.CoreMeter;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 

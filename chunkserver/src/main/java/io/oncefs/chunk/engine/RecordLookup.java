@@ -1,6 +1,6 @@
 package io.oncefs.chunk.engine;
 
-import io.oncefs.chunk.core.ReplicaView;
+import io.oncefs.chunk.core.replica.ReplicaView;
 import io.oncefs.chunk.store.ReadFailed;
 import io.oncefs.chunk.store.StoreDamaged;
 import io.oncefs.protocol.ChunkReply;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordLookup implements Runnable {
   static final int BATCHES_AT_ONCE = 4_096;
 
-  private final Readers readers;
+  private final ReadExecutor readers;
   private final EventLoop loop;
   private final FindRecords request;
   private final Consumer<ChunkReply> answer;
@@ -24,7 +24,8 @@ final class RecordLookup implements Runnable {
   private boolean sealed;
   private boolean goesOn;
 
-  RecordLookup(Readers readers, EventLoop loop, FindRecords request, Consumer<ChunkReply> answer) {
+  RecordLookup(
+      ReadExecutor readers, EventLoop loop, FindRecords request, Consumer<ChunkReply> answer) {
     this.readers = readers;
     this.loop = loop;
     this.request = request;
@@ -46,7 +47,7 @@ final class RecordLookup implements Runnable {
   private ChunkReply look() throws ReadFailed, StoreDamaged {
     RecordPage found = page == null ? begin() : page;
     if (found == null) {
-      return Readers.notHere(request.chunk());
+      return ReadExecutor.notHere(request.chunk());
     }
     long to = Math.min(found.end(), found.seenTo() + BATCHES_AT_ONCE);
     if (found.seenTo() < to) {
@@ -54,7 +55,7 @@ final class RecordLookup implements Runnable {
     }
     goesOn = found.seenTo() == to && to < found.end();
     // Batches go before the view does, when a replica is dropped.
-    return found.hasSeenAll() ? found.reply(sealed) : Readers.notHere(request.chunk());
+    return found.hasSeenAll() ? found.reply(sealed) : ReadExecutor.notHere(request.chunk());
   }
 
   private @Nullable RecordPage begin() throws ReadFailed, StoreDamaged {

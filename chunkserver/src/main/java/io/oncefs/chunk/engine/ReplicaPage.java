@@ -16,7 +16,7 @@ final class ReplicaPage {
   private ReplicaPage() {}
 
   /** One that cannot be read is told, and passed over: it must not hide those behind it. */
-  static Replicas of(ChunkStore store, ListReplicas request, Outside outside)
+  static Replicas of(ChunkStore store, ListReplicas request, EffectSink outside)
       throws ReadFailed, StoreDamaged {
     List<ReplicaSummary> page = new ArrayList<>();
     ChunkId next = request.chunk();
@@ -49,7 +49,7 @@ final class ReplicaPage {
   private static ReplicaSummary summary(StoredReplica replica) {
     return new ReplicaSummary(
         replica.chunk(),
-        StoredChunks.stateOf(replica.phase()),
+        ChunkLoader.stateOf(replica.phase()),
         replica.prepared(),
         replica.description() != null);
   }

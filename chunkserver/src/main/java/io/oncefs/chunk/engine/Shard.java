@@ -1,10 +1,10 @@
 package io.oncefs.chunk.engine;
 
-import io.oncefs.chunk.core.Effect;
-import io.oncefs.chunk.core.Effects;
-import io.oncefs.chunk.core.ReplicaView;
-import io.oncefs.chunk.core.RunningFolds;
-import io.oncefs.chunk.core.Standing;
+import io.oncefs.chunk.core.context.ServerContext;
+import io.oncefs.chunk.core.effect.Effect;
+import io.oncefs.chunk.core.effect.Effects;
+import io.oncefs.chunk.core.replica.ReplicaView;
+import io.oncefs.chunk.core.writers.WriterStateCache;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreFailed;
@@ -55,19 +55,19 @@ public final class Shard implements Committer.Outcome {
   private final Clock clock;
   private final ChunkStore store;
   private final Committer committer;
-  private final Views views;
+  private final ReplicaViews views;
   private final EngineMeter meter;
   private final Inbox inbox;
-  private final RunningFolds folds;
+  private final WriterStateCache folds;
   private final EffectRunner runner;
 
-  private final Cells cells;
+  private final ChunkSlots cells;
   private final Effects effects = new Effects();
-  private List<Todo> atOnce = new ArrayList<>();
-  private Draft draft = new Draft();
+  private List<PendingEffect> atOnce = new ArrayList<>();
+  private PendingWrite draft = new PendingWrite();
 
   /** What the committer has; null while it has nothing. */
-  private @Nullable Draft storing;
+  private @Nullable PendingWrite storing;
 
   private volatile long storingSinceNanos = NOT_STORING;
   private boolean fencingForSpace;
@@ -77,10 +77,10 @@ public final class Shard implements Committer.Outcome {
       Host host,
       ChunkStore store,
       Committer committer,
-      Standing standing,
-      Views views,
-      Readers readers,
-      Outside outside,
+      ServerContext standing,
+      ReplicaViews views,
+      ReadExecutor readers,
+      EffectSink outside,
       EngineMeter meter,
       EngineSettings settings) {
     this.loop = loop;
@@ -90,7 +90,7 @@ public final class Shard implements Committer.Outcome {
     this.committer = committer;
     this.views = views;
     this.meter = meter;
-    this.cells = new Cells(store, standing, views, outside);
+    this.cells = new ChunkSlots(store, standing, views, outside);
     this.inbox =
         new Inbox(
             settings,
@@ -99,7 +99,8 @@ public final class Shard implements Committer.Outcome {
             () -> loop.execute(() -> drain(false)),
             () -> outside.afterReading(this::attend));
     this.folds =
-        new RunningFolds(standing.tables().limits().bytesMax() / FOLDS_SHARE / settings.shards());
+        new WriterStateCache(
+            standing.tables().limits().bytesMax() / FOLDS_SHARE / settings.shards());
     this.runner = new EffectRunner(loop, inbox, readers, folds, outside);
   }
 
@@ -162,14 +163,14 @@ public final class Shard implements Committer.Outcome {
       heard++;
     }
     // Not those that only wait for the disk: a unit may have thousands, and there are many drains.
-    List<Cell> stirred = draft.stirred();
+    List<ChunkSlot> stirred = draft.stirred();
     for (int i = 0; i < stirred.size(); i++) {
-      Cell cell = stirred.get(i);
+      ChunkSlot cell = stirred.get(i);
       cell.core().endOfDrain(now, effects);
       sort(cell, now);
     }
     publish(stirred);
-    stirred.forEach(Cell::settle);
+    stirred.forEach(ChunkSlot::settle);
     stirred.clear();
     doAtOnce();
     commit();
@@ -185,7 +186,7 @@ public final class Shard implements Committer.Outcome {
   }
 
   private void hear(ShardEvent event, long now) {
-    Cell cell = cells.hearerOf(event);
+    ChunkSlot cell = cells.hearerOf(event);
     if (cell != null) {
       touch(cell);
       event.step().on(cell.core(), now, effects);
@@ -193,7 +194,7 @@ public final class Shard implements Committer.Outcome {
     }
   }
 
-  private void touch(Cell cell) {
+  private void touch(ChunkSlot cell) {
     if (cell.touch()) {
       draft.cells().add(cell);
     }
@@ -203,25 +204,25 @@ public final class Shard implements Committer.Outcome {
   }
 
   /** What is for the disk goes into the unit, what is for the core to the core, the rest waits. */
-  private void sort(Cell cell, long now) {
+  private void sort(ChunkSlot cell, long now) {
     while (!effects.isEmpty()) {
       for (Effect each : effects.take()) {
         if (each instanceof Effect.Persist persist) {
           persist.changes().forEach(draft.unit()::add);
-          persist.then().forEach(then -> draft.onceDurable().add(new Todo(cell, then)));
+          persist.then().forEach(then -> draft.onceDurable().add(new PendingEffect(cell, then)));
         } else if (each instanceof Effect.OwnVote vote) {
           touch(cell);
           cell.core().onOwnVote(vote, now, effects);
         } else {
-          atOnce.add(new Todo(cell, each));
+          atOnce.add(new PendingEffect(cell, each));
         }
       }
     }
   }
 
   /** Before anybody is told: readers may know of it earlier, never later. */
-  private void publish(List<Cell> changed) {
-    for (Cell each : changed) {
+  private void publish(List<ChunkSlot> changed) {
+    for (ChunkSlot each : changed) {
       ReplicaView view = each.core().view();
       if (view.state() != ReplicaState.ABSENT) {
         views.publish(view);
@@ -232,9 +233,9 @@ public final class Shard implements Committer.Outcome {
   }
 
   private void doAtOnce() {
-    List<Todo> now = atOnce;
+    List<PendingEffect> now = atOnce;
     atOnce = new ArrayList<>();
-    for (Todo each : now) {
+    for (PendingEffect each : now) {
       runner.run(each.cell().core().chunk(), each.effect());
     }
   }
@@ -243,9 +244,9 @@ public final class Shard implements Committer.Outcome {
     if (storing != null) {
       return;
     }
-    Draft full = draft;
-    draft = new Draft();
-    full.cells().forEach(Cell::untouch);
+    PendingWrite full = draft;
+    draft = new PendingWrite();
+    full.cells().forEach(ChunkSlot::untouch);
     if (full.isEmpty()) {
       full.cells().forEach(cells::forgetIfDone);
       return;
@@ -261,8 +262,8 @@ public final class Shard implements Committer.Outcome {
     }
   }
 
-  private Draft stored() {
-    Draft done = Objects.requireNonNull(storing, "the committer had nothing");
+  private PendingWrite stored() {
+    PendingWrite done = Objects.requireNonNull(storing, "the committer had nothing");
     storing = null;
     storingSinceNanos = NOT_STORING;
     return done;
@@ -272,13 +273,13 @@ public final class Shard implements Committer.Outcome {
   public void durable() {
     long now = clock.nanos();
     long since = storingSinceNanos;
-    Draft done = stored();
+    PendingWrite done = stored();
     fencingForSpace = false;
     if (!done.unit().isEmpty()) {
       meter.unitDurable(done.unit().changes().size(), done.unit().payloadBytes(), now - since);
     }
     done.unit().changes().forEach(folds::stored);
-    for (Cell each : done.cells()) {
+    for (ChunkSlot each : done.cells()) {
       each.core().persisted();
       if (each.isTouched()) {
         // That its last unit is durable counts as something it heard.
@@ -295,7 +296,7 @@ public final class Shard implements Committer.Outcome {
     }
   }
 
-  private void perform(Todo todo, long now) {
+  private void perform(PendingEffect todo, long now) {
     if (todo.effect() instanceof Effect.OwnVote vote) {
       touch(todo.cell());
       todo.cell().core().onOwnVote(vote, now, effects);
@@ -312,12 +313,12 @@ public final class Shard implements Committer.Outcome {
       return;
     }
     long now = clock.nanos();
-    Draft refused = stored();
+    PendingWrite refused = stored();
     LOG.warn("no room for {} bytes: {}", refused.unit().payloadBytes(), full.getMessage());
     fencingForSpace = true;
-    Draft behind = draft;
-    draft = new Draft();
-    behind.cells().forEach(Cell::untouch);
+    PendingWrite behind = draft;
+    draft = new PendingWrite();
+    behind.cells().forEach(ChunkSlot::untouch);
     takeBack(refused.cells(), now);
     takeBack(behind.cells(), now);
     publish(draft.cells());
@@ -329,8 +330,8 @@ public final class Shard implements Committer.Outcome {
     inbox.wake();
   }
 
-  private void takeBack(List<Cell> notStored, long now) {
-    for (Cell each : notStored) {
+  private void takeBack(List<ChunkSlot> notStored, long now) {
+    for (ChunkSlot each : notStored) {
       if (!each.isTouched()) {
         touch(each);
         each.core().storeFull(effects);

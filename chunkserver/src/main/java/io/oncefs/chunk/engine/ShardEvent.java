@@ -1,7 +1,7 @@
 package io.oncefs.chunk.engine;
 
 import io.oncefs.chunk.core.ChunkCore;
-import io.oncefs.chunk.core.Effects;
+import io.oncefs.chunk.core.effect.Effects;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.ChunkReply;
 import java.util.function.Consumer;

@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.chunk.core.CoreBench.Asking;
-import io.oncefs.chunk.engine.StoredChunks;
+import io.oncefs.chunk.engine.ChunkLoader;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
@@ -92,7 +92,7 @@ class BrokenPeerTest {
     unit.add(new Change.Create(first, begin));
     unit.add(new Change.Append(CHUNK, begin, contradiction, end, 1));
     store.commit(unit);
-    assertNull(StoredChunks.writersAsOf(store, CHUNK, end, 0));
+    assertNull(ChunkLoader.writersAsOf(store, CHUNK, end, 0));
   }
 
   @Test

@@ -5,7 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.oncefs.chunk.engine.TableMemory;
+import io.oncefs.chunk.core.context.CoreMeter;
+import io.oncefs.chunk.core.context.CoreSettings;
+import io.oncefs.chunk.core.context.ServerContext;
+import io.oncefs.chunk.core.context.WriterTableBudget;
+import io.oncefs.chunk.core.context.WriterTableLimits;
+import io.oncefs.chunk.core.effect.AwaitedReply;
+import io.oncefs.chunk.core.effect.ChunkTimer;
+import io.oncefs.chunk.core.effect.Effect;
+import io.oncefs.chunk.core.effect.Effects;
+import io.oncefs.chunk.core.effect.MasterQuery;
+import io.oncefs.chunk.core.replica.StoredChunk;
+import io.oncefs.chunk.engine.SharedWriterTableBudget;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
@@ -43,40 +54,40 @@ public final class CoreBench {
   public static final StoreId HERE = new StoreId(new Id128(0, 1));
   public static final StoreId SECOND = new StoreId(new Id128(0, 2));
   public static final StoreId THIRD = new StoreId(new Id128(0, 3));
-  static final ChunkId CHUNK = new ChunkId(5);
-  static final FileId FILE = new FileId(9);
-  static final long MILLISECOND = 1_000_000;
-  static final long CAPACITY = 100;
+  public static final ChunkId CHUNK = new ChunkId(5);
+  public static final FileId FILE = new FileId(9);
+  public static final long MILLISECOND = 1_000_000;
+  public static final long CAPACITY = 100;
 
-  final Here standing = new Here();
+  public final Here standing = new Here();
   final Effects effects = new Effects();
-  final List<Effect.Send> sent = new ArrayList<>();
-  final List<MasterRequest> asked = new ArrayList<>();
-  final List<Change> stored = new ArrayList<>();
-  final List<ChunkTimer> timers = new ArrayList<>();
+  public final List<Effect.Send> sent = new ArrayList<>();
+  public final List<MasterRequest> asked = new ArrayList<>();
+  public final List<Change> stored = new ArrayList<>();
+  public final List<ChunkTimer> timers = new ArrayList<>();
   private final List<Effect.Persist> unit = new ArrayList<>();
   private final Deque<Effect> todo = new ArrayDeque<>();
-  private Question lastQuestion = Question.DESCRIBE;
-  ChunkCore core;
-  long now = 1_000 * MILLISECOND;
+  private MasterQuery lastQuestion = MasterQuery.DESCRIBE;
+  public ChunkCore core;
+  public long now = 1_000 * MILLISECOND;
 
-  final List<Effect.GiveWriters> given = new ArrayList<>();
+  public final List<Effect.GiveWriters> given = new ArrayList<>();
 
   /** What goes to other cores of this server. */
   final List<Effect> handedOn = new ArrayList<>();
 
-  CoreBench() {
+  public CoreBench() {
     core = new ChunkCore(standing, CHUNK, null);
   }
 
   /** The server starts again: with what is stored, under the next generation. */
-  void restartWith(StoredChunk stored) {
+  public void restartWith(StoredChunk stored) {
     standing.generation = new Generation(standing.generation.value() + 1);
     core = new ChunkCore(standing, CHUNK, stored);
     unit.clear();
   }
 
-  static ReplicaLocation at(StoreId store) {
+  public static ReplicaLocation at(StoreId store) {
     return new ReplicaLocation(store, new Generation(1), "host-" + store.id().low());
   }
 
@@ -84,7 +95,7 @@ public final class CoreBench {
     return chunk(null, first, others);
   }
 
-  static ChunkDescription chunk(
+  public static ChunkDescription chunk(
       ChunkDescription.Predecessor predecessor, StoreId first, StoreId... others) {
     List<ReplicaLocation> replicas = new ArrayList<>(List.of(at(first)));
     Arrays.stream(others).map(CoreBench::at).forEach(replicas::add);
@@ -92,23 +103,23 @@ public final class CoreBench {
   }
 
   /** A question to the core and, in time, its answer. */
-  static final class Asking {
-    ChunkReply reply;
+  public static final class Asking {
+    public ChunkReply reply;
 
-    <R extends ChunkReply> R answered(Class<R> type) {
+    public <R extends ChunkReply> R answered(Class<R> type) {
       return assertInstanceOf(type, reply);
     }
 
-    Refused.Code refused() {
+    public Refused.Code refused() {
       return answered(Refused.class).code();
     }
 
-    void unanswered() {
+    public void unanswered() {
       assertNull(reply, "no answer yet");
     }
   }
 
-  Asking ask(ChunkRequest request) {
+  public Asking ask(ChunkRequest request) {
     Asking asking = new Asking();
     core.onRequest(
         request,
@@ -144,14 +155,14 @@ public final class CoreBench {
   }
 
   /** All events have been heard: whatever goes out goes out, and the unit is closed. */
-  CoreBench drain() {
+  public CoreBench drain() {
     core.endOfDrain(now, effects);
     sort();
     return this;
   }
 
   /** The disk has stored the unit. */
-  CoreBench durable() {
+  public CoreBench durable() {
     List<Effect.Persist> whole = List.copyOf(unit);
     unit.clear();
     whole.forEach(each -> stored.addAll(each.changes()));
@@ -163,14 +174,14 @@ public final class CoreBench {
   }
 
   /** The disk has no room for the unit. */
-  CoreBench full() {
+  public CoreBench full() {
     unit.clear();
     core.storeFull(effects);
     sort();
     return this;
   }
 
-  List<Change> unit() {
+  public List<Change> unit() {
     return unit.stream().flatMap(each -> each.changes().stream()).toList();
   }
 
@@ -202,27 +213,27 @@ public final class CoreBench {
   }
 
   /** The answer to the last question to the master. */
-  CoreBench masterSays(MasterReply reply) {
+  public CoreBench masterSays(MasterReply reply) {
     core.onMaster(lastQuestion, reply, now, effects);
     sort();
     return drain();
   }
 
-  CoreBench timer(ChunkTimer timer) {
+  public CoreBench timer(ChunkTimer timer) {
     core.onTimer(timer, effects);
     sort();
     return drain();
   }
 
-  CoreBench later(long millis) {
+  public CoreBench later(long millis) {
     now += millis * MILLISECOND;
     return this;
   }
 
   /** Answers the oldest send of this kind to this store. */
-  CoreBench answers(StoreId from, ChunkReply reply) {
+  public CoreBench answers(StoreId from, ChunkReply reply) {
     for (Effect.Send each : sent) {
-      if (each.to().store().equals(from) && !(each.awaited() instanceof Awaited.Nothing)) {
+      if (each.to().store().equals(from) && !(each.awaited() instanceof AwaitedReply.Nothing)) {
         sent.remove(each);
         core.onAnswer(each.awaited(), reply, now, effects);
         sort();
@@ -233,7 +244,7 @@ public final class CoreBench {
   }
 
   /** The oldest send to this store will get no answer. */
-  CoreBench breaksTo(StoreId to) {
+  public CoreBench breaksTo(StoreId to) {
     for (Effect.Send each : sent) {
       if (each.to().store().equals(to)) {
         sent.remove(each);
@@ -246,12 +257,12 @@ public final class CoreBench {
   }
 
   /** The replica there votes for the oldest prepare it was sent. */
-  CoreBench votes(StoreId from) {
+  public CoreBench votes(StoreId from) {
     return answers(from, new ChunkReply.Vote(prepareTo(from).after()));
   }
 
   /** The oldest prepare sent there. */
-  Prepare prepareTo(StoreId store) {
+  public Prepare prepareTo(StoreId store) {
     return sent.stream()
         .filter(each -> each.to().store().equals(store))
         .map(Effect.Send::request)
@@ -261,14 +272,14 @@ public final class CoreBench {
         .orElseThrow(() -> new AssertionError("no prepare to " + store + ": " + sent));
   }
 
-  long preparesTo(StoreId store) {
+  public long preparesTo(StoreId store) {
     return sent.stream()
         .filter(each -> each.to().store().equals(store) && each.request() instanceof Prepare)
         .count();
   }
 
   /** Batch 0 and what follows is stored here and voted for by the two others. */
-  CoreBench everybodyStores() {
+  public CoreBench everybodyStores() {
     drain().durable().drain();
     while (preparesTo(SECOND) > 0) {
       votes(SECOND);
@@ -280,7 +291,7 @@ public final class CoreBench {
   }
 
   /** Leads a chunk without predecessor whose batch 0 is committed. */
-  static CoreBench leading() {
+  public static CoreBench leading() {
     CoreBench bench = new CoreBench();
     bench.ask(new ChunkRequest.OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
     bench.everybodyStores();
@@ -288,20 +299,20 @@ public final class CoreBench {
     return bench;
   }
 
-  static WriterId random(int number) {
+  public static WriterId random(int number) {
     return WriterId.random(new Id128(77, number));
   }
 
-  static AppendRecord record(long sequence, String text) {
+  public static AppendRecord record(long sequence, String text) {
     Slice bytes = Slice.of(text.getBytes(StandardCharsets.UTF_8));
     return new AppendRecord(sequence, bytes, bytes.crc32c(), AppendRecord.ANY_LENGTH);
   }
 
-  static Append append(WriterId writer, long previous, AppendRecord... records) {
+  public static Append append(WriterId writer, long previous, AppendRecord... records) {
     return append(writer, 0, previous, records);
   }
 
-  static Append append(WriterId writer, long epoch, long previous, AppendRecord... records) {
+  public static Append append(WriterId writer, long epoch, long previous, AppendRecord... records) {
     return new Append(CHUNK, writer, new WriterEpoch(epoch), previous, List.of(records), 0);
   }
 
@@ -310,11 +321,12 @@ public final class CoreBench {
   }
 
   /** A server's standing that a test may change. */
-  public static final class Here implements Standing {
+  public static final class Here implements ServerContext {
     public long floor;
-    Generation generation = new Generation(1);
-    boolean registered = true;
-    TableMemory tables = new TableMemory(TableLimits.DEFAULT.withBytesMax(64L << 20));
+    public Generation generation = new Generation(1);
+    public boolean registered = true;
+    public SharedWriterTableBudget tables =
+        new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(64L << 20));
 
     @Override
     public StoreId store() {
@@ -347,7 +359,7 @@ public final class CoreBench {
     }
 
     @Override
-    public TableBudget tables() {
+    public WriterTableBudget tables() {
       return tables;
     }
   }

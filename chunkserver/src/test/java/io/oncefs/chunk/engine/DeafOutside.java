@@ -11,7 +11,7 @@ import io.oncefs.protocol.MasterRequest;
 import java.util.function.Consumer;
 
 /** Nothing comes of what a shard wants done. */
-public class DeafOutside implements Outside {
+public class DeafOutside implements EffectSink {
   @Override
   public void send(
       Destination to, ChunkRequest request, long timeoutNanos, CallListener<ChunkReply> listener) {}

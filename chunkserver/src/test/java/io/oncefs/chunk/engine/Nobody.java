@@ -7,11 +7,11 @@ public final class Nobody {
   private Nobody() {}
 
   /** Fails whoever calls it. */
-  public static Outside outside() {
-    return (Outside)
+  public static EffectSink outside() {
+    return (EffectSink)
         Proxy.newProxyInstance(
             Nobody.class.getClassLoader(),
-            new Class<?>[] {Outside.class},
+            new Class<?>[] {EffectSink.class},
             (self, method, arguments) -> {
               throw new AssertionError(method.getName());
             });

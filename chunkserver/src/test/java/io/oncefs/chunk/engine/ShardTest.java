@@ -88,7 +88,7 @@ class ShardTest {
         }
       };
 
-  private final Outside outside =
+  private final EffectSink outside =
       new DeafOutside() {
         @Override
         public void send(
@@ -121,7 +121,7 @@ class ShardTest {
   private record Sent(ChunkRequest request, CallListener<ChunkReply> listener) {}
 
   private final CoreBench.Here standing = new CoreBench.Here();
-  private final Views views = new Views();
+  private final ReplicaViews views = new ReplicaViews();
   private final Shard shard = shard();
 
   private void onCall(String call, Object about) throws StoreDamaged {
@@ -139,7 +139,7 @@ class ShardTest {
         new DiskCommitter(disk, store),
         standing,
         views,
-        new Readers(host, store, views, outside, EngineMeter.NONE, 1),
+        new ReadExecutor(host, store, views, outside, EngineMeter.NONE, 1),
         outside,
         EngineMeter.NONE,
         EngineSettings.DEFAULT);

@@ -16,13 +16,18 @@ final class Outbox<T> {
   private static final long NANOS_PER_BYTE_IN_FLIGHT = 250;
 
   private final WriterId writer;
-  private final WriterTerms terms;
-  private final Window<T> window;
-  private final ChunkRoom room;
-  private final Turn<T> turn;
+  private final WriterSettings terms;
+  private final SendWindow<T> window;
+  private final TailCapacity room;
+  private final DirectWrite<T> turn;
   private long heardNanos;
 
-  Outbox(WriterId writer, WriterTerms terms, Window<T> window, ChunkRoom room, Turn<T> turn) {
+  Outbox(
+      WriterId writer,
+      WriterSettings terms,
+      SendWindow<T> window,
+      TailCapacity room,
+      DirectWrite<T> turn) {
     this.writer = writer;
     this.terms = terms;
     this.window = window;

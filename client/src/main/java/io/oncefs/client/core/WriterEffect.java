@@ -63,7 +63,8 @@ public sealed interface WriterEffect<T> {
   }
 
   /** Get a tail; it or the failure comes back, with the number of the question. */
-  record NeedTail<T>(long question, TailNeed need, long deadlineNanos) implements WriterEffect<T> {
+  record NeedTail<T>(long question, TailRequest need, long deadlineNanos)
+      implements WriterEffect<T> {
     @Override
     public void runOn(Outside<T> outside) {
       outside.needTail(this);

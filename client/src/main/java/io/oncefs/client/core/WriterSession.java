@@ -47,15 +47,15 @@ public final class WriterSession<T> {
   /** Whoever looks for a tail says why there is none this much before a record's deadline. */
   private static final long CAUSE_MARGIN_NANOS = 250_000_000L;
 
-  private final WriterTerms terms;
-  private final Window<T> window;
-  private final Retries retries;
-  private final ChunkRoom room = new ChunkRoom();
-  private final TailWish wish = new TailWish();
+  private final WriterSettings terms;
+  private final SendWindow<T> window;
+  private final RetryPolicy retries;
+  private final TailCapacity room = new TailCapacity();
+  private final TailLookup wish = new TailLookup();
   private final List<WriterEffect<T>> effects = new ArrayList<>();
-  private final Endings<T> endings;
-  private final Settlement<T> settlement;
-  private final Turn<T> turn = new Turn<>(effects);
+  private final SessionTerminator<T> endings;
+  private final OutcomeNotifier<T> settlement;
+  private final DirectWrite<T> turn = new DirectWrite<>(effects);
   private final Outbox<T> outbox;
   private WriterEpoch epoch;
   private long lastOffered;
@@ -75,14 +75,14 @@ public final class WriterSession<T> {
    * @param seed of the jitter of pauses
    */
   public WriterSession(
-      WriterId writer, WriterEpoch epoch, long lastSequence, WriterTerms terms, long seed) {
+      WriterId writer, WriterEpoch epoch, long lastSequence, WriterSettings terms, long seed) {
     this.epoch = epoch;
     this.lastOffered = lastSequence;
     this.terms = terms;
-    this.window = new Window<>(terms.requestsInFlight());
-    this.retries = new Retries(seed);
-    this.endings = new Endings<>(writer, window, effects);
-    this.settlement = new Settlement<>(effects, lastSequence);
+    this.window = new SendWindow<>(terms.requestsInFlight());
+    this.retries = new RetryPolicy(seed);
+    this.endings = new SessionTerminator<>(writer, window, effects);
+    this.settlement = new OutcomeNotifier<>(effects, lastSequence);
     this.outbox = new Outbox<>(writer, terms, window, room, turn);
   }
 
@@ -209,7 +209,7 @@ public final class WriterSession<T> {
   /** A replica does not vote: that the append is everywhere will never be known. */
   public void onNoVote(long number, String detail, long nowNanos) {
     if (turn.isUnderWay(number)) {
-      breakOff(Trouble.BUSY, detail, nowNanos);
+      breakOff(RetryCause.BUSY, detail, nowNanos);
     }
   }
 
@@ -224,7 +224,7 @@ public final class WriterSession<T> {
     } else if (reply instanceof Refused refused) {
       onRefused(request, request.first(), refused, nowNanos);
     } else {
-      onTrouble(request, Trouble.BUSY, "unexpected response type", nowNanos);
+      onTrouble(request, RetryCause.BUSY, "unexpected response type", nowNanos);
     }
   }
 
@@ -232,7 +232,7 @@ public final class WriterSession<T> {
   public void onFailure(long number, CallFailure failure, String detail, long nowNanos) {
     SentRequest<T> request = window.answered(number, nowNanos);
     if (request != null && stopped == null) {
-      onTrouble(request, Trouble.of(failure), failure + ": " + detail, nowNanos);
+      onTrouble(request, RetryCause.of(failure), failure + ": " + detail, nowNanos);
     }
   }
 
@@ -269,7 +269,7 @@ public final class WriterSession<T> {
   public List<WriterEffect<T>> effects(long nowNanos) {
     window.regroupUntil(nowNanos);
     if (turn.isOverdue(nowNanos)) {
-      breakOff(Trouble.BUSY, "a replica did not acknowledge the write in time", nowNanos);
+      breakOff(RetryCause.BUSY, "a replica did not acknowledge the write in time", nowNanos);
     } else if (turn.isIdle(nowNanos) || stopped != null) {
       turn.end();
     }
@@ -324,13 +324,13 @@ public final class WriterSession<T> {
 
   private void advance(PendingRecord<T> first, long nowNanos) {
     if (outbox.silentNanos() <= nowNanos) {
-      breakOff(Trouble.SILENT, "the primary did not respond in time", nowNanos);
+      breakOff(RetryCause.SILENT, "the primary did not respond in time", nowNanos);
     }
     if (tail == null && wish.isNone()) {
-      wish.want(TailNeed.any(), nowNanos);
+      wish.want(TailRequest.any(), nowNanos);
     }
     long lastTailNanos = lastTailNanos(first);
-    TailNeed due = wish.takeDue(nowNanos, lastTailNanos);
+    TailRequest due = wish.takeDue(nowNanos, lastTailNanos);
     if (due != null) {
       openQuestion = ++questions;
       long deadlineNanos = Math.min(lastTailNanos, nowNanos + TAIL_WAIT_NANOS);
@@ -351,7 +351,7 @@ public final class WriterSession<T> {
     int told = Math.min(answer.outcomes().size(), records.size());
     for (int i = 0; i < told; i++) {
       if (answer.outcomes().get(i).sequence() != records.get(i).sequence()) {
-        onTrouble(request, Trouble.BUSY, "the response is for different records", nowNanos);
+        onTrouble(request, RetryCause.BUSY, "the response is for different records", nowNanos);
         return;
       }
       settlement.settle(records.get(i), answer.outcomes().get(i));
@@ -373,32 +373,33 @@ public final class WriterSession<T> {
       if (rejection != null) {
         onRefused(request, records.get(told), rejection, nowNanos);
       } else {
-        onTrouble(request, Trouble.BUSY, "the response omits some records", nowNanos);
+        onTrouble(request, RetryCause.BUSY, "the response omits some records", nowNanos);
       }
     }
   }
 
   private void onRefused(
       SentRequest<T> request, PendingRecord<T> record, Refused refused, long nowNanos) {
-    Trouble trouble = Trouble.of(refused.code());
+    RetryCause trouble = RetryCause.of(refused.code());
     String problem = refused.code() + ": " + refused.message();
     if (!window.isCurrent(request)) {
       return;
     }
-    if (trouble != Trouble.NEGATIVE && trouble != Trouble.FINAL) {
+    if (trouble != RetryCause.NEGATIVE && trouble != RetryCause.FINAL) {
       onTrouble(request, trouble, problem, nowNanos);
     } else if (record != window.first()) {
       // It may only echo an earlier request that was not taken; ask again in order.
-      onTrouble(request, Trouble.BUSY, problem, nowNanos);
-    } else if (trouble == Trouble.NEGATIVE
+      onTrouble(request, RetryCause.BUSY, problem, nowNanos);
+    } else if (trouble == RetryCause.NEGATIVE
         && (tail == null || tail.readNanos() <= record.offeredNanos())) {
-      onTrouble(request, Trouble.NEGATIVE, problem, nowNanos);
+      onTrouble(request, RetryCause.NEGATIVE, problem, nowNanos);
     } else {
       stopped = endings.refused(record, refused);
     }
   }
 
-  private void onTrouble(SentRequest<T> request, Trouble trouble, String problem, long nowNanos) {
+  private void onTrouble(
+      SentRequest<T> request, RetryCause trouble, String problem, long nowNanos) {
     if (window.isCurrent(request)) {
       breakOff(trouble, problem, nowNanos);
     }
@@ -407,7 +408,7 @@ public final class WriterSession<T> {
   /**
    * Whatever travels is unknown from here on: all of it is sent again, in order, when it is time.
    */
-  private void breakOff(Trouble trouble, String problem, long nowNanos) {
+  private void breakOff(RetryCause trouble, String problem, long nowNanos) {
     if (tail == null) {
       throw new InvariantBroken("a request was sent without a tail");
     }
@@ -419,7 +420,7 @@ public final class WriterSession<T> {
       effects.add(new Stalled<>(first.ticket(), problem));
     }
     ChunkId chunk = tail.chunk();
-    TailNeed wanted = retries.onTrouble(trouble, chunk, nowNanos);
+    TailRequest wanted = retries.onTrouble(trouble, chunk, nowNanos);
     if (wanted != null) {
       wish.want(wanted, nowNanos);
     }

@@ -1,7 +1,27 @@
 package io.oncefs.client.session;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.core.WriterTerms;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.common.AppendSizeEstimator;
+import io.oncefs.client.session.common.LruCache;
+import io.oncefs.client.session.common.PendingOperations;
+import io.oncefs.client.session.common.SessionEvents;
+import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.client.session.common.StallReporter;
+import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.client.session.master.MasterClient;
+import io.oncefs.client.session.read.ChunkLocationCache;
+import io.oncefs.client.session.read.FileLengthLookup;
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.session.read.HedgedReads;
+import io.oncefs.client.session.read.ReadAhead;
+import io.oncefs.client.session.read.ReadContext;
+import io.oncefs.client.session.read.ReplicaHealth;
+import io.oncefs.client.session.read.TailSession;
+import io.oncefs.client.session.write.AppendSession;
+import io.oncefs.client.session.write.FileTail;
+import io.oncefs.client.session.write.WriterAdmin;
+import io.oncefs.client.session.write.WriterOpener;
 import io.oncefs.common.FileId;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
@@ -34,15 +54,15 @@ public final class ClusterSession implements AutoCloseable {
   private static final int FILES_MAX = 1_024;
 
   private final EventLoop loop;
-  private final MasterLink masters;
+  private final MasterClient masters;
   private final ClientContext context;
-  private final RecentlyUsed<FileId, FileTail> tails;
-  private final RecentlyUsed<FileId, FileChunks> chunks;
+  private final LruCache<FileId, FileTail> tails;
+  private final LruCache<FileId, ChunkLocationCache> chunks;
   private final ReplicaHealth health;
-  private final Hedging hedging;
+  private final HedgedReads hedging;
   private final Set<AppendSession> appenders = new LinkedHashSet<>();
   private final List<CompletableFuture<Void>> goodbyes = new ArrayList<>();
-  private final OpenWork work = new OpenWork();
+  private final PendingOperations work = new PendingOperations();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
@@ -56,9 +76,9 @@ public final class ClusterSession implements AutoCloseable {
       SessionSettings settings,
       SessionEvents events) {
     this.loop = host.newLoop("oncefs-client");
-    Stalls stalls = new Stalls(host.clock(), loop, events);
+    StallReporter stalls = new StallReporter(host.clock(), loop, events);
     this.masters =
-        new MasterLink(
+        new MasterClient(
             host,
             loop,
             masterCalls,
@@ -77,11 +97,11 @@ public final class ClusterSession implements AutoCloseable {
             stalls,
             work,
             ReadAhead.room(settings.aheadBytes()),
-            new UsualSize());
-    this.tails = new RecentlyUsed<>(FILES_MAX, file -> new FileTail(context, file));
-    this.chunks = new RecentlyUsed<>(FILES_MAX, file -> new FileChunks(context, file));
+            new AppendSizeEstimator());
+    this.tails = new LruCache<>(FILES_MAX, file -> new FileTail(context, file));
+    this.chunks = new LruCache<>(FILES_MAX, file -> new ChunkLocationCache(context, file));
     this.health = new ReplicaHealth(host.clock());
-    this.hedging = new Hedging(loop);
+    this.hedging = new HedgedReads(loop);
   }
 
   /**
@@ -114,7 +134,7 @@ public final class ClusterSession implements AutoCloseable {
   }
 
   /** A new random-id writer. */
-  public CompletableFuture<AppendSession> appender(FileId file, WriterTerms terms) {
+  public CompletableFuture<AppendSession> appender(FileId file, WriterSettings terms) {
     return context.onLoop(
         () ->
             CompletableFuture.completedFuture(
@@ -122,11 +142,12 @@ public final class ClusterSession implements AutoCloseable {
   }
 
   /** Takes a named writer over, from an earlier incarnation if there is one. */
-  public CompletableFuture<AppendSession> appender(FileId file, String writer, WriterTerms terms) {
+  public CompletableFuture<AppendSession> appender(
+      FileId file, String writer, WriterSettings terms) {
     return context.onLoop(
         () -> {
           FileTail tail = tails.get(file);
-          WriterOpening opening = new WriterOpening(context, tail, WriterId.named(writer));
+          WriterOpener opening = new WriterOpener(context, tail, WriterId.named(writer));
           return opening
               .takeOver()
               .thenApply(row -> keep(AppendSession.named(context, tail, row, terms)));
@@ -135,50 +156,50 @@ public final class ClusterSession implements AutoCloseable {
 
   /** A page of a file's writers; {@code from} is the least one wanted, null for the first. */
   public CompletableFuture<WriterPage> writers(FileId file, @Nullable WriterId from, int max) {
-    return context.onLoop(() -> new WriterDesk(context, tails.get(file)).list(from, max));
+    return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).list(from, max));
   }
 
   /** Removes a named writer from a file, for ever. */
   public CompletableFuture<Done> removeWriter(FileId file, WriterId writer) {
-    return context.onLoop(() -> new WriterDesk(context, tails.get(file)).remove(writer));
+    return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).remove(writer));
   }
 
   /** Fences whoever appends as this writer under this epoch. */
   public CompletableFuture<WriterRow> fenceWriter(
       FileId file, WriterId writer, WriterEpoch holder) {
-    return context.onLoop(() -> new WriterDesk(context, tails.get(file)).fence(writer, holder));
+    return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).fence(writer, holder));
   }
 
   /** Reads a file. */
-  public CompletableFuture<FileReading> reader(FileId file) {
+  public CompletableFuture<FileReadSession> reader(FileId file) {
     return context.onLoop(() -> CompletableFuture.completedFuture(reading(chunks.get(file))));
   }
 
-  private FileReading reading(FileChunks places) {
+  private FileReadSession reading(ChunkLocationCache places) {
     int preferred = context.host().entropy().nextInt(64);
-    return new FileReading(new FileSource(context, places, health, hedging, preferred));
+    return new FileReadSession(new ReadContext(context, places, health, hedging, preferred));
   }
 
-  /** Follows a file from an offset on; call {@link FileFollowing#end} when it is enough. */
-  public CompletableFuture<FileFollowing> follow(FileId file, long from, long readAheadBytes) {
+  /** Follows a file from an offset on; call {@link TailSession#end} when it is enough. */
+  public CompletableFuture<TailSession> follow(FileId file, long from, long readAheadBytes) {
     return context.onLoop(
         () -> {
-          FileChunks places = chunks.get(file);
+          ChunkLocationCache places = chunks.get(file);
           return CompletableFuture.completedFuture(
-              new FileFollowing(context, places, reading(places), from, readAheadBytes));
+              new TailSession(context, places, reading(places), from, readAheadBytes));
         });
   }
 
   /** The file's committed length at some instant after this call. */
   public CompletableFuture<Long> length(FileId file) {
-    return context.onLoop(() -> FileLength.of(context, chunks.get(file), context.deadline()));
+    return context.onLoop(() -> FileLengthLookup.of(context, chunks.get(file), context.deadline()));
   }
 
   /** The same for who can do without it: fails after so long at the latest. */
   public CompletableFuture<Long> lengthWithin(FileId file, long nanos) {
     return context.onLoop(
         () ->
-            FileLength.of(
+            FileLengthLookup.of(
                 context, chunks.get(file), Math.min(context.deadline(), context.now() + nanos)));
   }
 

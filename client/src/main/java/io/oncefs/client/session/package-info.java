@@ -1,6 +1,6 @@
 /**
- * Drives the cores of the client over the seams: asks masters and chunkservers, asynchronously, on
- * one loop. Runs on a real host and in the simulator alike.
+ * Runs all operations of one client asynchronously on one event loop. The public API blocks on it,
+ * and the simulator drives it directly.
  */
 @NullMarked
 package io.oncefs.client.session;

@@ -43,7 +43,7 @@ class WriterSessionTest {
   private static final int BIG = 300_000;
 
   private final WriterSession<String> session =
-      new WriterSession<>(WriterId.named("w"), new WriterEpoch(3), 0, WriterTerms.DEFAULT, 1);
+      new WriterSession<>(WriterId.named("w"), new WriterEpoch(3), 0, WriterSettings.DEFAULT, 1);
   private long now = 1_000 * SECOND;
   private List<WriterEffect<String>> effects = List.of();
   private int sentInAll;
@@ -119,7 +119,7 @@ class WriterSessionTest {
     answeredTogether();
     offer("c");
     assertEquals(List.of(), sends());
-    assertEquals(now + Window.REGROUP_NANOS, session.wakeNanos());
+    assertEquals(now + SendWindow.REGROUP_NANOS, session.wakeNanos());
     now = session.wakeNanos();
     step();
     assertEquals(List.of("c"), texts(onlySend()));
@@ -128,7 +128,7 @@ class WriterSessionTest {
   @Test
   void nobodyIsWaitedForWhenTheMomentIsOver() {
     answeredTogether();
-    assertEquals(now + Window.REGROUP_NANOS, session.wakeNanos());
+    assertEquals(now + SendWindow.REGROUP_NANOS, session.wakeNanos());
     now = session.wakeNanos();
     step();
     assertEquals(Long.MAX_VALUE, session.wakeNanos());
@@ -340,7 +340,7 @@ class WriterSessionTest {
   void noCopyIsSentAfterTheDeadline() {
     tail(1);
     offer("a");
-    long deadline = now + WriterTerms.DEFAULT.deliveryNanos();
+    long deadline = now + WriterSettings.DEFAULT.deliveryNanos();
     long number = onlySend().number();
     while (session.stopped() == null) {
       assertTrue(now < deadline);
@@ -365,7 +365,7 @@ class WriterSessionTest {
     now += SECOND;
     session.suspend();
     offer("b");
-    now += WriterTerms.DEFAULT.deliveryNanos();
+    now += WriterSettings.DEFAULT.deliveryNanos();
     step();
     List<Failure.Kind> failures = new ArrayList<>();
     effects.forEach(each -> failures.add(((Fail<String>) each).failure().kind()));
@@ -380,7 +380,7 @@ class WriterSessionTest {
     offer("a");
     session.onReply(1, refused(Refused.Code.WRITER_FENCED, 4), now);
     step();
-    assertEquals(TailNeed.fresh(now), needTail().need());
+    assertEquals(TailRequest.fresh(now), needTail().need());
     now++;
     tail(1);
     session.onReply(onlySend().number(), refused(Refused.Code.WRITER_FENCED, 4), now);
@@ -429,7 +429,7 @@ class WriterSessionTest {
     offer("b");
     session.onReply(1, refused(Refused.Code.NOT_TAIL, 0), now);
     step();
-    assertEquals(new TailNeed(now, new ChunkId(1), null), needTail().need());
+    assertEquals(new TailRequest(now, new ChunkId(1), null), needTail().need());
     tail(2);
     Send<String> again = onlySend();
     assertEquals(new ChunkId(2), again.append().chunk());
@@ -491,7 +491,7 @@ class WriterSessionTest {
   /** As after a pause of the process. */
   @Test
   void whoWakesTooLateToAskForATailSleepsUntilTheDeadline() {
-    long deadline = now + WriterTerms.DEFAULT.deliveryNanos();
+    long deadline = now + WriterSettings.DEFAULT.deliveryNanos();
     offer("a");
     session.onTailFailed(question, Failure.of(Failure.Kind.UNAVAILABLE, "no leader"), now);
     now = deadline - 1_000;
@@ -507,7 +507,7 @@ class WriterSessionTest {
               WriterId.named("w"),
               new WriterEpoch(3),
               0,
-              WriterTerms.DEFAULT.withDelivery(delivery),
+              WriterSettings.DEFAULT.withDelivery(delivery),
               1);
       long deadline = now + delivery;
       hasty.offer("a", 1, Slice.of(new byte[1]), 0, AppendRecord.ANY_LENGTH, now);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.Failure.Kind;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.concurrent.CompletableFuture;

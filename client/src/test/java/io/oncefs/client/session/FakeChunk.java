@@ -18,19 +18,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One chunk of a fake file: all its replicas are one copy. */
-final class FakeChunk {
-  final ChunkDescription description;
+public final class FakeChunk {
+  public final ChunkDescription description;
 
   /** What is committed. */
   final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
   /** What the replicas hold beyond that: prepared, or aborted by a seal they have not heard of. */
-  byte[] uncommitted = new byte[0];
+  public byte[] uncommitted = new byte[0];
 
-  final Map<WriterId, TreeMap<Long, Recorded>> records = new HashMap<>();
+  public final Map<WriterId, TreeMap<Long, Recorded>> records = new HashMap<>();
 
   /** A result, and the incarnation whose append it is of. */
-  record Recorded(WriterEpoch epoch, RecordedResult result) {}
+  public record Recorded(WriterEpoch epoch, RecordedResult result) {}
 
   /** The writer rows as of the chunk's end; each chunk has its own copy. */
   final Map<WriterId, FakeRow> rows = new HashMap<>();
@@ -39,19 +39,19 @@ final class FakeChunk {
   List<ReplicaLocation> validOn;
 
   long lastEpoch;
-  @Nullable Position sealedAt;
+  public @Nullable Position sealedAt;
 
   /** Whether the masters take it for open, as those may that were restored. */
-  boolean sealForgotten;
+  public boolean sealForgotten;
 
   /** Whether its primary has heard of the seal. */
-  boolean primaryKnows;
+  public boolean primaryKnows;
 
   /** Whether its primary refuses everything, as one that fenced itself or restarted does. */
-  boolean refusing;
+  public boolean refusing;
 
   /** Acknowledged in a turn: the primary does not find it until it has told a length. */
-  long unheardSequence;
+  public long unheardSequence;
 
   FakeChunk(ChunkDescription description) {
     this.description = description;
@@ -59,7 +59,7 @@ final class FakeChunk {
   }
 
   /** What its primary answers to appends, whatever they are. */
-  @Nullable ChunkReply staleAnswer;
+  public @Nullable ChunkReply staleAnswer;
 
   ChunkId id() {
     return description.chunk();
@@ -86,7 +86,7 @@ final class FakeChunk {
     return sealedAt != null && uncommitted.length == 0;
   }
 
-  void seal() {
+  public void seal() {
     if (sealedAt == null) {
       sealedAt = new Position(1 + records.size(), bytes.size(), Digest.NONE);
     }

@@ -35,37 +35,37 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster with one file, in memory: answers at once, and has no faults of its own. */
 public final class FakeCluster {
-  static final FileId FILE = new FileId(1);
-  static final int SERVERS = 4;
+  public static final FileId FILE = new FileId(1);
+  public static final int SERVERS = 4;
 
-  final List<FakeChunk> chunks = new ArrayList<>();
+  public final List<FakeChunk> chunks = new ArrayList<>();
 
   /** What the masters do not know any more since they were restored; its replicas are kept. */
-  final List<FakeChunk> lost = new ArrayList<>();
+  public final List<FakeChunk> lost = new ArrayList<>();
 
-  final FakePrimary primary = new FakePrimary();
-  final Set<String> corrupting = new HashSet<>();
+  public final FakePrimary primary = new FakePrimary();
+  public final Set<String> corrupting = new HashSet<>();
 
   /** Servers that have no replica any more, which the masters do not know. */
   final Set<String> bare = new HashSet<>();
 
   /** How often a writer said that the next LSN is the primary's again. */
-  int turnsReturned;
+  public int turnsReturned;
 
-  final List<MasterRequest> asked = new ArrayList<>();
-  final Set<WriterId> goodbyes = new HashSet<>();
-  boolean deleted;
+  public final List<MasterRequest> asked = new ArrayList<>();
+  public final Set<WriterId> goodbyes = new HashSet<>();
+  public boolean deleted;
 
   /** Whether the deleted file has left the trash. */
   boolean emptied;
 
-  boolean tooFewServers;
+  public boolean tooFewServers;
 
   /** Whether chunks cannot be sealed, as when no replica answers. */
   boolean sealsNothing;
 
   /** Whether a request for an unknown chunk is refused; otherwise it gets no answer. */
-  boolean unknownChunkRefuses;
+  public boolean unknownChunkRefuses;
 
   int reads;
   long capacity = 1 << 20;
@@ -84,11 +84,11 @@ public final class FakeCluster {
     this.ids = idsBefore;
   }
 
-  static String server(long number) {
+  public static String server(long number) {
     return "cs" + number % SERVERS;
   }
 
-  FakeChunk tail() {
+  public FakeChunk tail() {
     return chunks.get(chunks.size() - 1);
   }
 
@@ -106,7 +106,7 @@ public final class FakeCluster {
   }
 
   /** The masters go back to a state in which the file had so many chunks. */
-  void restore(int known) {
+  public void restore(int known) {
     List<FakeChunk> opened = chunks.subList(known, chunks.size());
     lost.addAll(opened);
     opened.clear();
@@ -122,7 +122,7 @@ public final class FakeCluster {
   }
 
   /** Ends the tail and opens the next. */
-  FakeChunk moveOn() {
+  public FakeChunk moveOn() {
     if (!chunks.isEmpty()) {
       tail().seal();
     }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Carries calls to a {@link FakeCluster} in virtual time: lanes keep their order, break, fall
  * silent, and may deliver what the client has given up on.
  */
-final class FakeNetwork implements ChunkCalls, MasterCalls {
-  static final List<String> MASTERS = List.of("m1", "m2", "m3");
+public final class FakeNetwork implements ChunkCalls, MasterCalls {
+  public static final List<String> MASTERS = List.of("m1", "m2", "m3");
 
   private static final long LOOK_NANOS = 1_000_000L;
 
@@ -34,30 +34,30 @@ final class FakeNetwork implements ChunkCalls, MasterCalls {
   final FakeCluster cluster;
 
   /** Servers nobody can connect to. */
-  final Set<String> down = new HashSet<>();
+  public final Set<String> down = new HashSet<>();
 
   /** Servers that take messages and never answer. */
-  final Set<String> silent = new HashSet<>();
+  public final Set<String> silent = new HashSet<>();
 
   /** Servers whose answers do not arrive: the request is carried out, the connection breaks. */
-  final Set<String> losingAnswers = new HashSet<>();
+  public final Set<String> losingAnswers = new HashSet<>();
 
   /** So many of the appends to come arrive with other bytes than were sent. */
-  int damaging;
+  public int damaging;
 
   /** Empty if none leads. */
-  String leader = "m1";
+  public String leader = "m1";
 
   long delayNanosMax = 200_000;
 
   /** What the largest read asked for whose answer was held back. */
-  int mostHeldBackBytes;
+  public int mostHeldBackBytes;
 
   /** What the client's link takes for each byte that was read. */
   long nanosPerByte;
 
   /** What a chunkserver takes to look for records in a chunk. */
-  long searchNanos;
+  public long searchNanos;
 
   /** What chunkservers have sent of files. */
   long readBytes;
@@ -191,7 +191,7 @@ final class FakeNetwork implements ChunkCalls, MasterCalls {
   }
 
   /** Breaks every connection to the server. */
-  void breakLanes(String server) {
+  public void breakLanes(String server) {
     lanes.forEach(
         (key, lane) -> {
           if (key.startsWith(server)) {

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * without replicas: whatever it takes is committed at once. It also watches the client: the same
  * seq must never come with other bytes or after another seq.
  */
-final class FakePrimary {
+public final class FakePrimary {
   private final Map<String, String> seen = new HashMap<>();
   int windowOfRow = Limits.WRITER_WINDOW_MAX;
-  int requests;
+  public int requests;
 
   /** No answer is null: a primary whose chunk was sealed behind its back never commits. */
   @Nullable ChunkReply append(FakeChunk chunk, Append append) {

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.session.read.ReadAhead;
+import io.oncefs.client.session.read.TailSession;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReplicaLocation;
@@ -49,7 +54,7 @@ class ReadTest {
   /** Where its bytes are is asked as they are read. */
   @Test
   void aFileThatIsDeletedWhileItIsReadIsReadToItsEnd() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     int length = Math.toIntExact(world.await(file.length()));
     world.cluster.deleted = true;
     assertArrayEquals(world.cluster.content(), join(world.await(file.read(0, length, length))));
@@ -72,7 +77,7 @@ class ReadTest {
   @Test
   void aLargeReadOverASlowLinkIsAskedForAsItCanCome() {
     byte[] content = world.cluster.content();
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     world.network.nanosPerByte = 1_000;
     assertArrayEquals(content, join(world.await(file.read(0, content.length, content.length))));
     assertTrue(world.network.readBytes < 1.2 * content.length, "sent " + world.network.readBytes);
@@ -80,7 +85,7 @@ class ReadTest {
 
   @Test
   void whoReadsOnlyTheBeginningIsNotSentMuchMore() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     ReadAhead ahead = new ReadAhead(file, 0, world.await(file.length()), 16 << 20);
     world.await(ahead.next());
     world.runMillis(1_000);
@@ -89,14 +94,14 @@ class ReadTest {
 
   @Test
   void whatIsReadAheadHasRoomForAllReadersTogether() {
-    long room = 6L * FileReading.PIECE_BYTES;
+    long room = 6L * FileReadSession.PIECE_BYTES;
     ClusterSession client = world.newClient(withAhead(room));
     ReadAhead first = ahead(client);
     assertEquals(room, sentAhead(first::next));
     ReadAhead second = ahead(client);
     assertEquals(0, sentAhead(second::next));
     first.end();
-    FileFollowing third = world.await(client.follow(FakeCluster.FILE, 0, 16 << 20));
+    TailSession third = world.await(client.follow(FakeCluster.FILE, 0, 16 << 20));
     assertEquals(room, sentAhead(third::next));
     third.end();
     world.runMillis(10);
@@ -120,7 +125,7 @@ class ReadTest {
   }
 
   private ReadAhead ahead(ClusterSession client) {
-    FileReading file = world.await(client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(client.reader(FakeCluster.FILE));
     return new ReadAhead(file, 0, world.await(file.length()), 16 << 20);
   }
 
@@ -137,7 +142,7 @@ class ReadTest {
 
   @Test
   void aFewBytesAnywhereAreReadWithoutTheMasterOnceTheChunkIsKnown() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     world.await(file.read(100, 10, length));
     int asked = world.cluster.asked.size();
@@ -153,7 +158,7 @@ class ReadTest {
   @Test
   void theEndOfASealedFileIsReadWithoutAskingAgainWhereItIs() {
     world.cluster.tail().seal();
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     int asked = world.cluster.asked.size();
     long length = world.await(file.length());
     world.await(file.read(length - 10, 10, length));
@@ -168,7 +173,7 @@ class ReadTest {
 
   @Test
   void aReplicaThatRefusesIsNotAskedFirstEachTime() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     world.await(file.read(100, 10, length));
     world.cluster.bare.addAll(List.of("cs0", "cs1", "cs2"));
@@ -181,7 +186,7 @@ class ReadTest {
 
   @Test
   void whereAChunkWasMovedToIsLearnedWhileOthersStillServeIt() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readOften(file, 1);
     FakeChunk moved = world.cluster.chunks.get(0);
     List<ReplicaLocation> before = moved.description.replicas();
@@ -201,7 +206,7 @@ class ReadTest {
 
   @Test
   void replicasThatWereAwayAreReadAgainWhileNoMasterLeads() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readOften(file, 1);
     world.network.down.addAll(FakeNetwork.MASTERS);
     List<String> servers =
@@ -217,7 +222,7 @@ class ReadTest {
   void aChunkOfWhichNoReplicaIsNamedIsUnavailableUntilOneIs() {
     FakeChunk lost = world.cluster.chunks.get(0);
     lost.validOn = List.of();
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     world.awaitFailure(Failure.Kind.UNAVAILABLE, file.read(0, 1, 1));
     lost.validOn = lost.description.replicas();
     assertEquals(world.cluster.content()[0], join(world.await(file.read(0, 1, 1)))[0]);
@@ -228,7 +233,7 @@ class ReadTest {
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.cluster.corrupting.add(FakeCluster.server(i));
     }
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     Failure failure = world.awaitFailure(Failure.Kind.CORRUPT, file.read(0, 10, 10));
     assertTrue(failure.message().contains("chunk-1 at cs"), failure.message());
   }
@@ -238,7 +243,7 @@ class ReadTest {
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.cluster.corrupting.add(FakeCluster.server(i));
     }
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     world.network.down.addAll(List.of("cs1", "cs2"));
     world.awaitFailure(Failure.Kind.UNAVAILABLE, file.read(0, 10, 10));
   }
@@ -251,7 +256,7 @@ class ReadTest {
 
   @Test
   void manyPiecesAreAskedForAtOnce() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     // From now on it is known where all chunks are.
     world.await(file.read(0, (int) length, length));
@@ -265,7 +270,7 @@ class ReadTest {
 
   @Test
   void aReplicaThatFallsSilentCostsReadersMillisecondsNotATimeout() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readOften(file, 200);
     for (int i = 0; i < 90; i++) {
       world.network.silent.clear();
@@ -278,7 +283,7 @@ class ReadTest {
 
   @Test
   void readsAreNotAskedTwiceWhenAllServersAreSlow() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readOften(file, 200);
     world.network.delayNanosMax = 400_000_000;
     int before = world.cluster.reads;
@@ -293,7 +298,7 @@ class ReadTest {
     assertTrue(asked <= reads + reads / 20 + 20, asked + " requests for " + reads + " reads");
   }
 
-  private long readOften(FileReading file, int times) {
+  private long readOften(FileReadSession file, int times) {
     long length = world.await(file.length());
     for (int i = 0; i < times; i++) {
       world.await(file.read(i, 1, length));
@@ -327,7 +332,7 @@ class ReadTest {
 
   @Test
   void aChunkThatWasSealedMeanwhileIsLookedUpAgain() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     moveOnWith("next");
     long longer = world.await(file.length());
@@ -336,7 +341,7 @@ class ReadTest {
 
   @Test
   void whatASealAbortedIsNotReadFromReplicasThatHaveNotHeardOfIt() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.tail().uncommitted = World.bytes("!!!!!!!!").toBytes();
     moveOnWith("next");
@@ -348,7 +353,7 @@ class ReadTest {
 
   @Test
   void aLengthThatAnAcknowledgementProvedIsNoProofForTheChunkThatWasTheTailBefore() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.tail().uncommitted = World.bytes("!!!!!!!!").toBytes();
     moveOnWith("next");
@@ -357,7 +362,7 @@ class ReadTest {
 
   @Test
   void theTailIsReadWithoutTheMasterUpToALengthItsPrimaryTold() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     readLastByte(file);
     world.await(appender.append(World.bytes("next")));
     long length = world.await(file.length());
@@ -367,7 +372,7 @@ class ReadTest {
   }
 
   /** The length, once the tail is known to the client as open. */
-  private long readLastByte(FileReading file) {
+  private long readLastByte(FileReadSession file) {
     long length = world.await(file.length());
     world.await(file.read(length - 1, 1, length));
     return length;
@@ -388,7 +393,7 @@ class ReadTest {
       world.cluster.moveOn();
       world.cluster.tail().bytes.write(i);
     }
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     byte[] content = world.cluster.content();
     for (long at = length - 1; at > length - 5_000; at -= 40) {
@@ -411,7 +416,7 @@ class ReadTest {
     AppendSession unaware = world.await(world.newClient().appender(FakeCluster.FILE, World.TERMS));
     world.await(unaware.append(World.bytes("before")));
     byte[] content = readAll();
-    FileFollowing follower =
+    TailSession follower =
         world.await(world.client.follow(FakeCluster.FILE, content.length, 4 << 20));
     CompletableFuture<List<Slice>> more = follower.next();
     world.runMillis(10);
@@ -425,7 +430,7 @@ class ReadTest {
 
   @Test
   void aReaderWhoKnewOfMoreThanWasRestoredIsToldSoAndNotGivenWhatIsThereInstead() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.restore(1);
     goOnElsewhere();
@@ -436,7 +441,7 @@ class ReadTest {
 
   @Test
   void theFirstToHearOfARestoreDoesNotTakeALengthFromBeforeItForProven() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     world.cluster.restore(1);
     world.appendElsewhere("new");
@@ -447,7 +452,7 @@ class ReadTest {
 
   @Test
   void norDoesWhoHearsOfItWhileLookingForAChunkWhoseReplicasAreGone() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readOften(file, 1);
     world.cluster.restore(1);
     world.appendElsewhere("new");
@@ -459,7 +464,7 @@ class ReadTest {
 
   @Test
   void aReaderGoesOnAfterARestoreThatLostNothingOfItsFile() {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.tail().seal();
     world.cluster.restore(3);
@@ -487,7 +492,7 @@ class ReadTest {
   }
 
   private byte[] readAll(long aheadBytes) {
-    FileReading file = world.await(world.client.reader(FakeCluster.FILE));
+    FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     return readAll(new ReadAhead(file, 0, world.await(file.length()), aheadBytes));
   }
 

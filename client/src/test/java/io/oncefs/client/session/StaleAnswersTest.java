@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.concurrent.CompletableFuture;

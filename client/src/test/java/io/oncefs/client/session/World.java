@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.core.WriterTerms;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.common.SessionEvents;
+import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.Slice;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;
@@ -16,25 +20,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** A client and a fake cluster in virtual time. */
-final class World {
-  static final WriterTerms TERMS = WriterTerms.DEFAULT;
+public final class World {
+  public static final WriterSettings TERMS = WriterSettings.DEFAULT;
 
-  final SimScheduler scheduler;
-  final FakeCluster cluster = new FakeCluster();
-  final FakeNetwork network;
-  final ClusterSession client;
+  public final SimScheduler scheduler;
+  public final FakeCluster cluster = new FakeCluster();
+  public final FakeNetwork network;
+  public final ClusterSession client;
 
   /** What clients said that keeps them waiting. */
-  final List<String> stalls = new ArrayList<>();
+  public final List<String> stalls = new ArrayList<>();
 
-  World(long seed) {
+  public World(long seed) {
     scheduler = new SimScheduler(seed);
     network = new FakeNetwork(scheduler, cluster);
     client = newClient();
   }
 
   /** Another process. */
-  ClusterSession newClient() {
+  public ClusterSession newClient() {
     return newClient(SessionSettings.DEFAULT);
   }
 
@@ -50,28 +54,28 @@ final class World {
     return new ClusterSession(host, network, network, FakeNetwork.MASTERS, settings, events);
   }
 
-  AppendSession random() {
+  public AppendSession random() {
     return await(client.appender(FakeCluster.FILE, TERMS));
   }
 
   /** Appends as a process would that has only just begun. */
-  void appendElsewhere(String text) {
+  public void appendElsewhere(String text) {
     await(await(newClient().appender(FakeCluster.FILE, TERMS)).append(bytes(text)));
   }
 
-  AppendSession named(String name) {
+  public AppendSession named(String name) {
     return await(client.appender(FakeCluster.FILE, name, TERMS));
   }
 
-  static Slice bytes(String text) {
+  public static Slice bytes(String text) {
     return Slice.of(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  String content() {
+  public String content() {
     return new String(cluster.content(), StandardCharsets.UTF_8);
   }
 
-  void run(long nanos) {
+  public void run(long nanos) {
     boolean[] over = new boolean[1];
     scheduler.after(nanos, () -> over[0] = true);
     while (!over[0]) {
@@ -79,12 +83,12 @@ final class World {
     }
   }
 
-  void runMillis(long millis) {
+  public void runMillis(long millis) {
     run(millis * 1_000_000);
   }
 
   /** Lets the world go on until the future is done. */
-  <T> T await(CompletableFuture<T> future) {
+  public <T> T await(CompletableFuture<T> future) {
     settle(future);
     try {
       return future.get();
@@ -109,7 +113,7 @@ final class World {
         .join();
   }
 
-  Failure awaitFailure(Failure.Kind kind, CompletableFuture<?> future) {
+  public Failure awaitFailure(Failure.Kind kind, CompletableFuture<?> future) {
     Failure failure = awaitFailure(future);
     assertEquals(kind, failure.kind(), failure::message);
     return failure;

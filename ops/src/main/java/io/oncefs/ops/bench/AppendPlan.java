@@ -1,6 +1,6 @@
 package io.oncefs.ops.bench;
 
-import io.oncefs.ops.check.NumberedRecord;
+import io.oncefs.ops.history.NumberedRecord;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,9 @@
 package io.oncefs.ops.bench;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,9 @@ package io.oncefs.ops.bench;
 
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;

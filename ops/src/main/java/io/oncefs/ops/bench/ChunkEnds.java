@@ -1,5 +1,6 @@
 package io.oncefs.ops.bench;
 
+import io.oncefs.ops.bench.measure.Latencies;
 import java.util.Arrays;
 
 /**

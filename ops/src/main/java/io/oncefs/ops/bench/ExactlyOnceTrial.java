@@ -1,13 +1,14 @@
 package io.oncefs.ops.bench;
 
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.check.Anomaly;
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.HistoryChecker;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.history.Anomaly;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.HistoryChecker;
+import io.oncefs.ops.history.NumberedAppends;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;

@@ -3,13 +3,16 @@ package io.oncefs.ops.bench;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.check.Anomaly;
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.Attempt.Outcome;
-import io.oncefs.ops.check.HistoryChecker;
-import io.oncefs.ops.check.NumberedRecord;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.history.Anomaly;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.Attempt.Outcome;
+import io.oncefs.ops.history.HistoryChecker;
+import io.oncefs.ops.history.NumberedRecord;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
@@ -72,12 +75,18 @@ public final class Failover {
 
   /** Runs it and says what was measured. */
   public static Result run(
-      OnceFs fs, String path, Duration before, Duration after, Processes processes, Strike strike)
+      OnceFs fs,
+      String path,
+      Duration before,
+      Duration after,
+      Processes processes,
+      InjectedFault strike)
       throws IOException, InterruptedException {
     return new Failover(processes.clock(), path).run(fs, before, after, processes, strike);
   }
 
-  private Result run(OnceFs fs, Duration before, Duration after, Processes processes, Strike strike)
+  private Result run(
+      OnceFs fs, Duration before, Duration after, Processes processes, InjectedFault strike)
       throws IOException, InterruptedException {
     Sample begun = processes.sample();
     MetadataProbe metadata = new MetadataProbe(fs, clock, path + "-names").start();
@@ -125,7 +134,7 @@ public final class Failover {
   }
 
   /** While appends go on. */
-  private void strike(Strike strike, MetadataProbe metadata) {
+  private void strike(InjectedFault strike, MetadataProbe metadata) {
     try {
       ServerProcess found = strike.victim().find();
       synchronized (this) {

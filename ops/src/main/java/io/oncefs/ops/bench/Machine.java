@@ -1,5 +1,9 @@
 package io.oncefs.ops.bench;
 
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Operations;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Schedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

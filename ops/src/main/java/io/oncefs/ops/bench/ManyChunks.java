@@ -1,17 +1,24 @@
 package io.oncefs.ops.bench;
 
 import io.oncefs.chunk.ChunkServer;
+import io.oncefs.chunk.maintenance.ScrubSettings;
+import io.oncefs.chunk.maintenance.Scrubber;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreSettings;
-import io.oncefs.chunk.sync.Scrub;
-import io.oncefs.chunk.sync.ScrubSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Footprint;
+import io.oncefs.ops.bench.measure.Latencies;
+import io.oncefs.ops.bench.measure.Operations;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Content;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.cluster.Await.TookTooLong;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
@@ -99,7 +106,7 @@ public final class ManyChunks {
   /** What it is asked, by one thread. */
   public List<Figures> work(Schedule times) throws IOException, InterruptedException {
     List<Figures> all = new ArrayList<>();
-    try (ChunkInquiry inquiry = ChunkInquiry.connect(cluster.masterAddresses())) {
+    try (ChunkInspector inquiry = ChunkInspector.connect(cluster.masterAddresses())) {
       // Whatever connects and compiles does so before anything counts.
       verify(inquiry, Population.chunk(0));
       Figures unused = list(inquiry);
@@ -128,7 +135,7 @@ public final class ManyChunks {
   }
 
   /** All pages as a master asks for them, one after the other. */
-  private Figures list(ChunkInquiry inquiry) throws IOException, InterruptedException {
+  private Figures list(ChunkInspector inquiry) throws IOException, InterruptedException {
     Sample before = processes.sample();
     Latencies latencies = new Latencies();
     long found = 0;
@@ -155,7 +162,7 @@ public final class ManyChunks {
         key("list"), latencies.count(), latencies, before, processes.sample());
   }
 
-  private void verify(ChunkInquiry inquiry, ChunkId chunk) throws IOException {
+  private void verify(ChunkInspector inquiry, ChunkId chunk) throws IOException {
     try {
       ChunkReply reply =
           inquiry.ask(location, new ChunkRequest.Verify(chunk, content.sealedAt(chunk)));
@@ -186,7 +193,7 @@ public final class ManyChunks {
     AtomicReference<@Nullable ChunkId> damaged = new AtomicReference<>();
     try (ChunkStore store =
         ChunkServer.provider(STORE_KIND).open(cluster.data(server), STORE_SETTINGS)) {
-      Scrub scrub = new Scrub(host, store, UNPACED, damaged::set);
+      Scrubber scrub = new Scrubber(host, store, UNPACED, damaged::set);
       Sample before = processes.sample();
       scrub.start(0);
       while (scrub.checked() < population.files() && damaged.get() == null) {

@@ -3,10 +3,16 @@ package io.oncefs.ops.bench;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Footprint;
+import io.oncefs.ops.bench.measure.Operations;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
@@ -144,7 +150,7 @@ public final class ManyFiles {
 
   /** {@code kill -9} of the leader: the longest that a change of the namespace takes. */
   public Figures failover() throws IOException, InterruptedException, TookTooLong {
-    return Takeover.strike(key("failover"), cluster, fs, processes);
+    return LeaderFailover.strike(key("failover"), cluster, fs, processes);
   }
 
   /**
@@ -184,7 +190,7 @@ public final class ManyFiles {
     for (String each : cluster.masterAddresses()) {
       // Its channel would wait longer and longer after each refusal while a process begins.
       if (leads(each)) {
-        try (MasterAsk ask = new MasterAsk()) {
+        try (MasterProbe ask = new MasterProbe()) {
           return ask.ask(each, request).filter(MasterReply.Status.class::isInstance).isPresent();
         }
       }

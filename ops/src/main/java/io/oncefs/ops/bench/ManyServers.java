@@ -1,9 +1,15 @@
 package io.oncefs.ops.bench;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Latencies;
+import io.oncefs.ops.bench.measure.Operations;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.cluster.Await.TookTooLong;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -28,7 +34,7 @@ public final class ManyServers {
 
   private final ProcessCluster cluster;
   private final OnceFs fs;
-  private final Crowd crowd;
+  private final SimulatedServers crowd;
   private final Population population;
   private final Processes processes;
   private final Clock clock;
@@ -36,7 +42,11 @@ public final class ManyServers {
 
   /** Of a cluster whose masters began with this population, held by that crowd. */
   public ManyServers(
-      ProcessCluster cluster, OnceFs fs, Crowd crowd, Population population, Processes processes) {
+      ProcessCluster cluster,
+      OnceFs fs,
+      SimulatedServers crowd,
+      Population population,
+      Processes processes) {
     this.cluster = cluster;
     this.fs = fs;
     this.crowd = crowd;
@@ -55,7 +65,7 @@ public final class ManyServers {
    * pace.
    */
   public Figures census(Duration limit) throws IOException, InterruptedException, TookTooLong {
-    try (MasterAsk ask = new MasterAsk()) {
+    try (MasterProbe ask = new MasterProbe()) {
       String leader = cluster.masterAddresses().get(cluster.leader());
       MasterReply.Identity identity =
           ask.identify(leader).orElseThrow(() -> new IOException(leader + " does not answer"));
@@ -122,7 +132,7 @@ public final class ManyServers {
   private Figures openTails(Schedule times) throws IOException, InterruptedException, TookTooLong {
     AtomicLong opened = new AtomicLong();
     String leader = cluster.masterAddresses().get(cluster.leader());
-    try (MasterAsk ask = new MasterAsk()) {
+    try (MasterProbe ask = new MasterProbe()) {
       return Operations.run(
           key("open-tail"),
           1,
@@ -140,7 +150,7 @@ public final class ManyServers {
     }
   }
 
-  private static void openTail(MasterAsk ask, String leader, String path)
+  private static void openTail(MasterProbe ask, String leader, String path)
       throws IOException, InterruptedException {
     MasterReply found =
         ask.ask(leader, new MasterRequest.Stat(path))
@@ -157,6 +167,6 @@ public final class ManyServers {
 
   /** {@code kill -9} of the leader: the longest that a change of the namespace takes. */
   public Figures failover() throws IOException, InterruptedException, TookTooLong {
-    return Takeover.strike(key("failover"), cluster, fs, processes);
+    return LeaderFailover.strike(key("failover"), cluster, fs, processes);
   }
 }

@@ -1,6 +1,10 @@
 package io.oncefs.ops.bench;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Operations;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Schedule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

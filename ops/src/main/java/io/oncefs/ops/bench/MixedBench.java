@@ -1,6 +1,9 @@
 package io.oncefs.ops.bench;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.AppenderBuilder;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Parallel;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;

@@ -3,6 +3,10 @@ package io.oncefs.ops.bench;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Latencies;
+import io.oncefs.ops.bench.measure.Processes;
+import io.oncefs.ops.bench.measure.Sample;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
@@ -27,7 +31,7 @@ public final class TailBench {
 
   private final Clock clock;
   private final Plan plan;
-  private final Unseen unseen;
+  private final UnreadRecords unseen;
   private final Semaphore free;
   private final Latencies untilSeen = new Latencies();
   private final Latencies untilAcknowledged = new Latencies();
@@ -50,7 +54,7 @@ public final class TailBench {
   private TailBench(Clock clock, Plan plan) {
     this.clock = clock;
     this.plan = plan;
-    this.unseen = new Unseen(plan.outstanding(), plan.size());
+    this.unseen = new UnreadRecords(plan.outstanding(), plan.size());
     this.free = new Semaphore(plan.outstanding());
   }
 

@@ -1,8 +1,8 @@
 package io.oncefs.ops.chaos;
 
-import io.oncefs.ops.chaos.fault.Catalogue;
-import io.oncefs.ops.chaos.fault.Fault;
-import io.oncefs.ops.chaos.ground.Need;
+import io.oncefs.ops.chaos.fault.ChaosFault;
+import io.oncefs.ops.chaos.fault.FaultCatalogue;
+import io.oncefs.ops.chaos.testbed.Requirement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public record ChaosPlan(
     Path work,
     Path report,
     Duration time,
-    List<Fault> named,
+    List<ChaosFault> named,
     int times,
     long seed,
     boolean syncing) {
@@ -45,18 +45,18 @@ public record ChaosPlan(
   }
 
   /** The faults in the order they are tried; a run ends when its time is over. */
-  List<Fault> schedule() {
-    List<Fault> schedule = new ArrayList<>();
+  List<ChaosFault> schedule() {
+    List<ChaosFault> schedule = new ArrayList<>();
     if (!named.isEmpty()) {
       for (int i = 0; i < times; i++) {
         schedule.addAll(named);
       }
     } else if (time.compareTo(LONG) < 0) {
-      schedule.addAll(Catalogue.brief());
+      schedule.addAll(FaultCatalogue.brief());
     } else {
       SplittableRandom random = new SplittableRandom(seed);
       for (int i = 0; i < CYCLES_MAX; i++) {
-        schedule.addAll(shuffled(Catalogue.drawn(), random));
+        schedule.addAll(shuffled(FaultCatalogue.drawn(), random));
       }
     }
     return schedule;
@@ -64,7 +64,7 @@ public record ChaosPlan(
 
   /** How many faults there are to try. */
   int kinds() {
-    return (int) schedule().stream().map(Fault::name).distinct().count();
+    return (int) schedule().stream().map(ChaosFault::name).distinct().count();
   }
 
   /**
@@ -73,19 +73,19 @@ public record ChaosPlan(
    *
    * @param missing why something cannot be had here; empty if it can
    */
-  Optional<String> obstacle(Fault fault, Function<Need, Optional<String>> missing) {
-    if (!syncing && !fault.needs().contains(Need.POWER)) {
+  Optional<String> obstacle(ChaosFault fault, Function<Requirement, Optional<String>> missing) {
+    if (!syncing && !fault.needs().contains(Requirement.POWER)) {
       return Optional.of("a control run cuts power");
     }
-    Stream<Need> needs = fault.needs().stream();
-    return (syncing ? needs : Stream.concat(needs, Stream.of(Need.SYNCS)))
+    Stream<Requirement> needs = fault.needs().stream();
+    return (syncing ? needs : Stream.concat(needs, Stream.of(Requirement.SYNCS)))
         .flatMap(need -> missing.apply(need).stream())
         .findFirst();
   }
 
-  private static List<Fault> shuffled(List<Fault> faults, SplittableRandom random) {
-    List<Fault> left = new ArrayList<>(faults);
-    List<Fault> shuffled = new ArrayList<>();
+  private static List<ChaosFault> shuffled(List<ChaosFault> faults, SplittableRandom random) {
+    List<ChaosFault> left = new ArrayList<>(faults);
+    List<ChaosFault> shuffled = new ArrayList<>();
     while (!left.isEmpty()) {
       shuffled.add(left.remove(random.nextInt(left.size())));
     }

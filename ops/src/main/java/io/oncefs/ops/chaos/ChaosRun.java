@@ -1,18 +1,18 @@
 package io.oncefs.ops.chaos;
 
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.chaos.fault.Fault;
-import io.oncefs.ops.chaos.fault.Stage;
-import io.oncefs.ops.chaos.ground.Ground;
-import io.oncefs.ops.chaos.ground.Need;
+import io.oncefs.ops.chaos.fault.ChaosFault;
+import io.oncefs.ops.chaos.fault.FaultContext;
 import io.oncefs.ops.chaos.load.History;
 import io.oncefs.ops.chaos.load.Load;
-import io.oncefs.ops.chaos.load.Waits;
-import io.oncefs.ops.chaos.load.Waits.Kind;
-import io.oncefs.ops.check.HistoryChecker;
+import io.oncefs.ops.chaos.load.LongestWaits;
+import io.oncefs.ops.chaos.load.LongestWaits.Kind;
+import io.oncefs.ops.chaos.testbed.Requirement;
+import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class ChaosRun {
   private final ChaosPlan plan;
   private final Clock clock;
   private final Consumer<String> say;
-  private final Waits waits = new Waits();
+  private final LongestWaits waits = new LongestWaits();
   private final List<Episode> episodes = new ArrayList<>();
   private final Map<String, String> skipped = new TreeMap<>();
   private final Set<String> damaged = new HashSet<>();
@@ -70,8 +70,8 @@ public final class ChaosRun {
   }
 
   /** All of it; the cluster is gone afterwards, the ground is the caller's. */
-  public Findings run(Ground ground) throws IOException, InterruptedException, TookTooLong {
-    for (Need each : Need.values()) {
+  public ChaosResult run(Testbed ground) throws IOException, InterruptedException, TookTooLong {
+    for (Requirement each : Requirement.values()) {
       ground.missing(each).ifPresent(why -> say.accept("without " + each + ": " + why));
     }
     try (ProcessCluster cluster = ProcessCluster.start(plan.work(), ground);
@@ -88,9 +88,9 @@ public final class ChaosRun {
   }
 
   /** Where what was acknowledged is gone, whoever reads it may wait for ever. */
-  private Findings checkWithin(Duration limit, ProcessCluster cluster, History history)
+  private ChaosResult checkWithin(Duration limit, ProcessCluster cluster, History history)
       throws InterruptedException {
-    FutureTask<Findings> check = new FutureTask<>(() -> check(cluster, history));
+    FutureTask<ChaosResult> check = new FutureTask<>(() -> check(cluster, history));
     Threads.start("check", check);
     try {
       return check.get(limit.toNanos(), TimeUnit.NANOSECONDS);
@@ -106,10 +106,10 @@ public final class ChaosRun {
     return Duration.ofNanos(clock.nanos() - startNanos);
   }
 
-  private void faults(ProcessCluster cluster, Ground ground, Load load, History history)
+  private void faults(ProcessCluster cluster, Testbed ground, Load load, History history)
       throws IOException, InterruptedException {
     Map<String, Integer> done = new LinkedHashMap<>();
-    for (Fault each : plan.schedule()) {
+    for (ChaosFault each : plan.schedule()) {
       Optional<String> obstacle = plan.obstacle(each, ground::missing);
       if (obstacle.isPresent()) {
         if (skipped.put(each.name(), obstacle.get()) == null) {
@@ -129,7 +129,7 @@ public final class ChaosRun {
       done.merge(each.name(), 1, Integer::sum);
       Episode episode = episode(each, cluster, ground, load, history);
       episodes.add(episode);
-      say.accept(Report.line(episode));
+      say.accept(ChaosReport.line(episode));
       if (episode.failure() != null) {
         return;
       }
@@ -137,7 +137,7 @@ public final class ChaosRun {
   }
 
   private Episode episode(
-      Fault fault, ProcessCluster cluster, Ground ground, Load load, History history)
+      ChaosFault fault, ProcessCluster cluster, Testbed ground, Load load, History history)
       throws IOException, InterruptedException {
     List<String> steps = new ArrayList<>();
     List<Map<Kind, Duration>> measured = new ArrayList<>();
@@ -147,8 +147,8 @@ public final class ChaosRun {
     measured.add(waits.restart(begin));
     waits.restartWhole(begin);
     long[] healing = {0};
-    Stage stage =
-        new Stage(
+    FaultContext stage =
+        new FaultContext(
             cluster,
             ground,
             FILES.get(0),
@@ -188,7 +188,7 @@ public final class ChaosRun {
         failure == null ? stuck : failure);
   }
 
-  private void note(History history, Fault fault, String what) {
+  private void note(History history, ChaosFault fault, String what) {
     try {
       history.event(clock.nanos(), fault.name(), what);
     } catch (IOException unwritable) {
@@ -197,7 +197,8 @@ public final class ChaosRun {
   }
 
   /** Why the cluster did not come back by itself; null if it did. */
-  private @Nullable String recover(ProcessCluster cluster, Load load, History history, Fault fault)
+  private @Nullable String recover(
+      ProcessCluster cluster, Load load, History history, ChaosFault fault)
       throws InterruptedException {
     try {
       String ended = new Recovery(cluster, damaged).await(step -> note(history, fault, step));
@@ -208,7 +209,7 @@ public final class ChaosRun {
     }
   }
 
-  private Findings check(ProcessCluster cluster, History history)
+  private ChaosResult check(ProcessCluster cluster, History history)
       throws IOException, InterruptedException, TookTooLong {
     List<String> anomalies = new ArrayList<>();
     long reads = 0;
@@ -229,7 +230,7 @@ public final class ChaosRun {
         }
       }
       anomalies.addAll(audit.anomalies());
-      return new Findings(
+      return new ChaosResult(
           episodes,
           skipped,
           history.acknowledged(),
@@ -260,9 +261,9 @@ public final class ChaosRun {
   }
 
   /** What was acknowledged cannot be had back: it counts as lost. */
-  private Findings unchecked(History history, String why) {
+  private ChaosResult unchecked(History history, String why) {
     String lost = "LOST: " + history.acknowledged() + " acknowledged appends: " + why;
-    return new Findings(
+    return new ChaosResult(
         episodes,
         skipped,
         history.acknowledged(),

@@ -1,6 +1,6 @@
 package io.oncefs.ops.chaos;
 
-import io.oncefs.ops.chaos.load.Waits.Kind;
+import io.oncefs.ops.chaos.load.LongestWaits.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

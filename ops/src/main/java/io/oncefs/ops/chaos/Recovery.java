@@ -1,6 +1,6 @@
 package io.oncefs.ops.chaos;
 
-import io.oncefs.ops.chaos.fault.Remaking;
+import io.oncefs.ops.chaos.fault.StoreReplacement;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
@@ -61,7 +61,7 @@ final class Recovery {
   private boolean metDamage(ServerProcess ended, Consumer<String> note)
       throws IOException, InterruptedException {
     if (damaged.contains(cluster.address(ended))) {
-      return Remaking.startOrRemake(cluster, ended, note);
+      return StoreReplacement.startOrRemake(cluster, ended, note);
     }
     ended.start();
     return false;

@@ -2,7 +2,7 @@ package io.oncefs.ops.chaos;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
@@ -13,8 +13,8 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
-import io.oncefs.wire.GrpcChunkCalls;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcChunkCalls;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class ReplicaAudit implements AutoCloseable {
 
   private final Network network = Network.open(new RealHost(new HaltOnFault()));
   private final GrpcChunkCalls calls = new GrpcChunkCalls(network);
-  private final MasterAsk ask = new MasterAsk();
+  private final MasterProbe ask = new MasterProbe();
   private final String leader;
   private final Set<String> damaged;
   private final List<String> anomalies = new ArrayList<>();

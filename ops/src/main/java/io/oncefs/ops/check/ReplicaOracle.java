@@ -48,7 +48,7 @@ public final class ReplicaOracle {
     if (history.first == null) {
       history.first = create.first();
       history.epochs.begin(create.first().writers());
-      TableFold.check(create.first(), this::known);
+      WriterTableOracle.check(create.first(), this::known);
     }
     history.standing.put(store, create.after().lsn());
   }

@@ -1,7 +1,4 @@
-/**
- * Oracles: what a history of appends and reads must look like; shared by the simulator and the
- * tests with real processes.
- */
+/** The oracles that check the protocol's invariants in the simulator and the explorer. */
 @NullMarked
 package io.oncefs.ops.check;
 

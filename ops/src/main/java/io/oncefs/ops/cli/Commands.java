@@ -83,7 +83,7 @@ final class Commands {
           FsckCommand.class,
           WriterCommand.class,
           ConfigCommand.class,
-          Rehearsal.class,
+          CdsTraining.class,
           Completion.class,
           Version.class,
           HelpCommand.class);

@@ -3,6 +3,7 @@ package io.oncefs.ops.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.master.tables.DurableFiles;
+import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,14 @@ package io.oncefs.ops.cluster;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.log.LogStatus;
-import io.oncefs.master.ratis.MasterStorage;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.config.ServerSettings;
+import io.oncefs.ops.daemon.ChunkStores;
+import io.oncefs.ops.daemon.RunningChunkserver;
+import io.oncefs.ops.daemon.RunningMaster;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.NodeView;

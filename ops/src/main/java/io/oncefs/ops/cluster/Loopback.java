@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Free ports of this machine's loopback address, and nothing special about any server. */
-public final class Loopback implements Premises {
+public final class Loopback implements ServerEnvironment {
   private final List<String> masters;
   private final List<String> chunkservers;
   private final List<String> settings;

@@ -3,6 +3,9 @@ package io.oncefs.ops.cluster;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.protocol.MasterReply.Identity;
@@ -26,14 +29,14 @@ public final class ProcessCluster implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(90);
 
   private final Quorum quorum;
-  private final Premises premises;
+  private final ServerEnvironment premises;
   private final DeploymentHome home;
   private final List<ServerProcess> masters = new ArrayList<>();
   private final List<ServerProcess> chunkservers = new ArrayList<>();
   private final AdminClient admin = new AdminClient();
-  private final MasterAsk ask = new MasterAsk();
+  private final MasterProbe ask = new MasterProbe();
 
-  private ProcessCluster(Quorum quorum, Premises premises, DeploymentHome home) {
+  private ProcessCluster(Quorum quorum, ServerEnvironment premises, DeploymentHome home) {
     this.quorum = quorum;
     this.premises = premises;
     this.home = home;
@@ -46,7 +49,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /** The same on other premises. */
-  public static ProcessCluster start(Path directory, Premises premises)
+  public static ProcessCluster start(Path directory, ServerEnvironment premises)
       throws IOException, InterruptedException, TookTooLong {
     RealHost host = new RealHost(new HaltOnFault());
     DeploymentHome home = new DeploymentHome(directory);

@@ -48,7 +48,7 @@ public final class ServerProcess implements AutoCloseable {
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     JavaCommand.clear(builder.environment());
-    process = Children.OF_THIS_PROCESS.start(builder);
+    process = ChildProcesses.OF_THIS_PROCESS.start(builder);
   }
 
   public boolean isAlive() {

@@ -1,7 +1,4 @@
-/**
- * Real servers on loopback, in one JVM or as child processes; and the processes an operator starts
- * and ends.
- */
+/** Starts, finds and probes the servers of a cluster on this machine. */
 @NullMarked
 package io.oncefs.ops.cluster;
 

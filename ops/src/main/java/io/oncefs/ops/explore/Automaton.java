@@ -20,7 +20,7 @@ final class Automaton {
   private static final int ALIVE_MAX = 4_000;
 
   private final Supplier<Part> beginning;
-  private final Names names;
+  private final ValueInterner names;
   private final Function<Output, Step> steps;
   private final LongTable<Integer> states = new LongTable<>();
   private final List<State> known = new ArrayList<>();
@@ -51,7 +51,7 @@ final class Automaton {
   /**
    * @param steps turns what a part does to others into numbers
    */
-  Automaton(Supplier<Part> beginning, Names names, Function<Output, Step> steps) {
+  Automaton(Supplier<Part> beginning, ValueInterner names, Function<Output, Step> steps) {
     this.beginning = beginning;
     this.names = names;
     this.steps = steps;

@@ -17,8 +17,8 @@ public final class Explorer {
   private final Scope scope;
   private final boolean reduced;
   private final BooleanSupplier goOn;
-  private final Map<List<Command>, Ledger.Logged> memory = Ledger.memory();
-  private final Set<Witness> witnesses = EnumSet.noneOf(Witness.class);
+  private final Map<List<Command>, DecisionLog.Logged> memory = DecisionLog.memory();
+  private final Set<CoverageGoal> witnesses = EnumSet.noneOf(CoverageGoal.class);
   private final List<Integer> path = new ArrayList<>();
   private LongSet states = new LongSet();
   private long statesBefore;
@@ -68,7 +68,7 @@ public final class Explorer {
       long endingsDigest,
       int depthMax,
       @Nullable String violation,
-      Set<Witness> witnesses) {}
+      Set<CoverageGoal> witnesses) {}
 
   /** Explores until all is seen, something is broken, or there is no more time. */
   public Outcome run() {

@@ -110,7 +110,7 @@ final class Fingerprint {
   }
 
   private static Type type(Class<?> type) {
-    Function<Object, Object> brief = Briefs.of(type);
+    Function<Object, Object> brief = ValueSummaries.of(type);
     boolean byFields = brief == null && !Fingerprinted.class.isAssignableFrom(type);
     return new Type(
         type.getName().hashCode(), type.isRecord(), brief, byFields ? fields(type) : List.of());

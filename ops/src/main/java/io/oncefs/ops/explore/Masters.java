@@ -1,6 +1,6 @@
 package io.oncefs.ops.explore;
 
-import io.oncefs.chunk.core.Question;
+import io.oncefs.chunk.core.effect.MasterQuery;
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
@@ -48,7 +48,7 @@ final class Masters implements Part {
   record Started(int server) {}
 
   /** A core asks what a chunk is. */
-  record Asked(int server, long life, ChunkId asking, Question question, ChunkId about) {}
+  record Asked(int server, long life, ChunkId asking, MasterQuery question, ChunkId about) {}
 
   /**
    * What may happen next.
@@ -73,7 +73,7 @@ final class Masters implements Part {
   }
 
   private final Scope scope;
-  private final Ledger ledger;
+  private final DecisionLog ledger;
   private final TreeMap<ChunkId, ChunkInfo> chunks = new TreeMap<>();
   private final ChunkDescription first;
   private final ChunkId chunk;
@@ -85,9 +85,9 @@ final class Masters implements Part {
   private @Nullable Position decided;
 
   /** With the first chunk logged. */
-  Masters(Scope scope, Map<List<Command>, Ledger.Logged> memory) {
+  Masters(Scope scope, Map<List<Command>, DecisionLog.Logged> memory) {
     this.scope = scope;
-    this.ledger = new Ledger(memory);
+    this.ledger = new DecisionLog(memory);
     ChunkInfo begun = ledger.begin();
     this.first = begun.description();
     this.chunk = first.chunk();
@@ -101,7 +101,7 @@ final class Masters implements Part {
 
   /** The order to begin with a chunk that was just logged. */
   static Output.Sent open(ChunkDescription chunk) {
-    int primary = Ledger.number(chunk.primary().store());
+    int primary = DecisionLog.number(chunk.primary().store());
     ChunkRequest order = new ChunkRequest.OpenChunk(chunk);
     return new Output.Sent(
         new Stream("master", "s" + primary, order.lane().name()),
@@ -159,7 +159,7 @@ final class Masters implements Part {
     List<SealEffect> effects = new ArrayList<>(coordinator.begin());
     for (Map.Entry<Integer, Fenced> each : answers.entrySet()) {
       if ((from & 1 << each.getKey()) != 0) {
-        effects.addAll(coordinator.fenced(Ledger.store(each.getKey()), each.getValue(), 0));
+        effects.addAll(coordinator.fenced(DecisionLog.store(each.getKey()), each.getValue(), 0));
       }
     }
     Set<StoreId> gone = Set.copyOf(coordinator.awaited());
@@ -191,7 +191,7 @@ final class Masters implements Part {
     }
     outputs.add(
         new Output.Told(
-            World.JUDGE, new Judge.Sealed(chunk, at, decision.first(), propose.valid())));
+            World.JUDGE, new OraclePart.Sealed(chunk, at, decision.first(), propose.valid())));
     if (decision.first()) {
       decided = at;
       chunks.put(chunk, decision.chunk());
@@ -219,20 +219,20 @@ final class Masters implements Part {
       long appends = at.lsn() - 2 - scope.appendsBefore();
       outputs.add(new Output.Saw(sealed(Math.max(0, appends))));
       if (propose.valid().size() == 1) {
-        outputs.add(new Output.Saw(Witness.ONE_VALID_COPY));
+        outputs.add(new Output.Saw(CoverageGoal.ONE_VALID_COPY));
       }
     } else {
-      outputs.add(new Output.Saw(Witness.LATER_PROPOSAL));
+      outputs.add(new Output.Saw(CoverageGoal.LATER_PROPOSAL));
       if (!propose.at().equals(at)) {
-        outputs.add(new Output.Saw(Witness.OTHER_PROPOSAL));
+        outputs.add(new Output.Saw(CoverageGoal.OTHER_PROPOSAL));
       }
     }
   }
 
-  private static Witness sealed(long appends) {
+  private static CoverageGoal sealed(long appends) {
     return appends == 0
-        ? Witness.SEALED_WITHOUT_APPENDS
-        : appends == 1 ? Witness.SEALED_WITH_SOME : Witness.SEALED_WITH_ALL;
+        ? CoverageGoal.SEALED_WITHOUT_APPENDS
+        : appends == 1 ? CoverageGoal.SEALED_WITH_SOME : CoverageGoal.SEALED_WITH_ALL;
   }
 
   @Override

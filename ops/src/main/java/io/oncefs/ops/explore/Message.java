@@ -1,7 +1,7 @@
 package io.oncefs.ops.explore;
 
-import io.oncefs.chunk.core.Awaited;
-import io.oncefs.chunk.core.Question;
+import io.oncefs.chunk.core.effect.AwaitedReply;
+import io.oncefs.chunk.core.effect.MasterQuery;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply;
@@ -14,17 +14,17 @@ sealed interface Message {
   record Request(int server, ChunkRequest request, Back back) implements Message {}
 
   /** An answer to a server's core, if it still lives the life in which it asked. */
-  record Answer(int server, long life, ChunkId chunk, Awaited awaited, ChunkReply reply)
+  record Answer(int server, long life, ChunkId chunk, AwaitedReply awaited, ChunkReply reply)
       implements Message {}
 
   /** The master's answer to a server's core. */
-  record Told(int server, long life, ChunkId chunk, Question question, MasterReply reply)
+  record Told(int server, long life, ChunkId chunk, MasterQuery question, MasterReply reply)
       implements Message {}
 
   /** Where an answer goes. */
   sealed interface Back {
     /** To the core that asked. */
-    record ToCore(int server, long life, ChunkId chunk, Awaited awaited) implements Back {}
+    record ToCore(int server, long life, ChunkId chunk, AwaitedReply awaited) implements Back {}
 
     /** To whoever seals the first chunk. */
     record ToCoordinators() implements Back {}

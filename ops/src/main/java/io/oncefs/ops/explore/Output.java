@@ -11,5 +11,5 @@ sealed interface Output {
   record Sent(Stream on, Message message) implements Output {}
 
   /** Something interesting has happened. */
-  record Saw(Witness witness) implements Output {}
+  record Saw(CoverageGoal witness) implements Output {}
 }

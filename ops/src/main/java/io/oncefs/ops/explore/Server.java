@@ -1,10 +1,10 @@
 package io.oncefs.ops.explore;
 
 import io.oncefs.chunk.core.ChunkCore;
-import io.oncefs.chunk.core.Effect;
-import io.oncefs.chunk.core.Effects;
-import io.oncefs.chunk.core.Standing;
-import io.oncefs.chunk.engine.StoredChunks;
+import io.oncefs.chunk.core.context.ServerContext;
+import io.oncefs.chunk.core.effect.Effect;
+import io.oncefs.chunk.core.effect.Effects;
+import io.oncefs.chunk.engine.ChunkLoader;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoredReplica;
@@ -72,7 +72,7 @@ final class Server implements Part {
   private final StoreId id;
   private List<Output> outputs = new ArrayList<>();
   private ChunkStore store;
-  private Standing standing;
+  private ServerContext standing;
   private long life;
 
   private final TreeMap<ChunkId, ChunkCore> cores = new TreeMap<>();
@@ -88,11 +88,11 @@ final class Server implements Part {
 
   Server(int number) {
     this.number = number;
-    this.id = Ledger.store(number);
+    this.id = DecisionLog.store(number);
     this.disk = new MemoryDisk(new ClusterId(new Id128(1, 1)), id);
     this.store = disk.open();
     this.life = store.generation().value();
-    this.standing = new SteadyStanding(id, store.generation());
+    this.standing = new FixedServerContext(id, store.generation());
   }
 
   @Override
@@ -122,7 +122,7 @@ final class Server implements Part {
     disk.crash();
     store = disk.open();
     life = store.generation().value();
-    standing = new SteadyStanding(id, store.generation());
+    standing = new FixedServerContext(id, store.generation());
     cores.clear();
     inbox.clear();
     touched.clear();
@@ -204,7 +204,7 @@ final class Server implements Part {
     } else if (effect instanceof Effect.GiveWriters give) {
       giveWriters(give);
     } else if (effect instanceof Effect.Send send) {
-      int to = Ledger.number(send.to().store());
+      int to = DecisionLog.number(send.to().store());
       ChunkRequest request = send.request();
       outputs.add(
           new Output.Sent(
@@ -223,7 +223,7 @@ final class Server implements Part {
 
   private void giveWriters(Effect.GiveWriters give) {
     try {
-      WriterTable table = StoredChunks.writersAsOf(store, give.chunk(), give.sealedAt(), 0);
+      WriterTable table = ChunkLoader.writersAsOf(store, give.chunk(), give.sealedAt(), 0);
       Checks.invariant(table != null, "%s is sealed and has no table", give.chunk());
       give.to().accept(new ChunkReply.Writers(table));
     } catch (StoreException failed) {
@@ -239,7 +239,7 @@ final class Server implements Part {
     } catch (StoreException failed) {
       throw new IllegalStateException("a disk in memory takes everything", failed);
     }
-    outputs.add(new Output.Told(World.JUDGE, new Judge.Stored(id, done.changes())));
+    outputs.add(new Output.Told(World.JUDGE, new OraclePart.Stored(id, done.changes())));
     onItsWay = null;
     durable();
   }
@@ -267,7 +267,7 @@ final class Server implements Part {
         chunk,
         fresh -> {
           try {
-            return new ChunkCore(standing, fresh, StoredChunks.load(store, fresh));
+            return new ChunkCore(standing, fresh, ChunkLoader.load(store, fresh));
           } catch (StoreException failed) {
             throw new IllegalStateException("a disk in memory can be read", failed);
           }
@@ -299,10 +299,11 @@ final class Server implements Part {
         outputs.add(new Output.Told(World.MASTERS, new Masters.Answered(number, reply)));
       } else if (back instanceof Back.ToWriter to) {
         outputs.add(
-            new Output.Told(World.JUDGE, new Judge.Answered(to.chunk(), to.writer(), reply)));
+            new Output.Told(World.JUDGE, new OraclePart.Answered(to.chunk(), to.writer(), reply)));
       } else if (back instanceof Back.ToLoneWriter to) {
         outputs.add(
-            new Output.Told(World.WRITER, new LoneWriter.Heard(to.request(), to.replica(), reply)));
+            new Output.Told(
+                World.WRITER, new DirectWriter.Heard(to.request(), to.replica(), reply)));
       }
     }
 

@@ -1,7 +1,7 @@
 package io.oncefs.ops.explore;
 
 import io.oncefs.chunk.core.ChunkCore;
-import io.oncefs.chunk.core.ReplicaView;
+import io.oncefs.chunk.core.replica.ReplicaView;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.ChunkDescription;

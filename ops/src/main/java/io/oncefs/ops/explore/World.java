@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A reduced world leaves out more orders, each of which differs from one that stays in nothing
- * that is checked: see {@link AtOnce}. And the chunks have streams of their own, so that nothing
- * about the next one waits behind what is about the first: cores know only their chunk, and a
- * stream that keeps no order between two cores is a faster one.
+ * that is checked: see {@link PartialOrderReduction}. And the chunks have streams of their own, so
+ * that nothing about the next one waits behind what is about the first: cores know only their
+ * chunk, and a stream that keeps no order between two cores is a faster one.
  *
  * <p>That only one server may crash is no restriction: with one crash at most, every order is an
  * order of the world in which it is this server, that one, or the third that may.
@@ -56,33 +56,33 @@ final class World {
   private final int crashing;
   private final boolean reduced;
   private final Scope scope;
-  private final Names names = new Names();
+  private final ValueInterner names = new ValueInterner();
   private final List<Automaton> parts = new ArrayList<>();
   private final Queues queues = new Queues();
   private final List<Stream> streams = new ArrayList<>();
   private final ChunkDescription first;
   private final int[] beginning = new int[FIRST_STREAM + STREAMS_MAX];
-  private final Facts facts;
+  private final MessageFacts facts;
   private final int stored = names.of(Server.Disk.STORED);
   private final int crashed = names.of(Server.Disk.CRASHED);
   private final int started;
-  private final int disconnected = names.of(new LoneWriter.Disconnected());
+  private final int disconnected = names.of(new DirectWriter.Disconnected());
   private final int[] fence = new int[Scope.SERVERS];
   private final int[] tell = new int[Scope.SERVERS];
   private final int[] conclude = new int[1 << Scope.SERVERS];
-  private final Set<Witness> witnesses = EnumSet.noneOf(Witness.class);
+  private final Set<CoverageGoal> witnesses = EnumSet.noneOf(CoverageGoal.class);
 
   /**
    * @param crashing the server that may crash, or {@link #NOBODY}
    * @param memory of what masters answer, shared by all worlds
    * @throws IllegalStateException if an invariant breaks before there is any choice
    */
-  World(Scope scope, int crashing, boolean reduced, Map<List<Command>, Ledger.Logged> memory) {
+  World(Scope scope, int crashing, boolean reduced, Map<List<Command>, DecisionLog.Logged> memory) {
     this.scope = scope;
     this.crashing = crashing;
     this.reduced = reduced;
     this.first = new Masters(scope, memory).firstChunk();
-    this.facts = new Facts(names, first.chunk());
+    this.facts = new MessageFacts(names, first.chunk());
     this.started = names.of(new Masters.Started(crashing));
     for (int i = 1; i < conclude.length; i++) {
       conclude[i] = names.of(new Masters.Conclude(i));
@@ -94,14 +94,14 @@ final class World {
       parts.add(new Automaton(() -> new Server(number), names, this::step));
     }
     parts.add(new Automaton(() -> new Masters(scope, memory), names, this::step));
-    parts.add(new Automaton(() -> new Judge(first), names, this::step));
+    parts.add(new Automaton(() -> new OraclePart(first), names, this::step));
     long before = scope.appendsBefore();
     long last = before + scope.appends();
-    parts.add(new Automaton(() -> new LoneWriter(first, last), names, this::step));
+    parts.add(new Automaton(() -> new DirectWriter(first, last), names, this::step));
     begin(Masters.open(first));
     begin(Writer.open(first));
     for (long sequence = 1; sequence <= before; sequence++) {
-      begin(new Output.Told(WRITER, new LoneWriter.Offered(sequence)));
+      begin(new Output.Told(WRITER, new DirectWriter.Offered(sequence)));
     }
     witnesses.clear();
     beginning[CRASHES] = crashing == NOBODY ? 0 : scope.crashes();
@@ -115,7 +115,7 @@ final class World {
 
   private Output append(long sequence) {
     return scope.begins(Scope.Beginning.TURN)
-        ? new Output.Told(WRITER, new LoneWriter.Offered(sequence))
+        ? new Output.Told(WRITER, new DirectWriter.Offered(sequence))
         : Writer.append(first, sequence, scope.overtaking());
   }
 
@@ -157,7 +157,7 @@ final class World {
     return all;
   }
 
-  Set<Witness> witnesses() {
+  Set<CoverageGoal> witnesses() {
     return witnesses;
   }
 
@@ -185,7 +185,7 @@ final class World {
   }
 
   /** What is to know of the message that a queue begins with. */
-  Facts.Of first(int queue) {
+  MessageFacts.Of first(int queue) {
     return facts.of(queues.first(queue));
   }
 
@@ -219,7 +219,7 @@ final class World {
 
   /** Whether a connection may break on which the lone writer waits for an answer. */
   boolean mayDisconnect(int[] state) {
-    return ((LoneWriter.View) view(state, WRITER)).waits();
+    return ((DirectWriter.View) view(state, WRITER)).waits();
   }
 
   /** The server that may crash, if it still may; or {@link #NOBODY}. */
@@ -290,7 +290,7 @@ final class World {
         }
       }
       for (int i = 0; i < Scope.SERVERS && reduced; i++) {
-        if (AtOnce.isToldAtOnce(this, state, i)) {
+        if (PartialOrderReduction.isToldAtOnce(this, state, i)) {
           hear(state, MASTERS, tell[i]);
           again = true;
         }
@@ -298,22 +298,24 @@ final class World {
     }
   }
 
-  private boolean arrivesAtOnce(int[] state, Facts.Of of) {
-    return of.late() || !lives(state, of) || (reduced && AtOnce.isHeardAtOnce(this, state, of));
+  private boolean arrivesAtOnce(int[] state, MessageFacts.Of of) {
+    return of.late()
+        || !lives(state, of)
+        || (reduced && PartialOrderReduction.isHeardAtOnce(this, state, of));
   }
 
   private void arrive(int[] state, int stream) {
     int queue = state[FIRST_STREAM + stream];
     int message = queues.first(queue);
     state[FIRST_STREAM + stream] = queues.rest(queue);
-    Facts.Of of = facts.of(message);
+    MessageFacts.Of of = facts.of(message);
     if (lives(state, of)) {
       hear(state, of.server(), message);
     }
   }
 
-  private boolean lives(int[] state, Facts.Of of) {
-    return of.life() == Facts.ANY_LIFE || server(state, of.server()).life() == of.life();
+  private boolean lives(int[] state, MessageFacts.Of of) {
+    return of.life() == MessageFacts.ANY_LIFE || server(state, of.server()).life() == of.life();
   }
 
   private Server.View server(int[] state, int server) {
@@ -343,7 +345,7 @@ final class World {
         int stream = FIRST_STREAM + step.where();
         state[stream] = queues.append(state[stream], step.what());
       }
-      case SAW -> witnesses.add((Witness) names.meaning(step.what()));
+      case SAW -> witnesses.add((CoverageGoal) names.meaning(step.what()));
     }
   }
 

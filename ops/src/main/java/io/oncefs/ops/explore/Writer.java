@@ -68,7 +68,7 @@ final class Writer {
 
   private static Output.Sent ask(
       String from, WriterId writer, ChunkDescription chunk, ChunkRequest request) {
-    int primary = Ledger.number(chunk.primary().store());
+    int primary = DecisionLog.number(chunk.primary().store());
     return new Output.Sent(
         new Stream(from, "s" + primary, request.lane().name()),
         new Message.Request(primary, request, new Back.ToWriter(chunk.chunk(), writer)));

@@ -14,5 +14,5 @@ public interface Action {
    * @param query the parameters after {@code ?}
    * @throws IllegalArgumentException if they are not what the action wants
    */
-  Answer post(Map<String, String> query) throws InterruptedException;
+  HttpResponse post(Map<String, String> query) throws InterruptedException;
 }

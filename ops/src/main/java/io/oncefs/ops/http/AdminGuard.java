@@ -38,14 +38,15 @@ public final class AdminGuard {
    *
    * @param shown what it sent as {@link #HEADER}
    */
-  public @Nullable Answer refusal(List<String> shown, InetAddress caller) {
+  public @Nullable HttpResponse refusal(List<String> shown, InetAddress caller) {
     if (shown.size() != 1 || !shown.get(0).startsWith(SCHEME)) {
-      return Answer.failure(401, "NO_TOKEN", "a change wants the header '" + HEADER + ": Bearer'");
+      return HttpResponse.failure(
+          401, "NO_TOKEN", "a change wants the header '" + HEADER + ": Bearer'");
     }
     if (token.isEmpty()) {
       return isHere(caller) || masters.test(caller)
           ? null
-          : Answer.failure(
+          : HttpResponse.failure(
               403,
               "NO_TOKEN_SET",
               caller.getHostAddress()
@@ -57,7 +58,7 @@ public final class AdminGuard {
     byte[] given = shown.get(0).substring(SCHEME.length()).getBytes(UTF_8);
     return MessageDigest.isEqual(expected, given)
         ? null
-        : Answer.failure(403, "WRONG_TOKEN", "that is not this master's oncefs.admin-token");
+        : HttpResponse.failure(403, "WRONG_TOKEN", "that is not this master's oncefs.admin-token");
   }
 
   private static boolean isHere(InetAddress caller) {

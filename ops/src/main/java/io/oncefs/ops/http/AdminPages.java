@@ -15,8 +15,8 @@ public final class AdminPages {
     pages.put("/raft/status", new RaftStatusPage(master));
     pages.put("/raft/leader", query -> leader(master));
     pages.put("/raft/is-leader", query -> isLeader(master));
-    pages.put("/v1/servers", query -> Answer.json(200, servers(master)));
-    pages.put("/v1/chunks/summary", query -> Answer.json(200, master.chunks()));
+    pages.put("/v1/servers", query -> HttpResponse.json(200, servers(master)));
+    pages.put("/v1/chunks/summary", query -> HttpResponse.json(200, master.chunks()));
     pages.put("/v1/cluster/health", query -> health(master));
     pages.put("/", new LivePage(master));
     return pages;
@@ -32,15 +32,15 @@ public final class AdminPages {
   private static Map<String, Page> common(NodeView node) {
     Map<String, Page> pages = new HashMap<>();
     MetricsPage metrics = new MetricsPage(node.metrics());
-    pages.put("/livez", query -> Answer.text(200, "ok\n"));
+    pages.put("/livez", query -> HttpResponse.text(200, "ok\n"));
     pages.put("/readyz", query -> ready(node, query));
     pages.put("/metrics", metrics);
-    pages.put("/config", query -> Answer.text(200, node.configuration()));
+    pages.put("/config", query -> HttpResponse.text(200, node.configuration()));
     pages.put("/threads", new ThreadsPage());
     pages.put(
         "/version",
         query ->
-            Answer.json(
+            HttpResponse.json(
                 200,
                 Map.of(
                     "version", BuildVersion.current(),
@@ -51,11 +51,11 @@ public final class AdminPages {
     return pages;
   }
 
-  private static Answer ready(NodeView node, Map<String, String> query) {
-    List<Check> checks = node.readiness();
-    boolean ready = checks.stream().allMatch(Check::holds);
+  private static HttpResponse ready(NodeView node, Map<String, String> query) {
+    List<ReadinessCheck> checks = node.readiness();
+    boolean ready = checks.stream().allMatch(ReadinessCheck::holds);
     StringBuilder text = new StringBuilder();
-    for (Check each : checks) {
+    for (ReadinessCheck each : checks) {
       if (query.containsKey("verbose") || !each.holds()) {
         text.append(each.holds() ? "[+] " : "[-] ")
             .append(each.name())
@@ -64,34 +64,34 @@ public final class AdminPages {
             .append('\n');
       }
     }
-    return Answer.text(
+    return HttpResponse.text(
         ready ? 200 : 503, text.append(ready ? "ready\n" : "not ready\n").toString());
   }
 
-  private static Answer leader(MasterView master) {
+  private static HttpResponse leader(MasterView master) {
     RaftStatus.Leader leader = RaftStatus.of(master.log(), master).leader();
     return leader == null
-        ? Answer.failure(503, "NO_LEADER", "this master knows no leader right now")
-        : Answer.json(200, leader);
+        ? HttpResponse.failure(503, "NO_LEADER", "this master knows no leader right now")
+        : HttpResponse.json(200, leader);
   }
 
   /** For load balancers: 200 the leader, 429 another one leads, 503 nobody does. */
-  private static Answer isLeader(MasterView master) {
+  private static HttpResponse isLeader(MasterView master) {
     if (master.log().role() == Role.LEADER && master.log().leaderReady()) {
-      return Answer.text(200, "leader\n");
+      return HttpResponse.text(200, "leader\n");
     }
     return master.log().leader() == null
-        ? Answer.text(503, "no leader\n")
-        : Answer.text(429, "not the leader\n");
+        ? HttpResponse.text(503, "no leader\n")
+        : HttpResponse.text(429, "not the leader\n");
   }
 
   private static List<ServerRow> servers(MasterView master) {
-    Room room = new Room(master.chunkBytes());
+    ServerCapacity room = new ServerCapacity(master.chunkBytes());
     return master.servers().stream().map(each -> ServerRow.of(each, room)).toList();
   }
 
-  private static Answer health(MasterView master) {
+  private static HttpResponse health(MasterView master) {
     ClusterHealth health = ClusterHealth.of(master);
-    return Answer.json(health.health().equals(Problem.UNHEALTHY) ? 503 : 200, health);
+    return HttpResponse.json(health.health().equals(Problem.UNHEALTHY) ? 503 : 200, health);
   }
 }

@@ -118,7 +118,7 @@ public final class AdminServer implements AutoCloseable {
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       String method = exchange.getRequestMethod();
-      Answer answer = answer(exchange, method);
+      HttpResponse answer = answer(exchange, method);
       exchange.getResponseHeaders().set("Content-Type", answer.contentType());
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
       byte[] body = answer.body().getBytes(UTF_8);
@@ -131,7 +131,7 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private Answer answer(HttpExchange exchange, String method) {
+  private HttpResponse answer(HttpExchange exchange, String method) {
     String path = exchange.getRequestURI().getPath();
     String query = exchange.getRequestURI().getRawQuery();
     if (method.equals("GET") || method.equals("HEAD")) {
@@ -141,43 +141,44 @@ public final class AdminServer implements AutoCloseable {
     if (action == null) {
       return refused(exchange, method);
     }
-    Answer refusal =
+    HttpResponse refusal =
         guard.refusal(
             exchange.getRequestHeaders().getOrDefault(AdminGuard.HEADER, List.of()),
             exchange.getRemoteAddress().getAddress());
     return refusal == null ? act(action, path, query) : refusal;
   }
 
-  private static Answer act(Action action, String path, @Nullable String query) {
+  private static HttpResponse act(Action action, String path, @Nullable String query) {
     LOG.info("POST {}?{}", path, query);
     try {
       return action.post(parameters(query));
     } catch (IllegalArgumentException wrong) {
-      return Answer.failure(400, "INVALID", String.valueOf(wrong.getMessage()));
+      return HttpResponse.failure(400, "INVALID", String.valueOf(wrong.getMessage()));
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
-      return Answer.failure(503, "CLOSING", "this server is being closed");
+      return HttpResponse.failure(503, "CLOSING", "this server is being closed");
     } catch (RuntimeException defect) {
       LOG.warn("action {} failed", path, defect);
-      return Answer.failure(500, "INTERNAL", "the action failed: " + defect);
+      return HttpResponse.failure(500, "INTERNAL", "the action failed: " + defect);
     }
   }
 
-  private static Answer refused(HttpExchange exchange, String method) {
+  private static HttpResponse refused(HttpExchange exchange, String method) {
     exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-    return Answer.failure(405, "METHOD_NOT_ALLOWED", method + " is not answered here, use GET");
+    return HttpResponse.failure(
+        405, "METHOD_NOT_ALLOWED", method + " is not answered here, use GET");
   }
 
-  private Answer page(@Nullable String path, @Nullable String query) {
+  private HttpResponse page(@Nullable String path, @Nullable String query) {
     Page page = pages.get(path);
     if (page == null) {
-      return Answer.failure(404, "NOT_FOUND", "no such page; there are " + pages.keySet());
+      return HttpResponse.failure(404, "NOT_FOUND", "no such page; there are " + pages.keySet());
     }
     try {
       return page.get(parameters(query));
     } catch (RuntimeException defect) {
       LOG.warn("page {} failed", path, defect);
-      return Answer.failure(500, "INTERNAL", "the page failed: " + defect);
+      return HttpResponse.failure(500, "INTERNAL", "the page failed: " + defect);
     }
   }
 

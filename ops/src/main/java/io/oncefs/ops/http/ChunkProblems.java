@@ -29,7 +29,8 @@ final class ChunkProblems {
             : "oncefs cluster health -m " + ShellWord.of(MasterPorts.grpcOfRaft(leader.address())));
   }
 
-  static List<Problem> of(ChunksSummary chunks, List<ServerInfo> servers, Room room, Fixes fixes) {
+  static List<Problem> of(
+      ChunksSummary chunks, List<ServerInfo> servers, ServerCapacity room, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     if (!chunks.counted()) {
       problems.add(

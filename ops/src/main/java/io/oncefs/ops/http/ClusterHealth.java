@@ -16,7 +16,7 @@ public record ClusterHealth(
     if (log.voters() < master.mastersConfigured()) {
       problems.add(RaftProblems.tooFewVoters(log, master.mastersConfigured(), fixes));
     }
-    Room room = new Room(master.chunkBytes());
+    ServerCapacity room = new ServerCapacity(master.chunkBytes());
     problems.addAll(ServerProblems.of(master.servers(), master.minimumReplicas(), room, fixes));
     if (log.role() == LogStatus.Role.LEADER) {
       problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room, fixes));

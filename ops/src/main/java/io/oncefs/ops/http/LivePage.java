@@ -21,8 +21,8 @@ final class LivePage implements Page {
   }
 
   @Override
-  public Answer get(Map<String, String> query) {
-    return Answer.html(html);
+  public HttpResponse get(Map<String, String> query) {
+    return HttpResponse.html(html);
   }
 
   private static String template() {

@@ -7,6 +7,7 @@ import com.codahale.metrics.jvm.BufferPoolMetricSet;
 import com.codahale.metrics.jvm.GarbageCollectorMetricSet;
 import com.codahale.metrics.jvm.MemoryUsageGaugeSet;
 import com.codahale.metrics.jvm.ThreadStatesGaugeSet;
+import io.oncefs.ops.http.metrics.PrometheusFamilies;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.ByteArrayOutputStream;
@@ -31,13 +32,13 @@ final class MetricsPage implements Page {
   }
 
   @Override
-  public Answer get(Map<String, String> query) {
+  public HttpResponse get(Map<String, String> query) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
       writer.write(out, PrometheusFamilies.of(server, jvm), EscapingScheme.UNDERSCORE_ESCAPING);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Answer(200, PrometheusTextFormatWriter.CONTENT_TYPE, out.toString(UTF_8));
+    return new HttpResponse(200, PrometheusTextFormatWriter.CONTENT_TYPE, out.toString(UTF_8));
   }
 }

@@ -22,7 +22,7 @@ public interface NodeView {
   long uptimeMillis();
 
   /** Ready when all hold. */
-  List<Check> readiness();
+  List<ReadinessCheck> readiness();
 
   MetricRegistry metrics();
 

@@ -13,5 +13,5 @@ public interface Page {
    *
    * @param query the parameters after {@code ?}; one without a value has the empty text
    */
-  Answer get(Map<String, String> query);
+  HttpResponse get(Map<String, String> query);
 }

@@ -58,15 +58,15 @@ public final class RaftActions {
     return id == null ? List.of() : List.of(new Voter(new NodeId(id), required(query, "address")));
   }
 
-  private static Answer done(CompletableFuture<Void> change) throws InterruptedException {
+  private static HttpResponse done(CompletableFuture<Void> change) throws InterruptedException {
     return answer(change, nothing -> Map.of("done", true));
   }
 
-  private static <T extends @Nullable Object> Answer answer(
+  private static <T extends @Nullable Object> HttpResponse answer(
       CompletableFuture<T> change, Function<T, Map<String, Object>> document)
       throws InterruptedException {
     try {
-      return Answer.json(200, document.apply(change.get(PATIENCE_SECONDS, TimeUnit.SECONDS)));
+      return HttpResponse.json(200, document.apply(change.get(PATIENCE_SECONDS, TimeUnit.SECONDS)));
     } catch (TimeoutException late) {
       return underWay();
     } catch (ExecutionException failed) {
@@ -76,15 +76,15 @@ public final class RaftActions {
         return underWay();
       }
       if (why instanceof VotersRefused) {
-        return Answer.failure(400, "INVALID", message);
+        return HttpResponse.failure(400, "INVALID", message);
       }
       return why instanceof NotLeader
-          ? Answer.failure(409, "NOT_LEADER", message)
-          : Answer.failure(503, "UNAVAILABLE", message);
+          ? HttpResponse.failure(409, "NOT_LEADER", message)
+          : HttpResponse.failure(503, "UNAVAILABLE", message);
     }
   }
 
-  private static Answer underWay() {
-    return Answer.json(202, Map.of("done", false));
+  private static HttpResponse underWay() {
+    return HttpResponse.json(202, Map.of("done", false));
   }
 }

@@ -8,14 +8,14 @@ import java.util.List;
 public final class RaftChecks {
   private RaftChecks() {}
 
-  public static List<Check> of(LogStatus log) {
+  public static List<ReadinessCheck> of(LogStatus log) {
     NodeId leader = log.leader();
     boolean led = leader != null && (log.role() != LogStatus.Role.LEADER || log.leaderReady());
     return List.of(
-        new Check(
+        new ReadinessCheck(
             "log", log.lifecycle() == LogStatus.Lifecycle.RUNNING, log.lifecycle().toString()),
-        new Check("leader", led, leader == null ? "none known" : leader.value()),
-        new Check(
+        new ReadinessCheck("leader", led, leader == null ? "none known" : leader.value()),
+        new ReadinessCheck(
             "disk", log.hasRoom(), log.hasRoom() ? "has room" : "full: make room for the log"));
   }
 }

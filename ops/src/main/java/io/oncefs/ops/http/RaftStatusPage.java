@@ -33,21 +33,22 @@ final class RaftStatusPage implements Page {
   }
 
   @Override
-  public Answer get(Map<String, String> query) {
+  public HttpResponse get(Map<String, String> query) {
     String scope = query.getOrDefault("scope", "local");
     return switch (scope) {
-      case "local" -> Answer.json(OK, RaftStatus.of(master.log(), master));
+      case "local" -> HttpResponse.json(OK, RaftStatus.of(master.log(), master));
       case "cluster" -> cluster();
-      default -> Answer.failure(400, "BAD_SCOPE", "scope is local or cluster, not '" + scope + "'");
+      default ->
+          HttpResponse.failure(400, "BAD_SCOPE", "scope is local or cluster, not '" + scope + "'");
     };
   }
 
-  private Answer cluster() {
+  private HttpResponse cluster() {
     if (!asking.tryAcquire()) {
-      return Answer.failure(503, "BUSY", "the masters are being asked already; ask again");
+      return HttpResponse.failure(503, "BUSY", "the masters are being asked already; ask again");
     }
     try {
-      return Answer.json(OK, askAll());
+      return HttpResponse.json(OK, askAll());
     } finally {
       asking.release();
     }

@@ -1,6 +1,6 @@
 package io.oncefs.ops.http;
 
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ final class ServerProblems {
    *
    * @param minimum servers that a new chunk needs
    */
-  static List<Problem> of(List<ServerInfo> servers, int minimum, Room room, Fixes fixes) {
+  static List<Problem> of(List<ServerInfo> servers, int minimum, ServerCapacity room, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     List<ServerInfo> live = servers.stream().filter(ServerInfo::live).toList();
     List<ServerInfo> taking = live.stream().filter(ServerProblems::takesNewIfNeeded).toList();
@@ -41,7 +41,7 @@ final class ServerProblems {
     }
     Set<String> taken = live.stream().map(ServerInfo::address).collect(Collectors.toSet());
     List<ServerInfo> silent =
-        servers.stream().filter(each -> !each.live() && each.duty() != ServerDuty.LEFT).toList();
+        servers.stream().filter(each -> !each.live() && each.duty() != AdminState.LEFT).toList();
     List<ServerInfo> replaced =
         silent.stream().filter(each -> taken.contains(each.address())).toList();
     List<ServerInfo> lost =
@@ -86,14 +86,14 @@ final class ServerProblems {
 
   /** The advice for a cluster that has too few running chunkservers. */
   static String startOrAdd(List<ServerInfo> servers, Fixes fixes) {
-    return servers.stream().anyMatch(each -> !each.live() && each.duty() != ServerDuty.LEFT)
+    return servers.stream().anyMatch(each -> !each.live() && each.duty() != AdminState.LEFT)
         ? fixes.startChunkservers() + "; or " + fixes.addChunkserver()
         : fixes.addChunkserver();
   }
 
   /** One in maintenance does while it runs, where there are too few others. */
   private static boolean takesNewIfNeeded(ServerInfo server) {
-    return server.duty().takesNew() || server.duty() == ServerDuty.MAINTENANCE;
+    return server.duty().takesNew() || server.duty() == AdminState.MAINTENANCE;
   }
 
   private static String addresses(List<ServerInfo> servers) {
@@ -101,7 +101,7 @@ final class ServerProblems {
   }
 
   /** Those no usual chunk can be copied to for want of room, for a message about copies. */
-  static String shortOfRoom(List<ServerInfo> servers, Room room) {
+  static String shortOfRoom(List<ServerInfo> servers, ServerCapacity room) {
     List<String> addresses =
         servers.stream()
             .filter(ServerInfo::live)

@@ -23,7 +23,7 @@ public record ServerRow(
     long depending,
     String shortage) {
 
-  static ServerRow of(ServerInfo server, Room room) {
+  static ServerRow of(ServerInfo server, ServerCapacity room) {
     return new ServerRow(
         server.store().toString(),
         server.generation().value(),

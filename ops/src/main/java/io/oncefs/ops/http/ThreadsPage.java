@@ -7,7 +7,7 @@ import java.util.Map;
 /** What every thread does right now. */
 final class ThreadsPage implements Page {
   @Override
-  public Answer get(Map<String, String> query) {
+  public HttpResponse get(Map<String, String> query) {
     StringBuilder text = new StringBuilder();
     // Without the locks they hold: to find those the VM stops all threads and walks the heap.
     for (ThreadInfo each : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
@@ -24,6 +24,6 @@ final class ThreadsPage implements Page {
       }
       text.append('\n');
     }
-    return Answer.text(200, text.toString());
+    return HttpResponse.text(200, text.toString());
   }
 }

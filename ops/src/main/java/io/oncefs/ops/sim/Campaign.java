@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.ops.sim.watch.Sighting;
+import io.oncefs.ops.sim.cluster.Fault;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.runtime.real.Threads;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -28,7 +29,7 @@ public final class Campaign {
   private final Consumer<SimulationResult> onFailure;
   private final Consumer<Campaign> onProgress;
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
-  private final Map<Sighting, Long> sightings = new EnumMap<>(Sighting.class);
+  private final Map<CoverageProbe, Long> sightings = new EnumMap<>(CoverageProbe.class);
   private final List<Long> unrepeated = new ArrayList<>();
   private long seeds;
   private long failures;
@@ -159,13 +160,13 @@ public final class Campaign {
     return faults;
   }
 
-  public Map<Sighting, Long> sightings() {
+  public Map<CoverageProbe, Long> sightings() {
     return sightings;
   }
 
   /** Rare branches that no run has come to. */
-  public Set<Sighting> unseen() {
-    Set<Sighting> unseen = EnumSet.allOf(Sighting.class);
+  public Set<CoverageProbe> unseen() {
+    Set<CoverageProbe> unseen = EnumSet.allOf(CoverageProbe.class);
     unseen.removeAll(sightings.keySet());
     return unseen;
   }

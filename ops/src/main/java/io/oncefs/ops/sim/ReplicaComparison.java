@@ -6,6 +6,7 @@ import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimServer;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.Attempt.Outcome;
-import io.oncefs.ops.check.NumberedRecord;
-import io.oncefs.ops.check.Observation;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.Attempt.Outcome;
+import io.oncefs.ops.history.NumberedRecord;
+import io.oncefs.ops.history.Observation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

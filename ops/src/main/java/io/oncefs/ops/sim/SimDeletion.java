@@ -2,13 +2,15 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.AppendSession;
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.OperationFailed;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.Slice;
-import io.oncefs.ops.check.HistoryChecker;
-import io.oncefs.ops.check.NumberedRecord;
-import io.oncefs.ops.sim.watch.Sighting;
+import io.oncefs.ops.history.HistoryChecker;
+import io.oncefs.ops.history.NumberedRecord;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimServer;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.util.ArrayList;
@@ -114,7 +116,7 @@ final class SimDeletion {
   private void acknowledged(NumberedRecord record, Appended done) {
     history.acknowledged(record, now(), done.offset());
     if (inTrash && done.duplicate()) {
-      run.cluster().watch().sightings().saw(Sighting.FOUND_IN_TRASH);
+      run.cluster().watch().sightings().saw(CoverageProbe.FOUND_IN_TRASH);
     }
   }
 
@@ -124,7 +126,7 @@ final class SimDeletion {
       history.refused(record, now());
     }
     if (failure.kind() == Failure.Kind.NOT_FOUND) {
-      run.cluster().watch().sightings().saw(Sighting.NOT_IN_TRASH);
+      run.cluster().watch().sightings().saw(CoverageProbe.NOT_IN_TRASH);
     }
   }
 

@@ -1,8 +1,9 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.client.session.FileFollowing;
-import io.oncefs.client.session.OperationFailed;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.read.TailSession;
 import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,7 +50,7 @@ final class SimFollower {
                 });
   }
 
-  private void goOn(FileFollowing file, long mine) {
+  private void goOn(TailSession file, long mine) {
     if (run.isOver()) {
       file.end();
       return;
@@ -65,7 +66,7 @@ final class SimFollower {
                 });
   }
 
-  private void heard(FileFollowing file, long mine, List<Slice> runs, Throwable failed) {
+  private void heard(TailSession file, long mine, List<Slice> runs, Throwable failed) {
     if (failed == null) {
       for (Slice each : runs) {
         run.tailed(new SimTailer.Piece(target.path(), position, each.length(), each.crc32c()));
@@ -78,7 +79,7 @@ final class SimFollower {
     }
   }
 
-  private void goOnIfCurrent(FileFollowing file, long mine) {
+  private void goOnIfCurrent(TailSession file, long mine) {
     if (isCurrent(mine)) {
       goOn(file, mine);
     }
@@ -92,7 +93,7 @@ final class SimFollower {
         .thenCompose(file -> more(file, new byte[length], 0));
   }
 
-  private static CompletableFuture<byte[]> more(FileFollowing file, byte[] into, int length) {
+  private static CompletableFuture<byte[]> more(TailSession file, byte[] into, int length) {
     if (length >= into.length) {
       file.end();
       return CompletableFuture.completedFuture(into);

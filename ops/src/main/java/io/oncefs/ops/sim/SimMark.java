@@ -2,6 +2,7 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
+import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;

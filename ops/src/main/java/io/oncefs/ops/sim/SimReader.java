@@ -1,10 +1,11 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.client.session.FileReading;
-import io.oncefs.client.session.OperationFailed;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.ops.check.Observation;
+import io.oncefs.ops.history.Observation;
+import io.oncefs.ops.sim.cluster.SimClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Reads whole files, now and then, a few at a time: in an outage each read waits with what it has
  * read so far.
  */
-final class SimReader {
+public final class SimReader {
   private static final int UNDER_WAY_MAX = 3;
 
   private final Simulation run;
@@ -76,7 +77,7 @@ final class SimReader {
   }
 
   /** All that is committed of a file. */
-  static CompletableFuture<byte[]> read(SimClient client, FileId file) {
+  public static CompletableFuture<byte[]> read(SimClient client, FileId file) {
     return client
         .session()
         .reader(file)
@@ -89,11 +90,11 @@ final class SimReader {
   }
 
   private static CompletableFuture<byte[]> read(
-      FileReading reading, long length, long offset, byte[] into) {
+      FileReadSession reading, long length, long offset, byte[] into) {
     if (offset >= length) {
       return CompletableFuture.completedFuture(into);
     }
-    int count = (int) Math.min(length - offset, FileReading.PIECE_BYTES);
+    int count = (int) Math.min(length - offset, FileReadSession.PIECE_BYTES);
     return reading
         .read(offset, count, length)
         .thenCompose(

@@ -1,8 +1,9 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.client.session.AppendSession;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;

@@ -2,6 +2,7 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;

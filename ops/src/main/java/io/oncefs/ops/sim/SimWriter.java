@@ -2,13 +2,14 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.core.WriterTerms;
-import io.oncefs.client.session.AppendSession;
-import io.oncefs.client.session.OperationFailed;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.ops.check.NumberedRecord;
-import io.oncefs.ops.sim.watch.Sighting;
+import io.oncefs.ops.history.NumberedRecord;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimWriter {
   /** In a hurry, so that they can be forgotten while a run lasts. */
-  static final WriterTerms NAMELESS = SimClient.TERMS.withDelivery(10_000_000_000L);
+  static final WriterSettings NAMELESS = SimClient.TERMS.withDelivery(10_000_000_000L);
 
   /** After every how many-th append it loses patience. */
   private static final int IMPATIENT_EVERY = 30;
@@ -260,7 +261,10 @@ final class SimWriter {
     on(
         by.resolve(record.number()),
         found -> {
-          saw(found.isPresent() ? Sighting.RESOLVED_TO_PLACE : Sighting.RESOLVED_TO_NEVER);
+          saw(
+              found.isPresent()
+                  ? CoverageProbe.RESOLVED_TO_PLACE
+                  : CoverageProbe.RESOLVED_TO_NEVER);
           resolved(by, record, since, found);
           startOver(by);
         },
@@ -279,13 +283,13 @@ final class SimWriter {
         by.resolve(record.number()),
         found -> {
           if (inFlight > 0) {
-            saw(Sighting.RESOLVED_AMONG_OTHERS);
+            saw(CoverageProbe.RESOLVED_AMONG_OTHERS);
           }
           resolved(by, record, since, found);
         },
         failure -> {
           if (failure.kind() == Failure.Kind.INVALID_ARGUMENT) {
-            saw(Sighting.RESOLVE_REFUSED);
+            saw(CoverageProbe.RESOLVE_REFUSED);
           }
         });
   }
@@ -302,7 +306,7 @@ final class SimWriter {
     }
   }
 
-  private void saw(Sighting sighting) {
+  private void saw(CoverageProbe sighting) {
     run.cluster().watch().sightings().saw(sighting);
   }
 

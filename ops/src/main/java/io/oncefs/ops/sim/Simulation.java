@@ -1,10 +1,14 @@
 package io.oncefs.ops.sim;
 
 import io.oncefs.client.core.Failure;
-import io.oncefs.client.session.OperationFailed;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
-import io.oncefs.ops.sim.watch.Sighting;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.cluster.SimMaster;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Simulation {
   private static final long SECOND = 1_000_000_000L;
-  static final long PEACE_NANOS_MAX = 300 * SECOND;
+  public static final long PEACE_NANOS_MAX = 300 * SECOND;
   private static final long FORGET_NANOS = 95 * SECOND;
   private static final int CHUNK_BYTES = 64 << 10;
 
@@ -78,7 +82,7 @@ public final class Simulation {
       stepFor(FORGET_NANOS, "forgetting");
       appendAgain();
       if (anomalies.isEmpty()) {
-        new Reckoning(this, targets, scratches, tailed).run();
+        new FinalCheck(this, targets, scratches, tailed).run();
       }
     } catch (RuntimeException | Error failed) {
       broken("the run ended", failed);
@@ -113,11 +117,11 @@ public final class Simulation {
     }
   }
 
-  private Map<Sighting, Long> sightings() {
-    Map<Sighting, Long> made = cluster.watch().sightings().made();
+  private Map<CoverageProbe, Long> sightings() {
+    Map<CoverageProbe, Long> made = cluster.watch().sightings().made();
     long expired = cluster.masters.stream().mapToLong(SimMaster::sealsForExpiredLeases).sum();
     if (expired > 0) {
-      made.put(Sighting.SEAL_FOR_EXPIRED_LEASE, expired);
+      made.put(CoverageProbe.SEAL_FOR_EXPIRED_LEASE, expired);
     }
     return made;
   }

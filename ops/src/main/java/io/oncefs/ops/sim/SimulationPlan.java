@@ -1,5 +1,6 @@
 package io.oncefs.ops.sim;
 
+import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

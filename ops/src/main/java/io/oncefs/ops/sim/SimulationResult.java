@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.ops.sim.watch.Sighting;
+import io.oncefs.ops.sim.cluster.Fault;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
 import java.util.List;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ public record SimulationResult(
     long chunks,
     long recordedAgain,
     Map<Fault, Integer> faults,
-    Map<Sighting, Long> sightings,
+    Map<CoverageProbe, Long> sightings,
     long events,
     long trace) {
   public boolean isClean() {

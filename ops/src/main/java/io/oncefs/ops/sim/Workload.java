@@ -1,6 +1,7 @@
 package io.oncefs.ops.sim;
 
-import io.oncefs.client.core.WriterTerms;
+import io.oncefs.client.core.WriterSettings;
+import io.oncefs.ops.sim.cluster.SimClient;
 
 /** What the applications of a run do, by name. */
 public enum Workload {
@@ -46,7 +47,7 @@ public enum Workload {
   /** Named writers that wait for no more than a second and a half, and then want to know. */
   IMPATIENT(1, 3, 2, 1, 1_000, 6, 100, 40) {
     @Override
-    WriterTerms named() {
+    WriterSettings named() {
       return SimClient.TERMS.withDelivery(1_500_000_000L);
     }
   },
@@ -122,7 +123,7 @@ public enum Workload {
   }
 
   /** How named writers behave. */
-  WriterTerms named() {
+  WriterSettings named() {
     return SimClient.TERMS;
   }
 

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.chaos.fault.Catalogue;
-import io.oncefs.ops.chaos.fault.Fault;
-import io.oncefs.ops.chaos.ground.Need;
+import io.oncefs.ops.chaos.fault.ChaosFault;
+import io.oncefs.ops.chaos.fault.FaultCatalogue;
+import io.oncefs.ops.chaos.testbed.Requirement;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -20,12 +20,13 @@ class ChaosPlanTest {
   void aShortRunTriesEachShortFaultOnce() {
     List<String> names = names(90, 1);
     assertEquals(new HashSet<>(names).size(), names.size());
-    assertTrue(plan(90, 1).schedule().stream().allMatch(each -> each.span() == Fault.Span.SHORT));
+    assertTrue(
+        plan(90, 1).schedule().stream().allMatch(each -> each.span() == ChaosFault.Span.SHORT));
   }
 
   @Test
   void aLongRunTriesEveryFaultBeforeItTriesOneAgain() {
-    int kinds = Catalogue.drawn().size();
+    int kinds = FaultCatalogue.drawn().size();
     List<String> names = names(1_800, 1);
     assertEquals(kinds, new HashSet<>(names.subList(0, kinds)).size());
     assertEquals(kinds, new HashSet<>(names.subList(kinds, 2 * kinds)).size());
@@ -33,7 +34,7 @@ class ChaosPlanTest {
 
   @Test
   void theFiveMinutesWithoutAQuorumAreRunOnlyByName() {
-    String name = Catalogue.named("no-quorum-5min").orElseThrow().name();
+    String name = FaultCatalogue.named("no-quorum-5min").orElseThrow().name();
     assertFalse(names(240, 1).contains(name));
     assertFalse(names(1_800, 1).contains(name));
   }
@@ -47,31 +48,33 @@ class ChaosPlanTest {
   @Test
   void faultsHaveDifferentNames() {
     assertEquals(
-        Catalogue.all().size(), Catalogue.all().stream().map(Fault::name).distinct().count());
+        FaultCatalogue.all().size(),
+        FaultCatalogue.all().stream().map(ChaosFault::name).distinct().count());
   }
 
   /** With syncs that work, or without a power cut, nothing is lost, and that proves nothing. */
   @Test
   void aControlRunCutsThePowerOfServersWhoseSyncsDoNothing() {
     ChaosPlan control = plan(90, 1, false);
-    Fault cut = Catalogue.named("power-cut-chunkservers").orElseThrow();
-    Fault kill = Catalogue.named("kill-primary").orElseThrow();
+    ChaosFault cut = FaultCatalogue.named("power-cut-chunkservers").orElseThrow();
+    ChaosFault kill = FaultCatalogue.named("kill-primary").orElseThrow();
     assertEquals(Optional.empty(), control.obstacle(cut, need -> Optional.empty()));
     assertTrue(control.obstacle(kill, need -> Optional.empty()).isPresent());
-    for (Need each : List.of(Need.POWER, Need.SYNCS)) {
+    for (Requirement each : List.of(Requirement.POWER, Requirement.SYNCS)) {
       assertEquals(Optional.of("no"), control.obstacle(cut, need -> only(each, need)));
     }
 
     assertEquals(Optional.empty(), plan(90, 1).obstacle(kill, need -> Optional.of("no")));
-    assertEquals(Optional.empty(), plan(90, 1).obstacle(cut, need -> only(Need.SYNCS, need)));
+    assertEquals(
+        Optional.empty(), plan(90, 1).obstacle(cut, need -> only(Requirement.SYNCS, need)));
   }
 
-  private static Optional<String> only(Need missing, Need asked) {
+  private static Optional<String> only(Requirement missing, Requirement asked) {
     return asked == missing ? Optional.of("no") : Optional.empty();
   }
 
   private static List<String> names(long seconds, long seed) {
-    return plan(seconds, seed).schedule().stream().map(Fault::name).toList();
+    return plan(seconds, seed).schedule().stream().map(ChaosFault::name).toList();
   }
 
   private static ChaosPlan plan(long seconds, long seed) {

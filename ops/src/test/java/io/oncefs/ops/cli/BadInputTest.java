@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.LocalCluster;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

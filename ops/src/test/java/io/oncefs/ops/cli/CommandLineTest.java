@@ -18,7 +18,7 @@ class CommandLineTest {
   void helpListsTheVerbs() {
     Ran help = Ran.command("--help");
     assertEquals(0, help.exit());
-    for (String verb : new String[] {"quickstart", "put", "append", "raft", "bench", "stop"}) {
+    for (String verb : new String[] {"quickstart", "put", "append", "raft", "stop"}) {
       assertTrue(help.out().contains("\n  " + verb + " "), verb + " is missing:\n" + help.out());
     }
   }

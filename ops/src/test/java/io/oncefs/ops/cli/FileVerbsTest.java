@@ -11,7 +11,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.FileId;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.protocol.ChunkInfo;
 import java.io.IOException;
@@ -269,7 +269,7 @@ class FileVerbsTest {
   @Test
   void theChunksOfAFileThatWasJustDeletedAreListedOn() throws Exception {
     fs.append("/doomed", "a".getBytes(UTF_8));
-    try (ChunkInquiry inquiry = ChunkInquiry.connect(List.of(cluster.masters()))) {
+    try (ChunkInspector inquiry = ChunkInspector.connect(List.of(cluster.masters()))) {
       FileId file = inquiry.stat("/doomed").file();
       fs.delete("/doomed", false);
       List<ChunkInfo> chunks = new ArrayList<>();

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
+import io.oncefs.ops.daemon.ChunkStores;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

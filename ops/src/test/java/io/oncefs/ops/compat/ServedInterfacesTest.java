@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.chunk.DropwizardMeter;
 import io.oncefs.client.metrics.MeteredClient;
-import io.oncefs.master.lead.MasterMetrics;
+import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;

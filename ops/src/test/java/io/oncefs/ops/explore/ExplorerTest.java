@@ -20,7 +20,7 @@ class ExplorerTest {
   @Test
   void everyInvariantHoldsWithoutASealInEveryOrder() {
     Outcome outcome = exhausted(new Scope(2, 0, 0, false), true);
-    assertEquals(Set.of(Witness.ACKNOWLEDGED), outcome.witnesses());
+    assertEquals(Set.of(CoverageGoal.ACKNOWLEDGED), outcome.witnesses());
   }
 
   @Test
@@ -33,8 +33,9 @@ class ExplorerTest {
   @Test
   void everyInvariantHoldsInEveryOrderOfAnAppendASealAndARetry() {
     Outcome outcome = exhausted(new Scope(1, 1, 0, true), true);
-    assertTrue(outcome.witnesses().contains(Witness.RETRY_FOUND), outcome.witnesses()::toString);
-    assertTrue(outcome.witnesses().contains(Witness.RETRY_APPENDED));
+    assertTrue(
+        outcome.witnesses().contains(CoverageGoal.RETRY_FOUND), outcome.witnesses()::toString);
+    assertTrue(outcome.witnesses().contains(CoverageGoal.RETRY_APPENDED));
   }
 
   @Test
@@ -45,7 +46,7 @@ class ExplorerTest {
   @Test
   void everyInvariantHoldsWhenAppendsOvertake() {
     Outcome outcome = exhausted(new Scope(2, 1, 0, true, Beginning.SERVING, true), true);
-    assertTrue(outcome.witnesses().contains(Witness.RETRY_APPENDED));
+    assertTrue(outcome.witnesses().contains(CoverageGoal.RETRY_APPENDED));
   }
 
   @Test
@@ -53,7 +54,7 @@ class ExplorerTest {
     exhausted(new Scope(2, 1, 0, false, Beginning.TURN, false), true);
     Outcome outcome = exhausted(new Scope(1, 1, 0, true, Beginning.TURN, false), true);
     assertEquals(
-        EnumSet.complementOf(EnumSet.of(Witness.LATER_PROPOSAL, Witness.OTHER_PROPOSAL)),
+        EnumSet.complementOf(EnumSet.of(CoverageGoal.LATER_PROPOSAL, CoverageGoal.OTHER_PROPOSAL)),
         outcome.witnesses());
   }
 

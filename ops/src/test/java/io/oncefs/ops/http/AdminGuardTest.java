@@ -18,7 +18,7 @@ class AdminGuardTest {
     AdminGuard guard = new AdminGuard("", master::equals);
     assertNull(guard.refusal(NO_TOKEN, master));
     assertNull(guard.refusal(NO_TOKEN, InetAddress.getLoopbackAddress()));
-    Answer refused = guard.refusal(NO_TOKEN, InetAddress.getByName("203.0.113.2"));
+    HttpResponse refused = guard.refusal(NO_TOKEN, InetAddress.getByName("203.0.113.2"));
     assertNotNull(refused);
     assertEquals(403, refused.status());
   }

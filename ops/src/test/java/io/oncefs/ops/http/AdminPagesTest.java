@@ -10,7 +10,7 @@ import com.codahale.metrics.Gauge;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.master.log.NodeId;
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -233,20 +233,20 @@ class AdminPagesTest {
   void aChunkserverThatHasLeftIsNotMissed() throws Exception {
     master.servers.add(SampleMaster.server(1, true));
     master.servers.add(SampleMaster.server(2, true));
-    master.servers.add(SampleMaster.server(3, false, ServerDuty.LEFT));
+    master.servers.add(SampleMaster.server(3, false, AdminState.LEFT));
     assertEquals("HEALTHY", json("/v1/cluster/health").get("health").asText());
   }
 
   @Test
   void chunkserversThatAreToLeaveTakeNoNewChunks() throws Exception {
-    master.servers.add(SampleMaster.server(1, true, ServerDuty.LEAVING));
+    master.servers.add(SampleMaster.server(1, true, AdminState.LEAVING));
     master.servers.add(SampleMaster.server(2, true));
     master.servers.add(SampleMaster.server(3, false));
     JsonNode problem = json("/v1/cluster/health").at("/problems/0");
     assertEquals("TOO_FEW_CHUNKSERVERS", problem.get("code").asText());
     assertEquals(
         "2 live, 1 of them to leave, and a new chunk needs 2", problem.get("message").asText());
-    master.servers.set(0, SampleMaster.server(1, true, ServerDuty.MAINTENANCE));
+    master.servers.set(0, SampleMaster.server(1, true, AdminState.MAINTENANCE));
     assertEquals(200, get("/v1/cluster/health").statusCode(), "it does while it runs");
   }
 

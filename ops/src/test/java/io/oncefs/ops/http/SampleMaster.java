@@ -11,7 +11,7 @@ import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
 import io.oncefs.master.log.VotersRefused;
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -131,7 +131,7 @@ final class SampleMaster implements MasterView {
     return server(number, live, 1000L << 30, freeBytes);
   }
 
-  static ServerInfo server(int number, boolean live, ServerDuty duty) {
+  static ServerInfo server(int number, boolean live, AdminState duty) {
     StoreId store = new StoreId(new Id128(0, number));
     return server(store, number, live, 1000L << 30, 900L << 30, duty);
   }
@@ -152,7 +152,7 @@ final class SampleMaster implements MasterView {
 
   private static ServerInfo server(
       StoreId store, int number, boolean live, long capacityBytes, long freeBytes) {
-    return server(store, number, live, capacityBytes, freeBytes, ServerDuty.IN_SERVICE);
+    return server(store, number, live, capacityBytes, freeBytes, AdminState.IN_SERVICE);
   }
 
   private static ServerInfo server(
@@ -161,7 +161,7 @@ final class SampleMaster implements MasterView {
       boolean live,
       long capacityBytes,
       long freeBytes,
-      ServerDuty duty) {
+      AdminState duty) {
     return new ServerInfo(
         store,
         new Generation(1),
@@ -245,7 +245,7 @@ final class SampleMaster implements MasterView {
   }
 
   @Override
-  public List<Check> readiness() {
+  public List<ReadinessCheck> readiness() {
     return RaftChecks.of(log);
   }
 

@@ -3,6 +3,8 @@ package io.oncefs.ops.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.oncefs.ops.sim.cluster.Fault;
+import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

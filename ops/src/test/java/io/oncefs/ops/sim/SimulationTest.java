@@ -3,6 +3,7 @@ package io.oncefs.ops.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.ops.cli.Ran;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.config.ClusterFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.oncefs.ops.chaos.ground.Shell;
+import io.oncefs.ops.chaos.testbed.Shell;
 import io.oncefs.ops.cluster.JavaCommand;
 import java.nio.file.Files;
 import java.nio.file.Path;

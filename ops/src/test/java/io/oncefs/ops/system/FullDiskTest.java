@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.Ports;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.runtime.real.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.HostPort;
 import io.oncefs.ops.cluster.Loopback;
-import io.oncefs.ops.cluster.Premises;
 import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.cluster.ServerEnvironment;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
 import java.io.IOException;
@@ -34,7 +34,8 @@ class TooManyConnectionsTest {
 
   @TempDir private Path directory;
 
-  private record Limited(List<String> masters, List<String> chunkservers) implements Premises {
+  private record Limited(List<String> masters, List<String> chunkservers)
+      implements ServerEnvironment {
     @Override
     public List<String> command(String server, List<String> start) {
       String limited = "ulimit -n " + DESCRIPTORS + " && exec \"$@\"";

@@ -2,7 +2,7 @@ package io.oncefs.master.core;
 
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.chunks.ChunkRows;
-import io.oncefs.master.core.chunks.Orders;
+import io.oncefs.master.core.chunks.ReplicaCommands;
 import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.Namespace;
@@ -36,7 +36,7 @@ public final class MasterState {
   private final Namespace namespace;
   private final ChunkRows chunks;
   private final Tails tails;
-  private final Orders orders;
+  private final ReplicaCommands orders;
   private final Seals seals;
   private final Registration registration;
 
@@ -47,7 +47,7 @@ public final class MasterState {
     this.namespace = new Namespace(tables, counters);
     this.chunks = new ChunkRows(tables, counters);
     this.tails = new Tails(tables, chunks, namespace, counters);
-    this.orders = new Orders(tables, chunks, counters);
+    this.orders = new ReplicaCommands(tables, chunks, counters);
     this.seals = new Seals(tables, chunks, namespace, tails, orders);
     this.registration = new Registration(tables, counters);
   }

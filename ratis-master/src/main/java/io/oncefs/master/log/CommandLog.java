@@ -35,13 +35,13 @@ public interface CommandLog extends AutoCloseable {
    * @return null if this node does not lead, has not applied all that it knows to be committed, or
    *     while the voters are being changed
    */
-  @Nullable Reigning reigning();
+  @Nullable LeaderInfo reigning();
 
   /** What this node knows right now; never waits for another node. */
   LogStatus status();
 
   /** What to tell another node that asks; at once, on any thread. */
-  Standing standing();
+  PeerStatus standing();
 
   /** Whether this node leads and has applied everything earlier leaders logged. */
   boolean isReadyLeader();

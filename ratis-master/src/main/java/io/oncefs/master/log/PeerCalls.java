@@ -18,5 +18,5 @@ public interface PeerCalls {
    * @param logAddress host:port of its log
    * @param answer what {@link CommandLog#standing} of that very node said after this call was made
    */
-  void ask(NodeId node, String logAddress, Consumer<Standing> answer, Consumer<Silence> silence);
+  void ask(NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Silence> silence);
 }

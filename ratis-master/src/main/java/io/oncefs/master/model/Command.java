@@ -6,9 +6,9 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
-import io.oncefs.protocol.ServerDuty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +108,7 @@ public sealed interface Command {
    *
    * @param forMillis of led time that a maintenance lasts
    */
-  record AssignDuty(StoreId store, ServerDuty duty, long forMillis) implements Command {
+  record AssignDuty(StoreId store, AdminState duty, long forMillis) implements Command {
     @Override
     public <R> R choose(Cases<R> cases) {
       return cases.assignDuty(this);

@@ -29,7 +29,7 @@ public record FileRow(
     long chunks,
     @Nullable ChunkId lastChunk,
     boolean openTail,
-    Reach below) {
+    MaxSubtreePath below) {
   /** The directory that has always been there. */
   public static final FileId ROOT = new FileId(1);
 
@@ -42,7 +42,18 @@ public record FileRow(
       FileOptions options,
       long nowMillis) {
     return new FileRow(
-        id, parent, name, directory, nowMillis, nowMillis, options, 0, 0, null, false, Reach.NONE);
+        id,
+        parent,
+        name,
+        directory,
+        nowMillis,
+        nowMillis,
+        options,
+        0,
+        0,
+        null,
+        false,
+        MaxSubtreePath.NONE);
   }
 
   public FileRow modified(long nowMillis) {
@@ -77,7 +88,7 @@ public record FileRow(
         below);
   }
 
-  public FileRow reaching(Reach newBelow) {
+  public FileRow reaching(MaxSubtreePath newBelow) {
     return new FileRow(
         id,
         parent,

@@ -57,7 +57,7 @@ public final class BalancePolicy {
    *
    * @param threshold a part of their space, such as 0.1
    */
-  public BalancePolicy(Map<StoreId, Target> targets, Transit transit, double threshold) {
+  public BalancePolicy(Map<StoreId, Target> targets, PendingCopies transit, double threshold) {
     this.targets = targets;
     this.threshold = threshold;
     double capacity = targets.values().stream().mapToDouble(Target::capacityBytes).sum();

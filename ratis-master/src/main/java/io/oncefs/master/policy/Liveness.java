@@ -43,7 +43,7 @@ public final class Liveness {
   }
 
   /** A registered server's heartbeat. */
-  public void heard(Beat beat, long nowNanos) {
+  public void heard(HeartbeatReport beat, long nowNanos) {
     heard.put(beat.store(), new Heard(beat, nowNanos));
   }
 
@@ -161,7 +161,7 @@ public final class Liveness {
         && !isSuspect(server.store(), nowNanos);
   }
 
-  public @Nullable Beat lastBeat(StoreId store) {
+  public @Nullable HeartbeatReport lastBeat(StoreId store) {
     Heard last = heard.get(store);
     return last == null ? null : last.beat;
   }
@@ -172,7 +172,7 @@ public final class Liveness {
     return last == null ? -1 : (nowNanos - last.nanos) / 1_000_000;
   }
 
-  private record Heard(Beat beat, long nanos) {}
+  private record Heard(HeartbeatReport beat, long nanos) {}
 
   private record Suspicion(long sinceNanos, int strikes) {}
 }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses servers for a new chunk: on different racks where there are several, and of these the
- * ones whose {@link Company} it wants, or else those with the least to do for the space they have.
+ * ones whose {@link PlacementAffinity} it wants, or else those with the least to do for the space
+ * they have.
  */
 public final class Placement {
   /** A server takes a replica if it has space for this many such chunks. */
@@ -71,7 +72,11 @@ public final class Placement {
    * @param before what became of the chunk that this one follows; null if nobody knows
    */
   public record Wish(
-      int goal, int minimum, long capacityBytes, @Nullable Before before, Company company) {}
+      int goal,
+      int minimum,
+      long capacityBytes,
+      @Nullable Before before,
+      PlacementAffinity company) {}
 
   /**
    * How the chunk before ended.
@@ -111,7 +116,7 @@ public final class Placement {
         Comparator.comparing(Site::trusted)
             .reversed()
             .thenComparingLong(
-                site -> fuller.test(site) ? Company.INDIFFERENT : rank.applyAsLong(site))
+                site -> fuller.test(site) ? PlacementAffinity.INDIFFERENT : rank.applyAsLong(site))
             .thenComparing(Site::load));
     int trusted = (int) ranked.stream().filter(Site::trusted).count();
     int eligible = Math.min(ranked.size(), Math.max(trusted, wish.minimum()));
@@ -124,11 +129,13 @@ public final class Placement {
 
   /** Nobody has company at a server with far more to do than others have. */
   private static ToLongFunction<Site> rank(
-      Company company, List<Site> sites, ToIntFunction<Site> tasks) {
+      PlacementAffinity company, List<Site> sites, ToIntFunction<Site> tasks) {
     int fewest = sites.stream().filter(Site::trusted).mapToInt(tasks).min().orElse(0);
     int most = fewest + Math.max(AHEAD_MAX, fewest);
     return site ->
-        tasks.applyAsInt(site) < most ? company.rank(site.server().store()) : Company.INDIFFERENT;
+        tasks.applyAsInt(site) < most
+            ? company.rank(site.server().store())
+            : PlacementAffinity.INDIFFERENT;
   }
 
   /**

@@ -15,7 +15,7 @@ import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Target;
 import io.oncefs.master.tables.Cursor;
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +37,13 @@ public final class RepairRound {
   private static final int DISMISSALS_MAX = 64;
 
   private final int arrivingMax;
-  private final Backlog backlog = new Backlog();
-  private final LossWalk losses = new LossWalk();
-  private final DutyWatch dutyWatch = new DutyWatch();
+  private final RepairBacklog backlog = new RepairBacklog();
+  private final LostServerScan losses = new LostServerScan();
+  private final AdminStateWatch dutyWatch = new AdminStateWatch();
   private @Nullable ChunkId next;
   private boolean amiss;
-  private Holdings countingHoldings = new Holdings();
-  private @Nullable Holdings holdings;
+  private ReplicaCounts countingHoldings = new ReplicaCounts();
+  private @Nullable ReplicaCounts holdings;
   private long moved;
   private RepairSummary counting = RepairSummary.NONE;
   private RepairSummary summary = RepairSummary.NONE;
@@ -73,8 +73,8 @@ public final class RepairRound {
       Map<StoreId, ServerRow> registered,
       Map<StoreId, ServerState> states,
       Map<StoreId, Target> targets,
-      Transit transit,
-      Map<StoreId, ServerDuty> duties,
+      PendingCopies transit,
+      Map<StoreId, AdminState> duties,
       @Nullable BalancePolicy balance,
       BiPredicate<StoreId, ChunkId> refused,
       BiPredicate<StoreId, ChunkId> doubted,
@@ -94,7 +94,7 @@ public final class RepairRound {
     /** Servers that are to be emptied and are not said to be empty yet. */
     public Set<StoreId> leaving() {
       return duties.keySet().stream()
-          .filter(each -> duties.get(each) == ServerDuty.LEAVING)
+          .filter(each -> duties.get(each) == AdminState.LEAVING)
           .collect(Collectors.toSet());
     }
 
@@ -105,7 +105,7 @@ public final class RepairRound {
      */
     boolean isChanging() {
       return states.entrySet().stream()
-          .filter(each -> duties.get(each.getKey()) != ServerDuty.LEFT)
+          .filter(each -> duties.get(each.getKey()) != AdminState.LEFT)
           .map(Map.Entry::getValue)
           .anyMatch(each -> each != ServerState.GOOD && each != ServerState.GONE);
     }
@@ -147,7 +147,7 @@ public final class RepairRound {
   }
 
   /** What depended on each server in the last round; null before its end. */
-  public @Nullable Holdings holdings() {
+  public @Nullable ReplicaCounts holdings() {
     return holdings;
   }
 
@@ -221,7 +221,7 @@ public final class RepairRound {
       next = new ChunkId(1);
       amiss = false;
       counting = RepairSummary.NONE;
-      countingHoldings = new Holdings();
+      countingHoldings = new ReplicaCounts();
       dutyWatch.begin(view);
     }
     dutyWatch.look(view);
@@ -261,7 +261,7 @@ public final class RepairRound {
     }
     for (StoreId each : view.leaving()) {
       if (countingHoldings.depending(each) == 0) {
-        commands.add(new Command.AssignDuty(each, ServerDuty.LEFT, 0));
+        commands.add(new Command.AssignDuty(each, AdminState.LEFT, 0));
       }
     }
   }
@@ -278,7 +278,7 @@ public final class RepairRound {
       counting =
           counting.with(
               good.size(),
-              decision.valid().stream().map(view::state).filter(Holdings::isReadable).count(),
+              decision.valid().stream().map(view::state).filter(ReplicaCounts::isReadable).count(),
               file.options().replication(),
               RepairPolicy.isCrowded(good, file.options().replication(), racks, view));
     }

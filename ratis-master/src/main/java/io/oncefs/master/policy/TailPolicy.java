@@ -5,8 +5,8 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterRequest.SealReason;
-import io.oncefs.protocol.ServerDuty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,7 +27,7 @@ public final class TailPolicy {
   private final Function<StoreId, @Nullable ServerRow> servers;
   private final Function<ChunkRow, @Nullable FileRow> files;
   private final Predicate<StoreId> expired;
-  private final Function<StoreId, ServerDuty> duties;
+  private final Function<StoreId, AdminState> duties;
   private final ToIntFunction<ChunkRow> places;
 
   /**
@@ -40,7 +40,7 @@ public final class TailPolicy {
       Function<StoreId, @Nullable ServerRow> servers,
       Function<ChunkRow, @Nullable FileRow> files,
       Predicate<StoreId> expired,
-      Function<StoreId, ServerDuty> duties,
+      Function<StoreId, AdminState> duties,
       ToIntFunction<ChunkRow> places) {
     this.servers = servers;
     this.files = files;
@@ -50,18 +50,18 @@ public final class TailPolicy {
   }
 
   /** At most {@code max} of these, the most urgent reason for each. */
-  public List<Overdue> overdue(List<ChunkRow> open, int max) {
-    List<Overdue> overdue = new ArrayList<>();
-    List<Overdue> leaving = new ArrayList<>();
+  public List<OverdueChunk> overdue(List<ChunkRow> open, int max) {
+    List<OverdueChunk> overdue = new ArrayList<>();
+    List<OverdueChunk> leaving = new ArrayList<>();
     for (ChunkRow row : open) {
       if (isAway(row)) {
         continue;
       }
       SealReason reason = overdue.size() < max ? reason(row) : null;
       if (reason != null) {
-        overdue.add(new Overdue(row.id(), reason));
+        overdue.add(new OverdueChunk(row.id(), reason));
       } else if (overdue.size() + leaving.size() < max && isToLeave(row)) {
-        leaving.add(new Overdue(row.id(), SealReason.REQUESTED));
+        leaving.add(new OverdueChunk(row.id(), SealReason.REQUESTED));
       }
     }
     overdue.addAll(leaving.subList(0, Math.min(leaving.size(), max - overdue.size())));
@@ -104,8 +104,8 @@ public final class TailPolicy {
   private boolean isToLeave(ChunkRow row) {
     int replicas = row.replicas().size();
     for (Replica each : row.replicas()) {
-      ServerDuty duty = duties.apply(each.store());
-      int wanted = duty == ServerDuty.MAINTENANCE ? Math.min(minimum(row), replicas) : replicas;
+      AdminState duty = duties.apply(each.store());
+      int wanted = duty == AdminState.MAINTENANCE ? Math.min(minimum(row), replicas) : replicas;
       if (!duty.takesNew() && places.applyAsInt(row) >= wanted) {
         return true;
       }

@@ -1,6 +1,13 @@
 package io.oncefs.master.ratis;
 
 import io.oncefs.master.log.CommandApplier;
+import io.oncefs.master.ratis.read.ReadIndexCheck;
+import io.oncefs.master.ratis.storage.RaftFaults;
+import io.oncefs.master.ratis.storage.SnapshotFiles;
+import io.oncefs.master.ratis.storage.StorageRefused;
+import io.oncefs.master.ratis.storage.VotersFile;
+import io.oncefs.master.ratis.submit.CommandBatch;
+import io.oncefs.master.ratis.submit.SubmissionQueue;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TableStoreException;
@@ -37,9 +44,9 @@ final class MasterStateMachine extends BaseStateMachine {
   private final CommandApplier applier;
   private final SnapshotFiles snapshots;
   private final VotersFile voters;
-  private final Submissions submissions;
+  private final SubmissionQueue submissions;
   private final LeadershipEvents leadership;
-  private final LeadershipProof proof;
+  private final ReadIndexCheck proof;
   private final RaftFaults faults;
 
   /**
@@ -55,9 +62,9 @@ final class MasterStateMachine extends BaseStateMachine {
       CommandApplier applier,
       SnapshotFiles snapshots,
       VotersFile voters,
-      Submissions submissions,
+      SubmissionQueue submissions,
       LeadershipEvents leadership,
-      LeadershipProof proof,
+      ReadIndexCheck proof,
       RaftFaults faults) {
     this.tables = tables;
     this.applier = applier;
@@ -131,7 +138,7 @@ final class MasterStateMachine extends BaseStateMachine {
     }
     byte[][] answers = new byte[1][];
     tables.apply(
-        position, () -> answers[0] = Bundle.apply(applier, position, command.toByteArray()));
+        position, () -> answers[0] = CommandBatch.apply(applier, position, command.toByteArray()));
     return answers[0];
   }
 

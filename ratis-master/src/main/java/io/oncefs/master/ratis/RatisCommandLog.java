@@ -4,15 +4,45 @@ import io.oncefs.common.Id128;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.CommandTooLarge;
+import io.oncefs.master.log.LeaderInfo;
 import io.oncefs.master.log.LeadershipListener;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.LogUnavailable;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.PeerCalls;
-import io.oncefs.master.log.Reigning;
-import io.oncefs.master.log.Standing;
+import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.log.Voter;
+import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.read.CheckedReads;
+import io.oncefs.master.ratis.read.LogReads;
+import io.oncefs.master.ratis.read.RatisLeaderState;
+import io.oncefs.master.ratis.read.ReadIndexCheck;
+import io.oncefs.master.ratis.snapshot.SnapshotVerifier;
+import io.oncefs.master.ratis.storage.LogDiskSpace;
+import io.oncefs.master.ratis.storage.LogRecovery;
+import io.oncefs.master.ratis.storage.LogStartFailed;
+import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.ratis.storage.RaftFaults;
+import io.oncefs.master.ratis.storage.SnapshotFiles;
+import io.oncefs.master.ratis.storage.VoteFile;
+import io.oncefs.master.ratis.storage.VotersFile;
+import io.oncefs.master.ratis.submit.CallCompleter;
+import io.oncefs.master.ratis.submit.EntrySender;
+import io.oncefs.master.ratis.submit.LocalClient;
+import io.oncefs.master.ratis.submit.SubmissionQueue;
+import io.oncefs.master.ratis.workaround.BoundedClose;
+import io.oncefs.master.ratis.workaround.CheckQuorum;
+import io.oncefs.master.ratis.workaround.DurableVote;
+import io.oncefs.master.ratis.workaround.ElectionGuard;
+import io.oncefs.master.ratis.workaround.GuardedGrpcFactory;
+import io.oncefs.master.ratis.workaround.GuardedLogAppender;
+import io.oncefs.master.ratis.workaround.PeerReconnector;
+import io.oncefs.master.ratis.workaround.RaftRpcSerializer;
+import io.oncefs.master.ratis.workaround.RatisExitGuard;
+import io.oncefs.master.ratis.workaround.ReceivedVotes;
+import io.oncefs.master.ratis.workaround.RoleReader;
+import io.oncefs.master.ratis.workaround.StuckDiskMonitor;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.ConnectionLimit;
@@ -60,21 +90,21 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   private final TableStore tables;
   private final SnapshotFiles snapshots;
   private final LogLoops loops;
-  private final LogRoom room;
+  private final LogDiskSpace room;
   private final RaftFaults faults;
-  private final Submissions submissions;
+  private final SubmissionQueue submissions;
   private final EntrySender entries;
   private final LogReads reads;
-  private final Succession succession;
+  private final FastFailover succession;
   private final MasterStateMachine stateMachine;
   private final RaftServer server;
   private final RaftServer.Division division;
   private final LocalClient client;
-  private final MajorityContact contact;
-  private final Answers answers;
-  private final StoredVote vote;
-  private final OwnElection election;
-  private final Intake intake;
+  private final CheckQuorum contact;
+  private final CallCompleter answers;
+  private final DurableVote vote;
+  private final ElectionGuard election;
+  private final RaftRpcSerializer intake;
   private final VoterChanges changes;
   private final PeerReconnector reconnector;
 
@@ -93,18 +123,18 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     this.tables = tables;
     this.snapshots = snapshots;
     this.loops = loops;
-    this.room = LogRoom.in(storage.raft(), config.sizes());
+    this.room = LogDiskSpace.in(storage.raft(), config.sizes());
     this.faults = new RaftFaults(host.faults(), room);
     this.submissions =
-        new Submissions(
+        new SubmissionQueue(
             TOGETHER_BYTES_MAX, config.sizes().pendingCommands(), config.sizes().pendingBytes());
-    ProvenReads provenReads =
-        new ProvenReads(
-            new LeadershipProof(others, host.clock(), loops.answers(), config.timing().request()));
-    Ballots ballots = new Ballots();
+    CheckedReads provenReads =
+        new CheckedReads(
+            new ReadIndexCheck(others, host.clock(), loops.answers(), config.timing().request()));
+    ReceivedVotes ballots = new ReceivedVotes();
     this.reconnector = new PeerReconnector(host, config.timing(), this::reconnect);
     this.succession =
-        new Succession(others, host.clock(), loops.calls(), config.timing().electionMax());
+        new FastFailover(others, host.clock(), loops.calls(), config.timing().electionMax());
     this.stateMachine =
         new MasterStateMachine(
             tables,
@@ -126,15 +156,17 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(RatisProperties.of(config, storage.raft()))
             .setParameters(
-                ProvenFactory.parameters(
+                GuardedGrpcFactory.parameters(
                     transportParts(provenReads, ballots, connections, host.clock())))
             .build();
     this.division = server.getDivision(group);
-    this.vote = new StoredVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
-    this.intake = new Intake(division, vote, snapshots, faults, config.timing().request());
-    this.election = new OwnElection(division, ballots, vote, faults);
-    this.answers = new Answers(config.self().id(), division, loops.answers());
-    this.contact = new MajorityContact(division, config.timing().electionMax());
+    this.vote =
+        new DurableVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
+    this.intake =
+        new RaftRpcSerializer(division, vote, snapshots, faults, config.timing().request());
+    this.election = new ElectionGuard(division, ballots, vote, faults);
+    this.answers = new CallCompleter(config.self().id(), division, loops.answers());
+    this.contact = new CheckQuorum(division, config.timing().electionMax());
     ClientId ourselves = ClientId.valueOf(uuid(host.entropy().nextId()));
     this.client =
         new LocalClient(ourselves, division, config.timing().request().toMillis(), loops.calls());
@@ -147,20 +179,21 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             loops.answers(),
             host.clock(),
             faults::fatal);
-    this.reads = new LogReads(new DivisionReign(division, tables), client, provenReads, answers);
+    this.reads = new LogReads(new RatisLeaderState(division, tables), client, provenReads, answers);
     this.changes = new VoterChanges(division, client, answers);
   }
 
   /** Intake and election need the server that is built with these. */
-  private ProvenFactory.Parts transportParts(
-      ProvenReads provenReads, Ballots ballots, ConnectionLimit connections, Clock clock) {
-    SoundTables sound = new SoundTables(tables::verify, loops.checks(), clock, faults::fatal);
-    return new ProvenFactory.Parts(
+  private GuardedGrpcFactory.Parts transportParts(
+      CheckedReads provenReads, ReceivedVotes ballots, ConnectionLimit connections, Clock clock) {
+    SnapshotVerifier sound =
+        new SnapshotVerifier(tables::verify, loops.checks(), clock, faults::fatal);
+    return new GuardedGrpcFactory.Parts(
         provenReads,
         () -> intake,
         ballots,
         () -> election.requireWon(),
-        new AttentiveAppender.Node(this::resign, sound::areSound),
+        new GuardedLogAppender.Node(this::resign, sound::areSound),
         reconnector,
         connections,
         succession::suspect);
@@ -177,7 +210,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
    *     everything
    * @param others asks the other masters how they stand
    * @param connections limits the connections to its port
-   * @throws StorageRefused if log and tables do not fit together
+   * @throws io.oncefs.master.ratis.storage.StorageRefused if log and tables do not fit together
    * @throws LogStartFailed if the port is taken or Ratis cannot read its files
    */
   public static RatisCommandLog start(
@@ -189,11 +222,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       ConnectionLimit connections,
       Host host)
       throws IOException {
-    RatisProcess.tame();
-    RatisProcess.requireFree(config.self(), config.bindHost());
+    RatisExitGuard.tame();
+    RatisExitGuard.requireFree(config.self(), config.bindHost());
     LOG.info("starting the log of {} in {}: {}", storage.identity(), storage.directory(), config);
     SnapshotFiles snapshots = new SnapshotFiles(storage.raftGroup(), storage.identity().cluster());
-    new Recovery(storage, tables, snapshots).run();
+    new LogRecovery(storage, tables, snapshots).run();
     LogLoops loops = LogLoops.of(host, config.self().id());
     RatisCommandLog log = null;
     try {
@@ -201,7 +234,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
           new RatisCommandLog(
               config, storage, tables, applier, snapshots, loops, others, connections, host);
       log.server.start();
-      log.succession.use(new DivisionSeat(log.division, log.intake, log.room));
+      log.succession.use(new RatisFollower(log.division, log.intake, log.room));
       log.watchDisk();
       log.watchFollowers();
       return log;
@@ -222,14 +255,15 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   private void watchDisk() {
     vote.watch();
-    new StuckDisk(division, loops.answers(), config.timing().stuckDisk(), this::resign).watch();
+    new StuckDiskMonitor(division, loops.answers(), config.timing().stuckDisk(), this::resign)
+        .watch();
   }
 
   private void watchFollowers() {
     DivisionInfo info = division.getInfo();
     reconnector.watch(
         loops.answers(),
-        () -> info.isLeader() ? Roles.of(info) : RoleInfoProto.getDefaultInstance());
+        () -> info.isLeader() ? RoleReader.of(info) : RoleInfoProto.getDefaultInstance());
   }
 
   private void resign(String why) {
@@ -278,7 +312,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   @Override
-  public @Nullable Reigning reigning() {
+  public @Nullable LeaderInfo reigning() {
     return faults.isRunning() ? reads.reigning() : null;
   }
 
@@ -314,7 +348,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   @Override
-  public Standing standing() {
+  public PeerStatus standing() {
     return succession.standing(division.getInfo().getCurrentTerm());
   }
 

@@ -2,6 +2,11 @@ package io.oncefs.master.ratis;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
+import io.oncefs.master.ratis.membership.MasterQuorum;
+import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.membership.RaftTiming;
+import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
+import io.oncefs.master.ratis.storage.RaftSizes;
 
 /**
  * How a master's log is run.

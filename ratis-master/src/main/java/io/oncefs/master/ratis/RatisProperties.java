@@ -1,5 +1,9 @@
 package io.oncefs.master.ratis;
 
+import io.oncefs.master.ratis.membership.RaftTiming;
+import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
+import io.oncefs.master.ratis.storage.RaftSizes;
+import io.oncefs.master.ratis.workaround.GuardedGrpcFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -152,7 +156,7 @@ final class RatisProperties {
 
   private void transport(RatisConfig config) {
     int entryBytes = config.sizes().commandBytesMax() + ENTRY_OVERHEAD_BYTES;
-    RaftConfigKeys.Rpc.setType(properties, new ProvenFactory.Type());
+    RaftConfigKeys.Rpc.setType(properties, new GuardedGrpcFactory.Type());
     GrpcConfigKeys.Server.setHost(properties, config.bindHost());
     GrpcConfigKeys.Server.setPort(properties, config.self().port());
     GrpcConfigKeys.Server.setHeartbeatChannel(properties, true);

@@ -6,6 +6,8 @@ import io.oncefs.master.log.LogStatus.Lifecycle;
 import io.oncefs.master.log.LogStatus.Peer;
 import io.oncefs.master.log.LogStatus.Role;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.ratis.workaround.FollowerIndices;
+import io.oncefs.master.ratis.workaround.RoleReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,7 +38,7 @@ final class StatusReader {
 
   LogStatus read(long appliedIndex, long snapshotIndex, boolean hasRoom, boolean failed) {
     DivisionInfo info = division.getInfo();
-    RoleInfoProto role = Roles.of(info);
+    RoleInfoProto role = RoleReader.of(info);
     List<Peer> peers = peers(info, role);
     RaftPeerId leader = info.getLeaderId();
     int voters = division.getRaftConf().getCurrentPeers().size();

@@ -4,6 +4,9 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
 import io.oncefs.master.log.VotersRefused;
+import io.oncefs.master.ratis.membership.VoterChange;
+import io.oncefs.master.ratis.submit.CallCompleter;
+import io.oncefs.master.ratis.submit.LocalClient;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,11 +19,11 @@ final class VoterChanges {
 
   private final RaftServer.Division division;
   private final LocalClient client;
-  private final Answers answers;
+  private final CallCompleter answers;
   private @Nullable Wish wish;
   private CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null);
 
-  VoterChanges(RaftServer.Division division, LocalClient client, Answers answers) {
+  VoterChanges(RaftServer.Division division, LocalClient client, CallCompleter answers) {
     this.division = division;
     this.client = client;
     this.answers = answers;

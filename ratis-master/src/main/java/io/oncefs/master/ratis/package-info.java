@@ -1,7 +1,4 @@
-/**
- * The command log on Apache Ratis: the only package that knows of Ratis, and nothing of Ratis
- * leaves it.
- */
+/** The command log on Apache Ratis. */
 @NullMarked
 package io.oncefs.master.ratis;
 

@@ -203,7 +203,7 @@ public final class SealCoordinator {
     if (proposed) {
       return;
     }
-    UsableAnswers usable = usable(effects);
+    FenceReplies usable = usable(effects);
     boolean othersGone = awaited().stream().allMatch(expired::contains);
     boolean enough = usable.isMajorityOf(asked.size()) || usable.isSealed();
     if (!othersGone && !graceIsOver(enough, effects, nowNanos)) {
@@ -216,7 +216,7 @@ public final class SealCoordinator {
     if (usable.isEmpty()) {
       return;
     }
-    UsableAnswers deciding = restored ? usable.ofHolders() : usable;
+    FenceReplies deciding = restored ? usable.ofHolders() : usable;
     Position at = deciding.end(message -> alarm(effects, message));
     if (at != null) {
       proposed = true;
@@ -225,7 +225,7 @@ public final class SealCoordinator {
   }
 
   /** Whether these answers alone show that no replica was moved, or where the chunk was sealed. */
-  private boolean isEvident(UsableAnswers usable) {
+  private boolean isEvident(FenceReplies usable) {
     return usable.isSealed() || (usable.isMajorityOf(asked.size()) && !isAbsent());
   }
 
@@ -240,7 +240,7 @@ public final class SealCoordinator {
     return false;
   }
 
-  private UsableAnswers usable(List<SealEffect> effects) {
+  private FenceReplies usable(List<SealEffect> effects) {
     List<Fenced> answers = new ArrayList<>();
     for (Asked each : asked.values()) {
       Fenced answer = each.answer;
@@ -248,7 +248,7 @@ public final class SealCoordinator {
         answers.add(answer);
       }
     }
-    return UsableAnswers.among(answers, chunk, message -> alarm(effects, message));
+    return FenceReplies.among(answers, chunk, message -> alarm(effects, message));
   }
 
   private boolean graceIsOver(boolean enough, List<SealEffect> effects, long nowNanos) {

@@ -2,7 +2,7 @@ package io.oncefs.master.seal;
 
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.lead.Answer;
+import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.model.Result;
 import io.oncefs.protocol.ChunkInfo;
 import java.util.List;
@@ -17,7 +17,7 @@ public sealed interface SealOutcome {
   record Refused(Result.Refused why) implements SealOutcome {}
 
   /** This node cannot say: it does not lead any more. */
-  record Lost(Answer.Lost why) implements SealOutcome {}
+  record Lost(ProposalResult.Lost why) implements SealOutcome {}
 
   /** Too many are waiting for this seal already. */
   record Overloaded() implements SealOutcome {}

@@ -2,7 +2,7 @@ package io.oncefs.master.seal;
 
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.lead.Answer;
+import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
@@ -227,18 +227,18 @@ final class SealRun {
             answer -> proposed(answer, at, valid));
   }
 
-  private void proposed(Answer answer, Position at, List<StoreId> valid) {
+  private void proposed(ProposalResult answer, Position at, List<StoreId> valid) {
     proposing = false;
     if (!sealer.isRunning(this)) {
       return;
     }
-    if (answer instanceof Answer.Applied applied) {
+    if (answer instanceof ProposalResult.Applied applied) {
       if (applied.result() instanceof Result.Decided decided) {
         sealer.finished(this, decided);
       } else {
         sealer.refused(this, (Result.Refused) applied.result());
       }
-    } else if (answer instanceof Answer.Lost lost) {
+    } else if (answer instanceof ProposalResult.Lost lost) {
       if (lost.why() instanceof NotLeader) {
         sealer.abandoned(this, lost);
       } else {

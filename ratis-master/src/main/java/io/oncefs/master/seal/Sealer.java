@@ -3,9 +3,9 @@ package io.oncefs.master.seal;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.lead.Answer;
-import io.oncefs.master.lead.MasterMetrics;
-import io.oncefs.master.lead.Proposer;
+import io.oncefs.master.context.MasterMetrics;
+import io.oncefs.master.context.ProposalResult;
+import io.oncefs.master.context.Proposer;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Replica;
@@ -52,7 +52,7 @@ public final class Sealer {
    */
   private static final Set<Code> FINAL = Set.of(Code.DIVERGED, Code.NOT_HERE, Code.CORRUPT);
 
-  private final SealWorld world;
+  private final SealContext world;
   private final Proposer proposer;
   private final ChunkCalls calls;
   private final EventLoop loop;
@@ -61,7 +61,7 @@ public final class Sealer {
   private final Map<ChunkId, SealRun> runs = new LinkedHashMap<>();
 
   public Sealer(
-      SealWorld world,
+      SealContext world,
       Proposer proposer,
       ChunkCalls calls,
       EventLoop loop,
@@ -141,7 +141,7 @@ public final class Sealer {
   }
 
   /** This node does not lead any more: others will seal what it began to. */
-  public void end(Answer.Lost why) {
+  public void end(ProposalResult.Lost why) {
     for (SealRun run : List.copyOf(runs.values())) {
       abandoned(run, why);
     }
@@ -266,7 +266,7 @@ public final class Sealer {
     run.waiters().forEach(waiter -> waiter.answer().accept(new SealOutcome.Refused(why)));
   }
 
-  void abandoned(SealRun run, Answer.Lost why) {
+  void abandoned(SealRun run, ProposalResult.Lost why) {
     runs.remove(run.row().id());
     run.waiters().forEach(waiter -> waiter.answer().accept(new SealOutcome.Lost(why)));
   }
@@ -307,7 +307,7 @@ public final class Sealer {
                 loop.execute(() -> later(run, 0, () -> listener.onFailure(failure, detail)))));
   }
 
-  SealWorld world() {
+  SealContext world() {
     return world;
   }
 

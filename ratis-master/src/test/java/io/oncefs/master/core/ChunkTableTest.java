@@ -21,11 +21,11 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SealConfirmation;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.ReplicaLocation;
-import io.oncefs.protocol.ServerDuty;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -241,7 +241,7 @@ class ChunkTableTest {
   /** Masters that come back with an older backup may take it again: it is not to be retired. */
   @Test
   void aForgottenServerIsRefusedAndNotCalledACopy() {
-    state.apply(new Command.AssignDuty(store(1), ServerDuty.FORGOTTEN, 0));
+    state.apply(new Command.AssignDuty(store(1), AdminState.FORGOTTEN, 0));
     refused(Code.INVALID, state.register(1, 2));
   }
 

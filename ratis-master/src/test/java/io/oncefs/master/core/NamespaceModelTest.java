@@ -16,7 +16,7 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
-import io.oncefs.master.rpc.KnownChildren;
+import io.oncefs.master.service.ListingCache;
 import io.oncefs.protocol.MasterRequest;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ class NamespaceModelTest {
   private static final class Run {
     private final SplittableRandom random;
     private final Fixture state = new Fixture();
-    private final KnownChildren known = new KnownChildren();
+    private final ListingCache known = new ListingCache();
     private final NaiveNamespace oracle = new NaiveNamespace();
     private final IdentityHashMap<Thing, FileId> ids = new IdentityHashMap<>();
 

@@ -15,9 +15,9 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.policy.PendingCopies;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairRound;
-import io.oncefs.master.policy.Transit;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterReply.DropOrder;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
@@ -204,7 +204,7 @@ class OrdersTest {
                                 store(2), ServerState.GOOD,
                                 store(4), ServerState.AWAY),
                             Map.of(),
-                            new Transit(),
+                            new PendingCopies(),
                             Map.of(),
                             null,
                             (store, each) -> false,

@@ -81,7 +81,7 @@ class BalancePolicyTest {
     }
 
     BalancePolicy policy() {
-      return new BalancePolicy(targets(), new Transit(), THRESHOLD);
+      return new BalancePolicy(targets(), new PendingCopies(), THRESHOLD);
     }
 
     @Override

@@ -14,7 +14,7 @@ import io.oncefs.master.core.Fixture;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
-import io.oncefs.master.core.servers.Roster;
+import io.oncefs.master.core.servers.ServerList;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
@@ -97,8 +97,10 @@ class CopyPlannerTest {
 
   private RepairRound.View view(RowSource rows) {
     Map<StoreId, ServerRow> registered = new LinkedHashMap<>();
-    new Roster(new Registry(rows)).servers().forEach(each -> registered.put(each.store(), each));
-    Transit transit = new Transit();
+    new ServerList(new Registry(rows))
+        .servers()
+        .forEach(each -> registered.put(each.store(), each));
+    PendingCopies transit = new PendingCopies();
     return new RepairRound.View(
         rows,
         registered,

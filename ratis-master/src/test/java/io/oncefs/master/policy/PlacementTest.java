@@ -29,7 +29,7 @@ class PlacementTest {
   private static final long CHUNK = 64L << 20;
 
   private final List<Site> sites = new ArrayList<>();
-  private Company company = Company.none();
+  private PlacementAffinity company = PlacementAffinity.none();
 
   @Test
   void differentRacksComeBeforeLessLoad() {
@@ -160,7 +160,7 @@ class PlacementTest {
     }
     Map<List<Integer>, Integer> together = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
-      company = Company.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
+      company = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
       List<Integer> chosen = choose(3, 2, (Before) null, client);
       assertEquals(chosen, choose(3, 2, (Before) null, -client), "whatever the entropy");
       assertEquals(3, perRack(chosen).size());
@@ -175,7 +175,7 @@ class PlacementTest {
     for (int i = 1; i <= 9; i++) {
       add(i, "a", 0);
     }
-    company = Company.of(new Id128(7, 7));
+    company = PlacementAffinity.of(new Id128(7, 7));
     List<Integer> chosen = choose(3, 2, (Before) null, 1);
     sites.removeIf(site -> !chosen.contains((int) site.server().store().id().low()));
     assertEquals(chosen, choose(3, 2, (Before) null, 2));
@@ -183,7 +183,7 @@ class PlacementTest {
 
   @Test
   void whoHasFarMoreToDoThanOthersIsNoCompany() {
-    company = Company.after(List.of(store(1), store(2), store(3)));
+    company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     for (int i = 1; i <= 6; i++) {
       add(i, "a", i <= 3 ? Placement.AHEAD_MAX - 1 : 0);
     }
@@ -194,7 +194,7 @@ class PlacementTest {
 
   @Test
   void whoLeadsFarMoreThanOthersDoesNotLeadForCompany() {
-    company = Company.after(List.of(store(1), store(2), store(3)));
+    company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     addLeading(1, Placement.AHEAD_MAX);
     addLeading(2, 1);
     addLeading(3, 1);
@@ -211,7 +211,7 @@ class PlacementTest {
     }
     Map<Integer, Integer> led = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
-      company = Company.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
+      company = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
       led.merge(choose(3, 2, (Before) null, client).get(0), 1, Integer::sum);
     }
     assertTrue(Collections.max(led.values()) < 2 * 1_000 / 5, led::toString);
@@ -219,7 +219,7 @@ class PlacementTest {
 
   @Test
   void whoHasFarLessSpaceThanOthersIsNoCompany() {
-    company = Company.after(List.of(store(1), store(2), store(3)));
+    company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     for (int i = 1; i <= 5; i++) {
       sites.add(new Site(server(i, "a"), true, true, (i == 2 ? 49 : 100) * GIB, 0, 0));
     }
@@ -230,7 +230,7 @@ class PlacementTest {
 
   @Test
   void afterTroubleAllTailsOfAServerGoToTheSameOthers() {
-    company = Company.after(List.of(store(2), store(3), store(1)));
+    company = PlacementAffinity.after(List.of(store(2), store(3), store(1)));
     for (int i = 1; i <= 7; i++) {
       add(i, "a", 0);
     }

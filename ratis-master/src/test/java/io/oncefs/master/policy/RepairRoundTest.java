@@ -9,11 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.master.core.Fixture;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.servers.Registry;
-import io.oncefs.master.core.servers.Roster;
+import io.oncefs.master.core.servers.ServerList;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,22 +27,22 @@ class RepairRoundTest {
   private final RepairRound round = new RepairRound(2);
 
   /** A round while the second server serves but does not count, and has this duty. */
-  private List<Command> round(ServerDuty duty) {
+  private List<Command> round(AdminState duty) {
     List<Command> commands =
         state.look(rows -> round.look(view(rows, duty), looked -> looked == 10));
     assertTrue(round.isComplete());
     return commands;
   }
 
-  private static RepairRound.View view(RowSource rows, ServerDuty duty) {
+  private static RepairRound.View view(RowSource rows, AdminState duty) {
     return new RepairRound.View(
         rows,
-        new Roster(new Registry(rows))
+        new ServerList(new Registry(rows))
             .servers().stream().collect(Collectors.toMap(ServerRow::store, each -> each)),
         Map.of(store(1), ServerState.GOOD, store(2), ServerState.LEAVING),
         Map.of(),
-        new Transit(),
-        Map.of(store(1), ServerDuty.IN_SERVICE, store(2), duty),
+        new PendingCopies(),
+        Map.of(store(1), AdminState.IN_SERVICE, store(2), duty),
         null,
         (store, chunk) -> false,
         (store, chunk) -> false,
@@ -52,17 +52,17 @@ class RepairRoundTest {
   @Test
   void onlyAServerThatIsBeingEmptiedIsSaidToBeEmpty() {
     assertEquals(
-        List.of(new Command.AssignDuty(store(2), ServerDuty.LEFT, 0)), round(ServerDuty.LEAVING));
+        List.of(new Command.AssignDuty(store(2), AdminState.LEFT, 0)), round(AdminState.LEAVING));
     assertFalse(round.isAllWell());
-    assertEquals(List.of(), round(ServerDuty.LEFT));
-    assertEquals(List.of(), round(ServerDuty.IN_SERVICE));
+    assertEquals(List.of(), round(AdminState.LEFT));
+    assertEquals(List.of(), round(AdminState.IN_SERVICE));
   }
 
   private void aRoundIsUnderWayWhileTheSecondLeaves() {
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     state.openTail(state.create("/f"), null, candidate(1, 1), candidate(3, 1));
-    assign(ServerDuty.LEAVING);
-    state.look(rows -> round.look(view(rows, ServerDuty.LEAVING), looked -> true));
+    assign(AdminState.LEAVING);
+    state.look(rows -> round.look(view(rows, AdminState.LEAVING), looked -> true));
     assertFalse(round.isComplete());
   }
 
@@ -72,46 +72,46 @@ class RepairRoundTest {
     state.register(3, 2);
     state.register(4, 1);
     assertEquals(
-        List.of(new Command.AssignDuty(store(2), ServerDuty.LEFT, 0)), round(ServerDuty.LEAVING));
+        List.of(new Command.AssignDuty(store(2), AdminState.LEFT, 0)), round(AdminState.LEAVING));
   }
 
   @Test
   void startsOfServersHideNoChangeOfADuty() {
     aRoundIsUnderWayWhileTheSecondLeaves();
     state.register(1, 2);
-    assign(ServerDuty.IN_SERVICE);
+    assign(AdminState.IN_SERVICE);
     state.register(3, 2);
-    assign(ServerDuty.LEAVING);
-    assertEquals(List.of(), round(ServerDuty.LEAVING));
+    assign(AdminState.LEAVING);
+    assertEquals(List.of(), round(AdminState.LEAVING));
   }
 
   /** It may have got a replica of what was looked at before. */
   @Test
   void whoWasInServiceDuringTheRoundIsNotSaidToBeEmptyAtItsEnd() {
     aRoundIsUnderWayWhileTheSecondLeaves();
-    assign(ServerDuty.IN_SERVICE);
-    assign(ServerDuty.LEAVING);
-    assertEquals(List.of(), round(ServerDuty.LEAVING));
+    assign(AdminState.IN_SERVICE);
+    assign(AdminState.LEAVING);
+    assertEquals(List.of(), round(AdminState.LEAVING));
     assertFalse(round.isAllWell(), "another round follows");
     assertEquals(
-        List.of(new Command.AssignDuty(store(2), ServerDuty.LEFT, 0)), round(ServerDuty.LEAVING));
+        List.of(new Command.AssignDuty(store(2), AdminState.LEFT, 0)), round(AdminState.LEAVING));
   }
 
-  private void assign(ServerDuty duty) {
+  private void assign(AdminState duty) {
     state.apply(new Command.AssignDuty(store(2), duty, 0));
   }
 
   @Test
   void aServerThatHasLeftAndRunsOnKeepsNoRoundGoing() {
-    assertEquals(List.of(), round(ServerDuty.LEFT));
+    assertEquals(List.of(), round(AdminState.LEFT));
     assertTrue(round.isAllWell(), "nothing can be there");
-    assertEquals(List.of(), round(ServerDuty.FORGOTTEN));
+    assertEquals(List.of(), round(AdminState.FORGOTTEN));
     assertFalse(round.isAllWell(), "nobody has seen that it was emptied");
   }
 
   @Test
   void whoIsToBeEmptiedFollowsFromTheDuties() {
-    assertEquals(Set.of(store(2)), state.look(rows -> view(rows, ServerDuty.LEAVING).leaving()));
-    assertEquals(Set.of(), state.look(rows -> view(rows, ServerDuty.LEFT).leaving()));
+    assertEquals(Set.of(store(2)), state.look(rows -> view(rows, AdminState.LEAVING).leaving()));
+    assertEquals(Set.of(), state.look(rows -> view(rows, AdminState.LEFT).leaving()));
   }
 }

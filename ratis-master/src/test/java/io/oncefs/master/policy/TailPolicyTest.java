@@ -11,9 +11,9 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterRequest.SealReason;
-import io.oncefs.protocol.ServerDuty;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class TailPolicyTest {
   private final Map<StoreId, Long> generations = new HashMap<>();
   private final Set<StoreId> expired = new HashSet<>();
-  private final Map<StoreId, ServerDuty> duties = new HashMap<>();
+  private final Map<StoreId, AdminState> duties = new HashMap<>();
   private int trusted = 3;
 
   @BeforeEach
@@ -61,7 +61,7 @@ class TailPolicyTest {
   void aTailWhoseServersAreAllAwayWaitsForOneOfThem() {
     expired.addAll(List.of(store(1), store(2), store(3)));
     generations.put(store(1), 2L);
-    duties.put(store(2), ServerDuty.LEAVING);
+    duties.put(store(2), AdminState.LEAVING);
     assertEquals(List.of(), overdue(chunk(1, 2, 3)));
     expired.remove(store(2));
     assertReason(SealReason.PRIMARY_RESTARTED, chunk(1, 2, 3));
@@ -76,7 +76,7 @@ class TailPolicyTest {
 
   @Test
   void aTailOnAServerThatIsToBeEmptiedIsSealedIfThereIsRoomElsewhere() {
-    duties.put(store(2), ServerDuty.LEAVING);
+    duties.put(store(2), AdminState.LEAVING);
     assertReason(SealReason.REQUESTED, chunk(1, 2, 3));
     trusted = 2;
     assertEquals(List.of(), overdue(chunk(1, 2, 3)));
@@ -84,7 +84,7 @@ class TailPolicyTest {
 
   @Test
   void aTailOnAServerInMaintenanceIsContentWithTheMinimumElsewhere() {
-    duties.put(store(2), ServerDuty.MAINTENANCE);
+    duties.put(store(2), AdminState.MAINTENANCE);
     trusted = 2;
     assertReason(SealReason.REQUESTED, chunk(1, 2, 3));
     assertEquals(List.of(), overdue(chunk(1, 3)), "there is no third server to widen it to");
@@ -94,13 +94,13 @@ class TailPolicyTest {
 
   @Test
   void whatIsBrokenComesBeforeWhatIsToLeaveAndIsNamedOnce() {
-    duties.put(store(2), ServerDuty.LEAVING);
+    duties.put(store(2), AdminState.LEAVING);
     generations.put(store(1), 2L);
     List<ChunkRow> open = List.of(chunk(2, 3), chunk(1, 2, 3), chunk(2, 3));
     trusted = 2;
     assertEquals(
         List.of(SealReason.PRIMARY_RESTARTED, SealReason.REQUESTED),
-        policy().overdue(open, 2).stream().map(Overdue::reason).toList());
+        policy().overdue(open, 2).stream().map(OverdueChunk::reason).toList());
     assertEquals(3, policy().overdue(open, 9).size());
   }
 
@@ -112,10 +112,10 @@ class TailPolicyTest {
   }
 
   private void assertReason(SealReason reason, ChunkRow chunk) {
-    assertEquals(List.of(new Overdue(chunk.id(), reason)), overdue(chunk));
+    assertEquals(List.of(new OverdueChunk(chunk.id(), reason)), overdue(chunk));
   }
 
-  private List<Overdue> overdue(ChunkRow chunk) {
+  private List<OverdueChunk> overdue(ChunkRow chunk) {
     return policy().overdue(List.of(chunk), 100);
   }
 
@@ -126,7 +126,7 @@ class TailPolicyTest {
         store -> new ServerRow(store, new Generation(generations.get(store)), "h:1", "", "", 0),
         chunk -> file,
         expired::contains,
-        store -> duties.getOrDefault(store, ServerDuty.IN_SERVICE),
+        store -> duties.getOrDefault(store, AdminState.IN_SERVICE),
         chunk -> trusted);
   }
 

@@ -4,19 +4,19 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /** A node that is started from now on writes nothing to its log until it may go on. */
-final class HeldLog implements AutoCloseable {
+public final class HeldLog implements AutoCloseable {
   private static final String WRITER_BEGINS = "SegmentedRaftLogWorker.runWorker";
 
   private final CompletableFuture<Boolean> goesOn = new CompletableFuture<>();
 
-  HeldLog(TestNode node) {
+  public HeldLog(TestNode node) {
     CodeInjectionForTesting.put(
         WRITER_BEGINS,
         (self, other, arguments) ->
             String.valueOf(self).equals(node.member.id().value()) && goesOn.join());
   }
 
-  void goOn() {
+  public void goOn() {
     goesOn.complete(true);
   }
 

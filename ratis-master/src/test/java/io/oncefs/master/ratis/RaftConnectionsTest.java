@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.oncefs.master.ratis.membership.RaftTiming;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;

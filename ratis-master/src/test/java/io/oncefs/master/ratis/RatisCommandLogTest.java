@@ -15,6 +15,7 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.LogStatus.Role;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.NotLeader;
+import io.oncefs.master.ratis.storage.RaftSizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

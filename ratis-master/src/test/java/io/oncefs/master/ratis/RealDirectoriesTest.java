@@ -8,7 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.DirectoryKind;
 import io.oncefs.common.Id128;
-import io.oncefs.master.ratis.StorageRefused.Reason;
+import io.oncefs.master.ratis.membership.MasterQuorum;
+import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.storage.MasterDirectory;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.ratis.storage.ReplacementTest;
+import io.oncefs.master.ratis.storage.StorageRefused;
+import io.oncefs.master.ratis.storage.StorageRefused.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,10 @@ import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.PeerCalls.Silence;
-import io.oncefs.master.log.Standing;
+import io.oncefs.master.log.PeerStatus;
+import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.master.tables.Cursor;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * A node whose commands are texts: each is stored under the next number, which is the answer.
  * {@code poison} cannot be applied.
  */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
   private static final Codec<String> TEXT =
       new Codec<>() {
         @Override
@@ -51,9 +54,9 @@ final class TestNode implements AutoCloseable {
   private static final TableSpec<Long, String> COMMANDS =
       new TableSpec<>("commands", KeyCodecs.unsignedLong(), TEXT);
 
-  final Member member;
-  final AtomicInteger applied = new AtomicInteger();
-  final List<String> faults = new CopyOnWriteArrayList<>();
+  public final Member member;
+  public final AtomicInteger applied = new AtomicInteger();
+  public final List<String> faults = new CopyOnWriteArrayList<>();
   private final RatisConfig config;
   private final Path directory;
   private final Host host = new RealHost((what, cause) -> faults.add(what + ": " + cause));
@@ -63,7 +66,7 @@ final class TestNode implements AutoCloseable {
   private volatile @Nullable RatisCommandLog log;
   private volatile boolean silent;
 
-  TestNode(RatisConfig config, Path directory, PeerCalls others) {
+  public TestNode(RatisConfig config, Path directory, PeerCalls others) {
     this.others = others;
     this.config = config;
     this.member = config.self();
@@ -78,17 +81,17 @@ final class TestNode implements AutoCloseable {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
-  MasterIdentity format() throws IOException {
+  public MasterIdentity format() throws IOException {
     Id128 storage = host.entropy().nextId();
     return MasterStorage.format(directory, config.quorum(), member, storage);
   }
 
   /** One with the same address and an empty directory, formatted to take this one's place. */
-  TestNode successor(Path empty) throws IOException {
+  public TestNode successor(Path empty) throws IOException {
     Id128 storage = host.entropy().nextId();
     MasterIdentity identity =
         MasterStorage.formatJoiner(
@@ -106,11 +109,11 @@ final class TestNode implements AutoCloseable {
         others);
   }
 
-  Path raftGroup() {
+  public Path raftGroup() {
     return directory.resolve("raft").resolve(config.quorum().group().toString());
   }
 
-  void start() throws IOException {
+  public void start() throws IOException {
     MasterStorage storage = MasterStorage.open(directory, config.quorum(), member);
     TableStore opened = RocksTables.open(storage.tables(), RocksMemory.small());
     tables = opened;
@@ -133,7 +136,7 @@ final class TestNode implements AutoCloseable {
   }
 
   /** Stores texts; says of each when it did. */
-  static CommandApplier applier(TableStore store, Runnable onApplied) {
+  public static CommandApplier applier(TableStore store, Runnable onApplied) {
     Table<Long, String> commands = store.table(COMMANDS);
     return (position, command) -> {
       if (text(command).equals("poison")) {
@@ -152,7 +155,7 @@ final class TestNode implements AutoCloseable {
   }
 
   /** As the node's own service would answer; nothing if it does not run. */
-  void ask(Consumer<Standing> answer, Consumer<Silence> silence) {
+  void ask(Consumer<PeerStatus> answer, Consumer<Silence> silence) {
     RatisCommandLog running = log;
     if (running == null || silent) {
       silence.accept(Silence.GONE);
@@ -161,18 +164,18 @@ final class TestNode implements AutoCloseable {
     }
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return log != null;
   }
 
-  RatisCommandLog log() {
+  public RatisCommandLog log() {
     if (log == null) {
       throw new IllegalStateException(member + " is not running");
     }
     return log;
   }
 
-  RaftServer.Division division() {
+  public RaftServer.Division division() {
     return log().division();
   }
 
@@ -183,23 +186,23 @@ final class TestNode implements AutoCloseable {
     return tables;
   }
 
-  LogStatus status() {
+  public LogStatus status() {
     return log().status();
   }
 
-  CompletableFuture<String> submit(String command) {
+  public CompletableFuture<String> submit(String command) {
     return log().submit(bytes(command)).thenApply(TestNode::text);
   }
 
-  AppliedPosition position() {
+  public AppliedPosition position() {
     return tables().applied();
   }
 
-  List<String> commands() {
+  public List<String> commands() {
     return commands(tables());
   }
 
-  static List<String> commands(TableStore tables) {
+  public static List<String> commands(TableStore tables) {
     List<String> found = new ArrayList<>();
     try (ReadView view = tables.view();
         Cursor<Long, String> cursor = view.rows(COMMANDS).scan(null, null)) {
@@ -210,7 +213,7 @@ final class TestNode implements AutoCloseable {
     return found;
   }
 
-  void kill() {
+  public void kill() {
     silent = true;
     log().kill();
     ended();

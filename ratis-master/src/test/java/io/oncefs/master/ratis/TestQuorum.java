@@ -8,7 +8,9 @@ import io.oncefs.common.Id128;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.PeerCalls.Silence;
-import io.oncefs.master.log.Standing;
+import io.oncefs.master.log.PeerStatus;
+import io.oncefs.master.ratis.membership.MasterQuorum;
+import io.oncefs.master.ratis.membership.RaftTiming;
 import io.oncefs.runtime.real.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,22 +29,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Nodes on loopback in this process, with timing for tests. */
-final class TestQuorum implements AutoCloseable {
-  static final ClusterId CLUSTER = new ClusterId(new Id128(0xC1, 0x57E4));
+public final class TestQuorum implements AutoCloseable {
+  public static final ClusterId CLUSTER = new ClusterId(new Id128(0xC1, 0x57E4));
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** So many leaders are asked for one command. */
   private static final int TERMS_MAX = 3;
 
   /** For a node that is alone. */
-  static final PeerCalls NOBODY =
+  public static final PeerCalls NOBODY =
       (node, address, answer, silence) -> silence.accept(Silence.NO_ANSWER);
 
   private static final RaftTiming TIMING =
       new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(2));
 
   /** For a node that is not to stand while a test runs. */
-  static final RaftTiming PATIENT =
+  public static final RaftTiming PATIENT =
       new RaftTiming(Duration.ofMinutes(2), Duration.ofMinutes(3), Duration.ofSeconds(30));
 
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
@@ -51,7 +53,7 @@ final class TestQuorum implements AutoCloseable {
    * Formats and starts so many nodes below the directory, and waits until each has an entry: the
    * vote of one that has none does not count (decision 36).
    */
-  static TestQuorum start(int size, Path directory, UnaryOperator<RatisConfig> change)
+  public static TestQuorum start(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {
     return start(below(directory, size), change);
   }
@@ -67,7 +69,7 @@ final class TestQuorum implements AutoCloseable {
     return quorum;
   }
 
-  static TestQuorum formatted(int size, Path directory, UnaryOperator<RatisConfig> change)
+  public static TestQuorum formatted(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {
     return formatted(below(directory, size), change);
   }
@@ -91,14 +93,14 @@ final class TestQuorum implements AutoCloseable {
   }
 
   private void ask(
-      NodeId node, String address, Consumer<Standing> answer, Consumer<Silence> silence) {
+      NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Silence> silence) {
     Optional<TestNode> asked =
         nodes.stream().filter(each -> each.member.id().equals(node)).findFirst();
     asked.ifPresentOrElse(
         each -> each.ask(answer, silence), () -> silence.accept(Silence.NO_ANSWER));
   }
 
-  static List<String> freeAddresses(int count) throws IOException {
+  public static List<String> freeAddresses(int count) throws IOException {
     List<String> addresses = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       addresses.add("127.0.0.1:" + FreePorts.one());
@@ -107,23 +109,23 @@ final class TestQuorum implements AutoCloseable {
   }
 
   /** The one takes the other's place in what {@link #nodes} lists and {@link #stop} ends. */
-  void put(TestNode successor, TestNode former) {
+  public void put(TestNode successor, TestNode former) {
     nodes.set(nodes.indexOf(former), successor);
   }
 
-  List<TestNode> nodes() {
+  public List<TestNode> nodes() {
     return nodes;
   }
 
-  Stream<TestNode> running() {
+  public Stream<TestNode> running() {
     return nodes.stream().filter(TestNode::isRunning);
   }
 
-  Stream<TestNode> others(TestNode node) {
+  public Stream<TestNode> others(TestNode node) {
     return running().filter(other -> other != node);
   }
 
-  TestNode leader() {
+  public TestNode leader() {
     while (true) {
       Optional<TestNode> leader = running().filter(node -> node.log().isReadyLeader()).findFirst();
       if (leader.isPresent()) {
@@ -134,7 +136,7 @@ final class TestQuorum implements AutoCloseable {
   }
 
   /** Nodes that run and do not lead, once they know who does. */
-  List<TestNode> followers() {
+  public List<TestNode> followers() {
     NodeId leader = leader().member.id();
     List<TestNode> followers = running().filter(node -> !node.member.id().equals(leader)).toList();
     until(() -> followers.stream().allMatch(node -> leader.equals(node.status().leader())));
@@ -145,7 +147,7 @@ final class TestQuorum implements AutoCloseable {
    * Submits a command that is new through whoever leads, until it is applied. A leader may end its
    * term at any time; the next one that is ready has applied all that is left of it.
    */
-  void submit(String command) throws Exception {
+  public void submit(String command) throws Exception {
     for (int terms = 1; ; terms++) {
       TestNode asked = leader();
       long term = asked.division().getInfo().getCurrentTerm();
@@ -166,17 +168,17 @@ final class TestQuorum implements AutoCloseable {
     }
   }
 
-  void untilAllHold(List<String> commands) {
+  public void untilAllHold(List<String> commands) {
     until(() -> running().allMatch(node -> node.commands().equals(commands)));
   }
 
-  static Throwable failureOf(CompletableFuture<?> future) {
+  public static Throwable failureOf(CompletableFuture<?> future) {
     return assertThrows(
             ExecutionException.class, () -> future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
         .getCause();
   }
 
-  static void until(BooleanSupplier condition) {
+  public static void until(BooleanSupplier condition) {
     if (condition.getAsBoolean()) {
       return;
     }
@@ -184,7 +186,7 @@ final class TestQuorum implements AutoCloseable {
   }
 
   /** Kills them at the same time. */
-  CompletableFuture<Void> killAll(List<TestNode> condemned) {
+  public CompletableFuture<Void> killAll(List<TestNode> condemned) {
     return all(condemned, TestNode::kill);
   }
 
@@ -196,7 +198,7 @@ final class TestQuorum implements AutoCloseable {
   }
 
   /** Closes them all; they may be started again. */
-  void stop() {
+  public void stop() {
     all(nodes, TestNode::close).join();
   }
 

@@ -21,6 +21,25 @@ import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.FileRun;
 import io.oncefs.protocol.FirstBatch;
+import io.oncefs.storage.rocksdb.buffer.WriteBuffer;
+import io.oncefs.storage.rocksdb.database.Database;
+import io.oncefs.storage.rocksdb.database.DatabaseOptions;
+import io.oncefs.storage.rocksdb.database.RecordScan;
+import io.oncefs.storage.rocksdb.database.ReplicaRows;
+import io.oncefs.storage.rocksdb.database.ReplicaStates;
+import io.oncefs.storage.rocksdb.disk.DamageMarker;
+import io.oncefs.storage.rocksdb.disk.RetiredMarker;
+import io.oncefs.storage.rocksdb.extent.BulkPayload;
+import io.oncefs.storage.rocksdb.extent.ChunkFiles;
+import io.oncefs.storage.rocksdb.extent.ChunkReader;
+import io.oncefs.storage.rocksdb.extent.ExtentCache;
+import io.oncefs.storage.rocksdb.extent.ExtentRows;
+import io.oncefs.storage.rocksdb.format.RowBatch;
+import io.oncefs.storage.rocksdb.format.Scratch;
+import io.oncefs.storage.rocksdb.format.ScratchPool;
+import io.oncefs.storage.rocksdb.space.DiskSpace;
+import io.oncefs.storage.rocksdb.space.OpenedDatabase;
+import io.oncefs.storage.rocksdb.space.SpaceReclaimer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,22 +58,26 @@ final class RocksChunkStore implements ChunkStore {
   private final ReplicaRows rows;
   private final ReplicaStates states;
   private final DiskSpace space;
-  private final BulkFiles files;
-  private final KeptPayload kept;
+  private final ChunkFiles files;
+  private final WriteBuffer kept;
   private final ExtentRows extents;
-  private final KeptExtents keptExtents;
-  private final ChunkBytes bytes;
-  private final Reclaimer reclaimer;
-  private final Gatherer gatherer;
+  private final ExtentCache keptExtents;
+  private final ChunkReader bytes;
+  private final SpaceReclaimer reclaimer;
+  private final PayloadFlusher gatherer;
   private final StoreStatistics statistics;
   private final ScratchPool scratches = new ScratchPool();
-  private final Gate gate = new Gate();
+  private final CloseGate gate = new CloseGate();
 
   /** What concerns replicas of any chunk waits for the commits of all others. */
   private final ReadWriteLock commitLock = new ReentrantReadWriteLock();
 
   RocksChunkStore(
-      OpenedDatabase opened, DiskSpace space, BulkFiles files, KeptPayload kept, Tuning tuning)
+      OpenedDatabase opened,
+      DiskSpace space,
+      ChunkFiles files,
+      WriteBuffer kept,
+      DatabaseOptions tuning)
       throws ReadFailed, StoreDamaged {
     this.opened = opened;
     this.files = files;
@@ -64,10 +87,11 @@ final class RocksChunkStore implements ChunkStore {
     this.rows = new ReplicaRows(database);
     this.states = new ReplicaStates(database, rows, opened.floor());
     this.extents = new ExtentRows(database);
-    this.keptExtents = new KeptExtents(states, extents::all, tuning.keptExtentsBytes());
-    this.bytes = new ChunkBytes(database, files, kept, rows, keptExtents, scratches);
-    this.reclaimer = new Reclaimer(database, opened.commits(), space, commitLock.writeLock());
-    this.gatherer = new Gatherer(opened, files, space, states, keptExtents, kept, scratches, gate);
+    this.keptExtents = new ExtentCache(states, extents::all, tuning.keptExtentsBytes());
+    this.bytes = new ChunkReader(database, files, kept, rows, keptExtents, scratches);
+    this.reclaimer = new SpaceReclaimer(database, opened.commits(), space, commitLock.writeLock());
+    this.gatherer =
+        new PayloadFlusher(opened, files, space, states, keptExtents, kept, scratches, gate);
     this.statistics = new StoreStatistics(database, opened.commits(), files);
   }
 
@@ -122,7 +146,7 @@ final class RocksChunkStore implements ChunkStore {
   }
 
   private void write(WriteUnit unit, UnitPlan plan) throws StoreFull, StoreFailed {
-    Bulk bulk = Bulk.of(unit, plan, kept);
+    BulkPayload bulk = BulkPayload.of(unit, plan, kept);
     if (bulk.isEmpty() && !plan.erasesAny()) {
       write(unit, plan, bulk);
       return;
@@ -136,7 +160,8 @@ final class RocksChunkStore implements ChunkStore {
     }
   }
 
-  private void write(WriteUnit unit, UnitPlan plan, Bulk bulk) throws StoreFull, StoreFailed {
+  private void write(WriteUnit unit, UnitPlan plan, BulkPayload bulk)
+      throws StoreFull, StoreFailed {
     Scratch scratch = scratches.take();
     try {
       // Room for what goes along was claimed when it came.
@@ -164,7 +189,7 @@ final class RocksChunkStore implements ChunkStore {
       throw nothingWritten;
     } catch (RocksDBException | IOException failed) {
       opened.commits().fail(failed);
-      DamageNote.leave(database.store(), failed);
+      DamageMarker.leave(database.store(), failed);
       throw new StoreFailed("a unit could not be written: " + failed.getMessage(), failed);
     } finally {
       scratches.giveBack(scratch);
@@ -329,7 +354,7 @@ final class RocksChunkStore implements ChunkStore {
     gate.enter();
     try {
       space.ensureReserved();
-      RetiredNote.leave(database.store(), why);
+      RetiredMarker.leave(database.store(), why);
     } finally {
       gate.leave();
     }

@@ -7,6 +7,18 @@ import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.common.StoreId;
+import io.oncefs.storage.rocksdb.buffer.WriteBuffer;
+import io.oncefs.storage.rocksdb.database.Database;
+import io.oncefs.storage.rocksdb.database.DatabaseOptions;
+import io.oncefs.storage.rocksdb.database.NativeLibrary;
+import io.oncefs.storage.rocksdb.disk.RecoveryHints;
+import io.oncefs.storage.rocksdb.disk.StoreProperties;
+import io.oncefs.storage.rocksdb.extent.ChunkFiles;
+import io.oncefs.storage.rocksdb.extent.ExtentRows;
+import io.oncefs.storage.rocksdb.format.Keys;
+import io.oncefs.storage.rocksdb.format.MetaRows;
+import io.oncefs.storage.rocksdb.space.DiskSpace;
+import io.oncefs.storage.rocksdb.space.OpenedDatabase;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -48,7 +60,7 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
 
   private static void create(Path directory, MetaRows.Identity identity) throws RocksDBException {
     try (Database database =
-        new Database(directory.resolve(OpenedDatabase.DATABASE), new Tuning(0), true)) {
+        new Database(directory.resolve(OpenedDatabase.DATABASE), new DatabaseOptions(0), true)) {
       database.rocks().put(database.meta(), database.synced(), Keys.IDENTITY, identity.row());
     }
   }
@@ -59,7 +71,8 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
       return;
     }
     String advice =
-        "Format another directory, or set its content aside first: " + Advice.setAside(directory);
+        "Format another directory, or set its content aside first: "
+            + RecoveryHints.setAside(directory);
     String holds;
     if (Files.exists(directory.resolve(StoreProperties.FILE))) {
       StoreProperties there = StoreProperties.read(directory);
@@ -77,9 +90,9 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
   public ChunkStore open(Path directory, StoreSettings settings) throws StoreUnusable {
     OpenedDatabase opened = OpenedDatabase.open(directory, settings);
     try {
-      Tuning tuning = new Tuning(settings.memoryBytes());
-      BulkFiles files = BulkFiles.in(directory, new ExtentRows(opened.database()));
-      KeptPayload kept = new KeptPayload(tuning.keptPayloadBytes());
+      DatabaseOptions tuning = new DatabaseOptions(settings.memoryBytes());
+      ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(opened.database()));
+      WriteBuffer kept = new WriteBuffer(tuning.keptPayloadBytes());
       DiskSpace space = new DiskSpace(opened, files, kept, directory, settings, tuning);
       space.enableCompaction();
       return new RocksChunkStore(opened, space, files, kept, tuning);
@@ -91,7 +104,7 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
               + " cannot be used: "
               + refused.getMessage()
               + ". "
-              + Advice.after(refused, opened.identity().cluster(), directory),
+              + RecoveryHints.after(refused, opened.identity().cluster(), directory),
           refused);
     }
   }

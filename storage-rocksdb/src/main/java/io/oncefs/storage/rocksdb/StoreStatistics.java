@@ -1,5 +1,8 @@
 package io.oncefs.storage.rocksdb;
 
+import io.oncefs.storage.rocksdb.database.Database;
+import io.oncefs.storage.rocksdb.extent.ChunkFiles;
+import io.oncefs.storage.rocksdb.journal.CommitPipeline;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -10,14 +13,14 @@ import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
 /** What the store tells about itself. */
-final class StoreStatistics {
+public final class StoreStatistics {
   private final Database database;
-  private final Commits commits;
-  private final BulkFiles files;
+  private final CommitPipeline commits;
+  private final ChunkFiles files;
   private final LongAdder units = new LongAdder();
   private final LongAdder unitBytes = new LongAdder();
 
-  StoreStatistics(Database database, Commits commits, BulkFiles files) {
+  public StoreStatistics(Database database, CommitPipeline commits, ChunkFiles files) {
     this.database = database;
     this.commits = commits;
     this.files = files;
@@ -28,7 +31,7 @@ final class StoreStatistics {
     unitBytes.add(bytes);
   }
 
-  Map<String, Double> read() {
+  public Map<String, Double> read() {
     Map<String, Double> numbers = new LinkedHashMap<>();
     numbers.put("units.count", units.doubleValue());
     numbers.put("units.bytes", unitBytes.doubleValue());

@@ -9,6 +9,21 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.FirstBatch;
+import io.oncefs.storage.rocksdb.buffer.WriteBuffer;
+import io.oncefs.storage.rocksdb.database.Database;
+import io.oncefs.storage.rocksdb.extent.BulkPayload;
+import io.oncefs.storage.rocksdb.extent.ChunkFiles;
+import io.oncefs.storage.rocksdb.extent.Extent;
+import io.oncefs.storage.rocksdb.format.BatchRow;
+import io.oncefs.storage.rocksdb.format.ColumnFamily;
+import io.oncefs.storage.rocksdb.format.DescriptionRow;
+import io.oncefs.storage.rocksdb.format.Keys;
+import io.oncefs.storage.rocksdb.format.MetaRows;
+import io.oncefs.storage.rocksdb.format.PayloadPart;
+import io.oncefs.storage.rocksdb.format.RowBatch;
+import io.oncefs.storage.rocksdb.format.Scratch;
+import io.oncefs.storage.rocksdb.format.StateRow;
+import io.oncefs.storage.rocksdb.format.WriterTableRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,11 +42,11 @@ final class UnitEncoder {
   private final Database database;
   private final RowBatch batch;
   private final Scratch scratch;
-  private final Bulk bulk;
+  private final BulkPayload bulk;
   private final List<Change.Append> small = new ArrayList<>();
   private final Set<@Nullable ChunkId> erased = new HashSet<>();
 
-  UnitEncoder(Database database, RowBatch batch, Bulk bulk, Scratch scratch) {
+  UnitEncoder(Database database, RowBatch batch, BulkPayload bulk, Scratch scratch) {
     this.database = database;
     this.batch = batch;
     this.bulk = bulk;
@@ -61,30 +76,30 @@ final class UnitEncoder {
       erase(seal.chunk(), seal.at());
     } else if (change instanceof Change.Drop drop && plan.erases(drop)) {
       erase(drop.chunk(), Position.ZERO);
-      batch.delete(Family.REPLICAS, Keys.description(drop.chunk()));
+      batch.delete(ColumnFamily.REPLICAS, Keys.description(drop.chunk()));
     } else if (change instanceof Change.RaiseFloor) {
-      batch.put(Family.META, Keys.FLOOR, MetaRows.number(Keys.FLOOR, plan.floor()));
+      batch.put(ColumnFamily.META, Keys.FLOOR, MetaRows.number(Keys.FLOOR, plan.floor()));
     }
   }
 
   private void create(FirstBatch first, Position after, StateRow life) {
     ChunkId chunk = first.chunk().chunk();
     byte[] key = Keys.description(chunk);
-    batch.put(Family.REPLICAS, key, DescriptionRow.row(key, first.chunk()));
+    batch.put(ColumnFamily.REPLICAS, key, DescriptionRow.row(key, first.chunk()));
     byte[] state = Keys.state(chunk);
-    batch.put(Family.REPLICAS, state, life.row(state));
+    batch.put(ColumnFamily.REPLICAS, state, life.row(state));
     if (life.phase() == Phase.COPYING) {
-      batch.delete(Family.META, Keys.withoutDescription(chunk.value()));
+      batch.delete(ColumnFamily.META, Keys.withoutDescription(chunk.value()));
     }
     byte[] table = Keys.place(chunk, 0);
-    batch.put(Family.BATCHES, table, new WriterTableRow(first.writers(), after).row(table));
+    batch.put(ColumnFamily.BATCHES, table, new WriterTableRow(first.writers(), after).row(table));
   }
 
   private void append(Change.Append change) {
     byte[] key = Keys.place(change.chunk(), change.before().lsn());
     BatchRow row =
         new BatchRow(change.before(), change.after(), change.committed(), change.batch().records());
-    batch.put(Family.BATCHES, key, row.row(key));
+    batch.put(ColumnFamily.BATCHES, key, row.row(key));
     if (bulk.chunks().contains(change.chunk())) {
       return;
     }
@@ -97,13 +112,13 @@ final class UnitEncoder {
   }
 
   /** Adds the rows that say where in their files the parts of the bulk will lie. */
-  void place(BulkFiles files) throws IOException {
+  void place(ChunkFiles files) throws IOException {
     for (ChunkId chunk : bulk.chunks()) {
       long position = files.end(chunk);
-      for (Part each : bulk.partsOf(chunk)) {
+      for (PayloadPart each : bulk.partsOf(chunk)) {
         Extent extent = Extent.of(chunk, each.offset(), each.payload(), position, scratch);
         byte[] place = Keys.place(chunk, each.offset());
-        batch.put(Family.BULK, place, extent.row(place));
+        batch.put(ColumnFamily.BULK, place, extent.row(place));
         position = extent.end();
       }
     }
@@ -133,11 +148,11 @@ final class UnitEncoder {
     }
     RowBatch logged = database.newBatch();
     logged.makeRoom(room);
-    for (Map.Entry<ChunkId, List<Part>> each : bulk.along().entrySet()) {
-      List<Part> parts = each.getValue();
+    for (Map.Entry<ChunkId, List<PayloadPart>> each : bulk.along().entrySet()) {
+      List<PayloadPart> parts = each.getValue();
       byte[] from = Keys.place(each.getKey(), parts.get(0).offset());
       logged.deleteRange(
-          Family.PIECES, from, Keys.place(each.getKey(), parts.get(parts.size() - 1).end()));
+          ColumnFamily.PIECES, from, Keys.place(each.getKey(), parts.get(parts.size() - 1).end()));
     }
     logged.addAll(batch);
     for (Change.Append each : small) {
@@ -147,7 +162,7 @@ final class UnitEncoder {
   }
 
   /** Has small payload kept, or makes it part of the batch. */
-  void keep(KeptPayload kept) {
+  void keep(WriteBuffer kept) {
     for (Change.Append each : small) {
       if (!kept.add(each.chunk(), each.before().length(), each.batch().payload())) {
         putPayload(batch, each);
@@ -158,22 +173,22 @@ final class UnitEncoder {
   /** All batches at or above the position go. */
   private void erase(ChunkId chunk, Position at) {
     byte[] end = Keys.end(chunk);
-    batch.deleteRange(Family.BATCHES, Keys.place(chunk, at.lsn()), end);
-    batch.deleteRange(Family.PIECES, Keys.place(chunk, at.length()), end);
-    batch.deleteRange(Family.BULK, Keys.place(chunk, at.length()), end);
-    batch.put(Family.META, Keys.erased(chunk.value()), NOTHING);
+    batch.deleteRange(ColumnFamily.BATCHES, Keys.place(chunk, at.lsn()), end);
+    batch.deleteRange(ColumnFamily.PIECES, Keys.place(chunk, at.length()), end);
+    batch.deleteRange(ColumnFamily.BULK, Keys.place(chunk, at.length()), end);
+    batch.put(ColumnFamily.META, Keys.erased(chunk.value()), NOTHING);
   }
 
   private void settle(ChunkId chunk, @Nullable StoredReplica outcome) {
     if (outcome == null) {
-      batch.delete(Family.REPLICAS, Keys.description(chunk));
-      batch.delete(Family.REPLICAS, Keys.state(chunk));
-      batch.delete(Family.META, Keys.withoutDescription(chunk.value()));
+      batch.delete(ColumnFamily.REPLICAS, Keys.description(chunk));
+      batch.delete(ColumnFamily.REPLICAS, Keys.state(chunk));
+      batch.delete(ColumnFamily.META, Keys.withoutDescription(chunk.value()));
     } else if (!outcome.phase().grows()) {
       byte[] key = Keys.state(chunk);
-      batch.put(Family.REPLICAS, key, StateRow.of(outcome).row(key));
+      batch.put(ColumnFamily.REPLICAS, key, StateRow.of(outcome).row(key));
       if (outcome.description() == null) {
-        batch.put(Family.META, Keys.withoutDescription(chunk.value()), NOTHING);
+        batch.put(ColumnFamily.META, Keys.withoutDescription(chunk.value()), NOTHING);
       }
     }
   }

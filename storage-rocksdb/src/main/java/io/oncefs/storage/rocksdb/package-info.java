@@ -1,5 +1,6 @@
 /**
- * The chunk store over RocksDB: key and row layout, synced units, verified reads, native handles.
+ * The default chunk store: a write-ahead log, RocksDB for the index and small payload, and one file
+ * for each chunk.
  */
 @NullMarked
 package io.oncefs.storage.rocksdb;

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A directory as a killed process would leave it: copied while the store has it open. */
-final class DirectoryImage {
+public final class DirectoryImage {
   private DirectoryImage() {}
 
   /** Copies between two commits; again, if RocksDB's own work changed files meanwhile. */
-  static Path take(Path directory, Path image) throws IOException {
+  public static Path take(Path directory, Path image) throws IOException {
     Map<Path, Long> before;
     Map<Path, Long> after;
     do {
@@ -40,7 +40,7 @@ final class DirectoryImage {
   }
 
   /** All files below a directory and their sizes, at a moment when none went. */
-  static Map<Path, Long> sizes(Path directory) throws IOException {
+  public static Map<Path, Long> sizes(Path directory) throws IOException {
     while (true) {
       try {
         return sizesOnce(directory);
@@ -62,7 +62,7 @@ final class DirectoryImage {
     return sizes;
   }
 
-  static void delete(Path directory) throws IOException {
+  public static void delete(Path directory) throws IOException {
     if (Files.exists(directory)) {
       try (Stream<Path> all = Files.walk(directory)) {
         for (Path each : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {

@@ -3,8 +3,8 @@ package io.oncefs.storage.rocksdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.oncefs.chunk.engine.Verification;
-import io.oncefs.chunk.engine.Verification.Outcome;
+import io.oncefs.chunk.engine.DigestVerifier;
+import io.oncefs.chunk.engine.DigestVerifier.Outcome;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
@@ -46,7 +46,7 @@ class OpenReplicaTest {
   }
 
   private static Outcome verified(ChunkStore store, ChunkScript script) throws StoreException {
-    Verification verification = new Verification(store, store.replica(script.chunk()));
+    DigestVerifier verification = new DigestVerifier(store, store.replica(script.chunk()));
     Outcome outcome = Outcome.GOING_ON;
     while (outcome == Outcome.GOING_ON) {
       outcome = verification.step(100_000);

@@ -12,6 +12,7 @@ import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreFailed;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.ChunkId;
+import io.oncefs.storage.rocksdb.journal.JournalImage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

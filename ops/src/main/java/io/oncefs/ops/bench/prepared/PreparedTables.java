@@ -17,7 +17,7 @@ import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.LogEntry;
-import io.oncefs.master.model.Reach;
+import io.oncefs.master.model.MaxSubtreePath;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.tables.AppliedPosition;
@@ -95,11 +95,13 @@ public final class PreparedTables {
 
   private void top() {
     String many = Population.ROOT.substring(1);
-    Reach ofDirectory = Reach.through(Population.fileName(0), Reach.NONE);
-    Reach ofMany = Reach.through(Population.directoryName(0), ofDirectory);
+    MaxSubtreePath ofDirectory =
+        MaxSubtreePath.through(Population.fileName(0), MaxSubtreePath.NONE);
+    MaxSubtreePath ofMany = MaxSubtreePath.through(Population.directoryName(0), ofDirectory);
     FileRow root = FileRow.fresh(FileRow.ROOT, null, "", true, FileOptions.DEFAULT, 0);
     files.put(
-        FileRow.ROOT, root.modified(Population.MADE_MILLIS).reaching(Reach.through(many, ofMany)));
+        FileRow.ROOT,
+        root.modified(Population.MADE_MILLIS).reaching(MaxSubtreePath.through(many, ofMany)));
     put(directory(Population.MANY, FileRow.ROOT, many).reaching(ofMany), FileRow.ROOT);
   }
 
@@ -118,7 +120,9 @@ public final class PreparedTables {
       FileId parent = Population.directoryId(directory);
       if (file % Population.FILES_PER_DIRECTORY == 0) {
         FileRow row = directory(parent, Population.MANY, Population.directoryName(directory));
-        put(row.reaching(Reach.through(Population.fileName(0), Reach.NONE)), Population.MANY);
+        put(
+            row.reaching(MaxSubtreePath.through(Population.fileName(0), MaxSubtreePath.NONE)),
+            Population.MANY);
       }
       ChunkRow chunk = chunk(file);
       FileRow row =

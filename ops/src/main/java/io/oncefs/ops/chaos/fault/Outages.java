@@ -2,8 +2,8 @@ package io.oncefs.ops.chaos.fault;
 
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.chaos.fault.Fault.Span;
-import io.oncefs.ops.chaos.ground.Need;
+import io.oncefs.ops.chaos.fault.ChaosFault.Span;
+import io.oncefs.ops.chaos.testbed.Requirement;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.ServerProcess;
@@ -34,24 +34,25 @@ final class Outages {
 
   private Outages() {}
 
-  static List<Fault> all() {
+  static List<ChaosFault> all() {
     return List.of(
-        new Fault(
+        new ChaosFault(
             "vanish",
             "a follower and the tail's primary vanish for 60 s; both must be used again within 30"
                 + " s",
-            Set.of(Need.NAMESPACES),
+            Set.of(Requirement.NAMESPACES),
             Span.LONG,
             Outages::vanish),
-        new Fault(
+        new ChaosFault(
             "no-quorum-5min",
             "two masters vanish for 5 min; a leader must be elected within 10 s of their return",
-            Set.of(Need.NAMESPACES),
+            Set.of(Requirement.NAMESPACES),
             Span.BY_NAME,
             Outages::loseQuorum));
   }
 
-  private static void vanish(Stage stage) throws IOException, InterruptedException, TookTooLong {
+  private static void vanish(FaultContext stage)
+      throws IOException, InterruptedException, TookTooLong {
     ServerProcess follower = stage.followers().get(0);
     ServerProcess primary = stage.primary();
     long returned = absent(stage, List.of(follower, primary), ABSENCE);
@@ -73,7 +74,8 @@ final class Outages {
     }
   }
 
-  private static boolean appendsToAllChunkservers(Stage stage, OnceFs fs) throws IOException {
+  private static boolean appendsToAllChunkservers(FaultContext stage, OnceFs fs)
+      throws IOException {
     int all = stage.chunkservers().size();
     String path = "/everywhere-" + CLOCK.nanos();
     fs.create(path, new FileSettings(all, all, 0));
@@ -84,13 +86,13 @@ final class Outages {
     }
   }
 
-  private static long appliedIndex(Stage stage, AdminClient admin, ServerProcess master)
+  private static long appliedIndex(FaultContext stage, AdminClient admin, ServerProcess master)
       throws IOException, InterruptedException {
     return admin.get(http(stage, master), "/raft/status").json().at("/log/appliedIndex").asLong();
   }
 
   /** The clients are suspended, because their timeouts are shorter than the outage. */
-  private static void loseQuorum(Stage stage)
+  private static void loseQuorum(FaultContext stage)
       throws IOException, InterruptedException, TookTooLong {
     List<ServerProcess> majority = List.of(stage.leader(), stage.followers().get(0));
     stage.suspendClients(true);
@@ -104,7 +106,7 @@ final class Outages {
     }
   }
 
-  private static boolean hasLeader(Stage stage, AdminClient admin)
+  private static boolean hasLeader(FaultContext stage, AdminClient admin)
       throws IOException, InterruptedException {
     for (ServerProcess each : stage.masters()) {
       if (admin.get(http(stage, each), "/raft/is-leader").status() == OK) {
@@ -114,12 +116,12 @@ final class Outages {
     return false;
   }
 
-  private static String http(Stage stage, ServerProcess master) {
+  private static String http(FaultContext stage, ServerProcess master) {
     return MasterPorts.http(stage.cluster().address(master));
   }
 
   /** Takes the servers off the network for so long, and returns when they came back. */
-  private static long absent(Stage stage, List<ServerProcess> servers, Duration time)
+  private static long absent(FaultContext stage, List<ServerProcess> servers, Duration time)
       throws IOException, InterruptedException {
     List<String> names = servers.stream().map(ServerProcess::name).toList();
     stage.say("drop all packets to and from " + String.join(" and ", names));
@@ -140,7 +142,7 @@ final class Outages {
   }
 
   private static void within(
-      Stage stage, String what, long sinceNanos, Duration limit, Await.Condition condition)
+      FaultContext stage, String what, long sinceNanos, Duration limit, Await.Condition condition)
       throws IOException, InterruptedException, TookTooLong {
     Await.until(what, limit, condition);
     long millis = Duration.ofNanos(CLOCK.nanos() - sinceNanos).toMillis();

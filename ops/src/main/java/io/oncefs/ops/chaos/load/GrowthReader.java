@@ -1,7 +1,7 @@
 package io.oncefs.ops.chaos.load;
 
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.check.Observation;
+import io.oncefs.ops.history.Observation;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,13 +16,13 @@ final class GrowthReader implements Client {
   private static final int LIFE = 400;
   private static final int STEP_BYTES = 4 << 20;
 
-  private final Desk desk;
+  private final LoadContext desk;
   private final String path;
   private final AtomicLong progress = new AtomicLong();
   private final CRC32C crc = new CRC32C();
   private long position;
 
-  GrowthReader(Desk desk, String path) {
+  GrowthReader(LoadContext desk, String path) {
     this.desk = desk;
     this.path = path;
   }

@@ -3,8 +3,8 @@ package io.oncefs.ops.chaos.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.Observation;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.Observation;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;

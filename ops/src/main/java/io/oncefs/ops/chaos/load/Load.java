@@ -26,7 +26,7 @@ public final class Load {
   private static final int FAREWELLS_MAX = 3;
 
   private final Clock clock;
-  private final Desk desk;
+  private final LoadContext desk;
   private final List<String> files;
   private final List<Client> clients = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -40,12 +40,12 @@ public final class Load {
       String masters,
       Clock clock,
       History history,
-      Waits waits,
+      LongestWaits waits,
       List<String> files,
       Duration between)
       throws IOException {
     this.clock = clock;
-    this.desk = new Desk(masters, clock, history, waits);
+    this.desk = new LoadContext(masters, clock, history, waits);
     this.files = List.copyOf(files);
     try (OnceFs fs = desk.connect()) {
       for (String each : files) {

@@ -4,8 +4,8 @@ import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.NumberedRecord;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.NumberedRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ final class NamedWriter implements Client {
   private static final long WINDOW_BYTES = 256 << 10;
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  private final Desk desk;
+  private final LoadContext desk;
   private final String path;
   private final int writer;
   private final int size;
@@ -39,7 +39,7 @@ final class NamedWriter implements Client {
    */
   record Pace(Duration between, Duration life) {}
 
-  NamedWriter(Desk desk, String path, int writer, int size, Pace pace) {
+  NamedWriter(LoadContext desk, String path, int writer, int size, Pace pace) {
     this.desk = desk;
     this.path = path;
     this.writer = writer;

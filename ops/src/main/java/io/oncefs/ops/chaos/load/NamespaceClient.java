@@ -14,11 +14,11 @@ final class NamespaceClient implements Client {
   private static final int LIFE = 200;
   private static final String DIRECTORY = "/chaos/names";
 
-  private final Desk desk;
+  private final LoadContext desk;
   private final AtomicLong progress = new AtomicLong();
   private long next = 1;
 
-  NamespaceClient(Desk desk) {
+  NamespaceClient(LoadContext desk) {
     this.desk = desk;
   }
 

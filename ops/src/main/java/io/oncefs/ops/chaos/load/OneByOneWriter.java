@@ -7,9 +7,9 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.Unavailable;
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.Attempt.Outcome;
-import io.oncefs.ops.check.NumberedRecord;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.Attempt.Outcome;
+import io.oncefs.ops.history.NumberedRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class OneByOneWriter implements Client {
   private static final int LIFE = 400;
 
-  private final Desk desk;
+  private final LoadContext desk;
   private final String path;
   private final int writer;
   private final int size;
@@ -35,7 +35,7 @@ final class OneByOneWriter implements Client {
    * @param between two appends
    */
   OneByOneWriter(
-      Desk desk, String path, int writer, int size, boolean conditional, Duration between) {
+      LoadContext desk, String path, int writer, int size, boolean conditional, Duration between) {
     this.desk = desk;
     this.path = path;
     this.writer = writer;

@@ -6,7 +6,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,9 +35,9 @@ public final class BalanceCommand {
 
   private static int turn(ClusterOptions cluster, OutputOptions options, boolean on)
       throws CommandFailure, InterruptedException {
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquire()) {
       inquiry.switchBalancing(on);
-    } catch (ChunkInquiry.Failed failed) {
+    } catch (ChunkInspector.Failed failed) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE, String.valueOf(failed.getMessage()), "oncefs raft status", failed);
     }

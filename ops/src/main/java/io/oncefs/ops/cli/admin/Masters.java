@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Failures;
+import io.oncefs.ops.cli.command.FailureMapper;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class Masters {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           "no master answers at " + String.join(", ", addresses),
-          Failures.START_SOME,
+          FailureMapper.START_SOME,
           last);
     }
     return answers;

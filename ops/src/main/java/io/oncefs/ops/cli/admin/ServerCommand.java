@@ -7,11 +7,11 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.text.Counted;
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -41,7 +41,7 @@ public final class ServerCommand {
           String store,
       @Option(names = "--undo", description = "Let it take replicas again.") boolean undo)
       throws CommandFailure, InterruptedException {
-    assign(cluster, store, undo ? ServerDuty.IN_SERVICE : ServerDuty.LEAVING, Duration.ZERO);
+    assign(cluster, store, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
     options.say(undo ? "it takes replicas again" : "it is being emptied; see oncefs server ls");
     return ExitCode.OK.number();
   }
@@ -66,11 +66,11 @@ public final class ServerCommand {
           int minutes,
       @Option(names = "--end", description = "It is back.") boolean end)
       throws CommandFailure, InterruptedException {
-    Within.check("--minutes", minutes, 1, MINUTES_MAX);
+    RangeCheck.check("--minutes", minutes, 1, MINUTES_MAX);
     assign(
         cluster,
         store,
-        end ? ServerDuty.IN_SERVICE : ServerDuty.MAINTENANCE,
+        end ? AdminState.IN_SERVICE : AdminState.MAINTENANCE,
         Duration.ofMinutes(minutes));
     options.say(
         end
@@ -99,12 +99,12 @@ public final class ServerCommand {
           "what " + store + " has would not count any more, and it could not come back",
           "oncefs server forget --yes " + store);
     }
-    assign(cluster, store, ServerDuty.FORGOTTEN, Duration.ZERO);
+    assign(cluster, store, AdminState.FORGOTTEN, Duration.ZERO);
     options.say("it is forgotten; see oncefs cluster health");
     return ExitCode.OK.number();
   }
 
-  private static void assign(ClusterOptions cluster, String store, ServerDuty duty, Duration length)
+  private static void assign(ClusterOptions cluster, String store, AdminState duty, Duration length)
       throws CommandFailure, InterruptedException {
     StoreId id;
     try {
@@ -113,14 +113,14 @@ public final class ServerCommand {
       throw new CommandFailure(
           ExitCode.USAGE, store + " is no store's id", "oncefs server ls", malformed);
     }
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquire()) {
       inquiry.assign(id, duty, length);
-    } catch (ChunkInquiry.Failed failed) {
+    } catch (ChunkInspector.Failed failed) {
       throw failure(failed);
     }
   }
 
-  private static CommandFailure failure(ChunkInquiry.Failed failed) {
+  private static CommandFailure failure(ChunkInspector.Failed failed) {
     String why = String.valueOf(failed.getMessage());
     return switch (failed.failure().kind()) {
       case NOT_FOUND -> new CommandFailure(ExitCode.NOT_FOUND, why, "oncefs server ls", failed);

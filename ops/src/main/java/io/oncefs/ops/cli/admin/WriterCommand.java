@@ -10,7 +10,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -108,7 +108,7 @@ public final class WriterCommand {
       require(
           yes,
           "this would fence a running appender of the writer " + name + ", epoch " + found.epoch(),
-          "oncefs writer fence --yes " + Quoted.of(path) + " " + Quoted.of(name));
+          "oncefs writer fence --yes " + ShellQuote.of(path) + " " + ShellQuote.of(name));
       options.output().print(parts(fs.writers(path).fence(name)));
     }
     return ExitCode.OK.number();
@@ -142,7 +142,7 @@ public final class WriterCommand {
               + " for ever; its last sequence is "
               + found.lastSequence()
               + " and it can not be resolved any more",
-          "oncefs writer rm --yes " + Quoted.of(path) + " " + Quoted.of(name));
+          "oncefs writer rm --yes " + ShellQuote.of(path) + " " + ShellQuote.of(name));
       fs.writers(path).remove(name);
       options.output().print(parts(find(fs, path, name)));
     }
@@ -156,7 +156,7 @@ public final class WriterCommand {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           path + " has no writer " + name,
-          "oncefs writer ls --named " + Quoted.of(path));
+          "oncefs writer ls --named " + ShellQuote.of(path));
     }
     return found.get();
   }
@@ -202,7 +202,12 @@ public final class WriterCommand {
     require(
         yes,
         "this would fence a running appender of the writer " + name,
-        "oncefs writer resolve --yes " + Quoted.of(path) + " " + Quoted.of(name) + " " + sequence);
+        "oncefs writer resolve --yes "
+            + ShellQuote.of(path)
+            + " "
+            + ShellQuote.of(name)
+            + " "
+            + sequence);
     Map<String, Object> parts = new LinkedHashMap<>();
     try (OnceFs fs = cluster.connect()) {
       fs.stat(path);

@@ -2,11 +2,11 @@ package io.oncefs.ops.cli.bench;
 
 import io.oncefs.ops.bench.AppendBench;
 import io.oncefs.ops.bench.AppendPlan;
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.MixedBench;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -70,8 +70,8 @@ final class AppendBenchCommand implements Callable<Integer> {
     target.check();
     times.check();
     appends.check();
-    Within.check("--readers", readers, 0, READERS_MAX);
-    Within.check("--random", readBytes, 1, READ_BYTES_MAX);
+    RangeCheck.check("--readers", readers, 0, READERS_MAX);
+    RangeCheck.check("--random", readBytes, 1, READ_BYTES_MAX);
     if (readers > 0 && !appends.isOneFile()) {
       throw new CommandFailure(ExitCode.USAGE, "--readers read one file: leave --files at 1");
     }

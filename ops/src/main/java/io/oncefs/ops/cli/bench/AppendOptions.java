@@ -2,11 +2,11 @@ package io.oncefs.ops.cli.bench;
 
 import io.oncefs.common.Limits;
 import io.oncefs.ops.bench.AppendPlan;
-import io.oncefs.ops.bench.Schedule;
-import io.oncefs.ops.check.NumberedRecord;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.history.NumberedRecord;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -70,13 +70,13 @@ final class AppendOptions {
   private long chunkBytes;
 
   void check() throws CommandFailure {
-    Within.check("--size", sizes, NumberedRecord.SIZE_MIN, Limits.RECORD_BYTES_MAX);
-    Within.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
-    Within.check("--files", files, 1, MANY);
-    Within.check("--writers", writers, 1, MANY);
+    RangeCheck.check("--size", sizes, NumberedRecord.SIZE_MIN, Limits.RECORD_BYTES_MAX);
+    RangeCheck.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
+    RangeCheck.check("--files", files, 1, MANY);
+    RangeCheck.check("--writers", writers, 1, MANY);
     for (int some : files) {
       for (int each : writers) {
-        Within.check("--files times --writers", (long) some * each, 1, MANY);
+        RangeCheck.check("--files times --writers", (long) some * each, 1, MANY);
       }
     }
     if (chunkBytes != 0) {
@@ -85,7 +85,7 @@ final class AppendOptions {
   }
 
   private void checkChunks() throws CommandFailure {
-    Within.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
+    RangeCheck.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
     for (int each : sizes) {
       if (each > chunkBytes) {
         throw new CommandFailure(

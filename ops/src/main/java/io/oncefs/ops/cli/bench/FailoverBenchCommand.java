@@ -4,8 +4,8 @@ import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.bench.Failover;
-import io.oncefs.ops.bench.Strike;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.bench.InjectedFault;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.ProcessCluster;
@@ -72,7 +72,7 @@ final class FailoverBenchCommand implements Callable<Integer> {
           "Size of the file's chunks: small ones fill all the time; default the cluster's.")
   private long chunkBytes;
 
-  private final Strikes strikes = new Strikes();
+  private final FaultOptions strikes = new FaultOptions();
 
   /** Who is struck. */
   enum Victim {
@@ -91,9 +91,9 @@ final class FailoverBenchCommand implements Callable<Integer> {
     target.check();
     target.requireLocal();
     times.check();
-    Within.check("--times", repeated, 1, TIMES_MAX);
+    RangeCheck.check("--times", repeated, 1, TIMES_MAX);
     if (chunkBytes != 0) {
-      Within.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
+      RangeCheck.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
     }
     try (Target.Ready ready = target.open()) {
       for (Victim each : killed) {
@@ -123,8 +123,8 @@ final class FailoverBenchCommand implements Callable<Integer> {
     awaitWholeTails(ready.fs(), cluster);
     String path = target.freshPath("failover");
     AtomicReference<@Nullable ServerProcess> struck = new AtomicReference<>();
-    Strike strike =
-        new Strike(
+    InjectedFault strike =
+        new InjectedFault(
             what,
             () -> {
               ServerProcess found = victim(cluster, who, path);

@@ -1,11 +1,11 @@
 package io.oncefs.ops.cli.bench;
 
 import io.oncefs.common.Limits;
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.LongFile;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -72,8 +72,8 @@ final class LongBenchCommand implements Callable<Integer> {
   private void check() throws CommandFailure {
     target.check();
     times.check();
-    Within.check("--chunks", chunks, 1, CHUNKS_MAX);
-    Within.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
+    RangeCheck.check("--chunks", chunks, 1, CHUNKS_MAX);
+    RangeCheck.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
     for (int i = 1; i < chunks.size(); i++) {
       if (chunks.get(i) <= chunks.get(i - 1)) {
         throw new CommandFailure(

@@ -1,8 +1,8 @@
 package io.oncefs.ops.cli.bench;
 
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.Machine;
-import io.oncefs.ops.bench.Processes;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.runtime.real.HaltOnFault;

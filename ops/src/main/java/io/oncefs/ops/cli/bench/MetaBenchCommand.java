@@ -1,8 +1,8 @@
 package io.oncefs.ops.cli.bench;
 
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.Metadata;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -34,7 +34,7 @@ final class MetaBenchCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     target.check();
     times.check();
-    Within.check("--threads", threads, 1, THREADS_MAX);
+    RangeCheck.check("--threads", threads, 1, THREADS_MAX);
     try (Target.Ready ready = target.openAsItIs()) {
       if (!target.warmup().isZero()) {
         String root = target.freshPath("warm");

@@ -3,12 +3,12 @@ package io.oncefs.ops.cli.bench;
 import io.oncefs.client.OnceFs;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.TableStore;
-import io.oncefs.ops.bench.Processes;
+import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.prepared.Population;
-import io.oncefs.ops.bench.prepared.PreparedPremises;
+import io.oncefs.ops.bench.prepared.PreparedEnvironment;
 import io.oncefs.ops.bench.prepared.PreparedStates;
 import io.oncefs.ops.cli.command.CommandFailure;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
@@ -69,7 +69,7 @@ final class PreparedCluster {
 
   /** Refuses what no run could use, before anything is started. */
   void check() throws CommandFailure {
-    Within.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
+    RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
   }
 
   Duration warmup() {
@@ -122,7 +122,8 @@ final class PreparedCluster {
       Loopback ports =
           Loopback.of(MASTERS, chunkservers)
               .with(settings.stream().map(each -> "-D" + each).toList());
-      return ProcessCluster.start(directory, new PreparedPremises(ports, tables, population, heap));
+      return ProcessCluster.start(
+          directory, new PreparedEnvironment(ports, tables, population, heap));
     }
   }
 

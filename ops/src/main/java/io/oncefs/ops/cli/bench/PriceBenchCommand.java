@@ -2,13 +2,13 @@ package io.oncefs.ops.cli.bench;
 
 import io.oncefs.common.Limits;
 import io.oncefs.ops.bench.AppendPlan;
-import io.oncefs.ops.bench.Figures;
-import io.oncefs.ops.bench.Price;
-import io.oncefs.ops.check.NumberedRecord;
+import io.oncefs.ops.bench.ExactlyOnceCost;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.mutants.SourcesOption;
+import io.oncefs.ops.history.NumberedRecord;
 import io.oncefs.ops.mutants.MutantBroken;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -86,7 +86,7 @@ final class PriceBenchCommand implements Callable<Integer> {
     check();
     Clock clock = new RealHost(new HaltOnFault()).clock();
     report.say("building the mutant, starting two clusters in " + directory);
-    try (Price price = Price.start(directory, sources.root(), clock)) {
+    try (ExactlyOnceCost price = ExactlyOnceCost.start(directory, sources.root(), clock)) {
       report.say("warming up");
       price.warmUp(Duration.ofSeconds(warmup), clock);
       for (int size : sizes) {
@@ -103,13 +103,13 @@ final class PriceBenchCommand implements Callable<Integer> {
 
   private void check() throws CommandFailure {
     times.check();
-    Within.check("--size", sizes, NumberedRecord.SIZE_MIN, Limits.RECORD_BYTES_MAX);
-    Within.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
-    Within.check("--rounds", rounds, 1, ROUNDS_MAX);
-    Within.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
+    RangeCheck.check("--size", sizes, NumberedRecord.SIZE_MIN, Limits.RECORD_BYTES_MAX);
+    RangeCheck.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
+    RangeCheck.check("--rounds", rounds, 1, ROUNDS_MAX);
+    RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
   }
 
-  private void measure(Price price, int size, int each) throws Exception {
+  private void measure(ExactlyOnceCost price, int size, int each) throws Exception {
     AppendPlan plan =
         AppendPlan.toOneFile("/bench/price", size, each, times.warmup(), times.measured());
     report.say("measuring " + plan.key());

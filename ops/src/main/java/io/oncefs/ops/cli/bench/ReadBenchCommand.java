@@ -2,11 +2,11 @@ package io.oncefs.ops.cli.bench;
 
 import io.oncefs.ops.bench.BulkRead;
 import io.oncefs.ops.bench.BulkWrite;
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.RandomRead;
-import io.oncefs.ops.bench.Schedule;
+import io.oncefs.ops.bench.measure.Figures;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.cli.command.ClusterPath;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,9 +73,9 @@ final class ReadBenchCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     target.check();
     times.check();
-    Within.check("--mib", mebibytes, 1, MEBIBYTES_MAX);
-    Within.check("--threads", threads, 1, THREADS_MAX);
-    Within.check("--random", sizes, 1, 1 << 20);
+    RangeCheck.check("--mib", mebibytes, 1, MEBIBYTES_MAX);
+    RangeCheck.check("--threads", threads, 1, THREADS_MAX);
+    RangeCheck.check("--random", sizes, 1, 1 << 20);
     try (Target.Ready ready = there == null ? target.open() : target.openAsItIs()) {
       if (there != null) {
         warmUp(ready, there);

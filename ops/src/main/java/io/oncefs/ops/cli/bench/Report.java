@@ -1,9 +1,9 @@
 package io.oncefs.ops.cli.bench;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.oncefs.ops.bench.Figures;
-import io.oncefs.ops.bench.Rivals;
-import io.oncefs.ops.bench.Rivals.Rival;
+import io.oncefs.ops.bench.measure.Baselines;
+import io.oncefs.ops.bench.measure.Baselines.Rival;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class Report {
     } else if (versus == null) {
       options.output().print(alone());
     } else {
-      options.output().print(beside(Rivals.read(versus)));
+      options.output().print(beside(Baselines.read(versus)));
     }
   }
 
@@ -119,7 +119,7 @@ final class Report {
     return grid;
   }
 
-  private Grid beside(Rivals rivals) {
+  private Grid beside(Baselines rivals) {
     Grid grid =
         Grid.of(
             "work",

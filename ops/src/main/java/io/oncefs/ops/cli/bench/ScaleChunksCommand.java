@@ -1,9 +1,9 @@
 package io.oncefs.ops.cli.bench;
 
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.ManyChunks;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.prepared.Population;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,9 +55,9 @@ final class ScaleChunksCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     times.check();
     prepared.check();
-    Within.check("--chunks", chunks, 1, CHUNKS_MAX);
-    Within.check("--size", size, 1, BYTES_MAX);
-    Within.check("--times", starts, 1, TIMES_MAX);
+    RangeCheck.check("--chunks", chunks, 1, CHUNKS_MAX);
+    RangeCheck.check("--size", size, 1, BYTES_MAX);
+    RangeCheck.check("--times", starts, 1, TIMES_MAX);
     for (int each : chunks) {
       Population population = new Population(each, Population.nobody(1), 1, size);
       prepared.runWithChunkserver(

@@ -1,9 +1,9 @@
 package io.oncefs.ops.cli.bench;
 
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.ManyFiles;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.prepared.Population;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -47,8 +47,8 @@ final class ScaleFilesCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     times.check();
     prepared.check();
-    Within.check("--files", files, 1, Population.FILES_MAX);
-    Within.check("--times", strikes, 0, 1_000);
+    RangeCheck.check("--files", files, 1, Population.FILES_MAX);
+    RangeCheck.check("--times", strikes, 0, 1_000);
     for (int each : files) {
       Population population =
           new Population(each, Population.nobody(SERVERS), SERVERS, CHUNK_BYTES);

@@ -1,12 +1,12 @@
 package io.oncefs.ops.cli.bench;
 
-import io.oncefs.ops.bench.Crowd;
-import io.oncefs.ops.bench.Figures;
 import io.oncefs.ops.bench.ManyServers;
+import io.oncefs.ops.bench.SimulatedServers;
+import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -61,9 +61,9 @@ final class ScaleServersCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     times.check();
     prepared.check();
-    Within.check("--servers", servers, REPLICAS, SERVERS_MAX);
-    Within.check("--chunks", chunks, REPLICAS, CHUNKS_MAX);
-    Within.check("--census", census, 1, Times.SECONDS_MAX);
+    RangeCheck.check("--servers", servers, REPLICAS, SERVERS_MAX);
+    RangeCheck.check("--chunks", chunks, REPLICAS, CHUNKS_MAX);
+    RangeCheck.check("--census", census, 1, Times.SECONDS_MAX);
     for (int each : servers) {
       if ((long) each * chunks / REPLICAS > Population.FILES_MAX) {
         throw new CommandFailure(
@@ -72,7 +72,7 @@ final class ScaleServersCommand implements Callable<Integer> {
       }
     }
     for (int each : servers) {
-      try (Crowd crowd = Crowd.of(each)) {
+      try (SimulatedServers crowd = SimulatedServers.of(each)) {
         measure(
             crowd,
             new Population(
@@ -83,7 +83,7 @@ final class ScaleServersCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void measure(Crowd crowd, Population population) throws Exception {
+  private void measure(SimulatedServers crowd, Population population) throws Exception {
     prepared.runOnce(
         "servers-" + population.sites().size(),
         population,

@@ -2,7 +2,7 @@ package io.oncefs.ops.cli.bench;
 
 import io.oncefs.common.Limits;
 import io.oncefs.ops.bench.TailBench;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -50,8 +50,8 @@ final class TailBenchCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     target.check();
     times.check();
-    Within.check("--size", sizes, 1, Limits.RECORD_BYTES_MAX);
-    Within.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
+    RangeCheck.check("--size", sizes, 1, Limits.RECORD_BYTES_MAX);
+    RangeCheck.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
     try (Target.Ready ready = target.open()) {
       for (int size : sizes) {
         for (int each : outstanding) {

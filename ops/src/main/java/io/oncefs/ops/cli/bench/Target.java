@@ -3,12 +3,12 @@ package io.oncefs.ops.cli.bench;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.bench.AppendBench;
-import io.oncefs.ops.bench.Processes;
+import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
@@ -72,7 +72,7 @@ final class Target {
 
   /** Refuses what no run could use, before anything is started. */
   void check() throws CommandFailure {
-    Within.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
+    RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
   }
 
   /** Refuses a cluster that is there: who kills servers does so in one of its own. */
@@ -113,12 +113,12 @@ final class Target {
       implements AutoCloseable {
     /** Where the chunks of a file begin. */
     long[] chunkStarts(String path) throws IOException, InterruptedException {
-      try (ChunkInquiry inquiry = ChunkInquiry.connect(MasterList.parse(masters))) {
+      try (ChunkInspector inquiry = ChunkInspector.connect(MasterList.parse(masters))) {
         LongStream.Builder starts = LongStream.builder();
         inquiry.forEachChunk(
             inquiry.stat(path).file(), each -> starts.add(each.description().start()));
         return starts.build().toArray();
-      } catch (ChunkInquiry.Failed failed) {
+      } catch (ChunkInspector.Failed failed) {
         throw new IOException("the masters do not name the chunks of " + path, failed);
       }
     }

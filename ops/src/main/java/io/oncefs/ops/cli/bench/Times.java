@@ -1,8 +1,8 @@
 package io.oncefs.ops.cli.bench;
 
-import io.oncefs.ops.bench.Schedule;
+import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.cli.command.CommandFailure;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -25,8 +25,8 @@ final class Times {
   private int warmup;
 
   void check() throws CommandFailure {
-    Within.check("--seconds", seconds, 1, SECONDS_MAX);
-    Within.check("--warmup", warmup, 0, SECONDS_MAX);
+    RangeCheck.check("--seconds", seconds, 1, SECONDS_MAX);
+    RangeCheck.check("--warmup", warmup, 0, SECONDS_MAX);
   }
 
   Duration measured() {

@@ -5,11 +5,11 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.text.Counted;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -68,15 +68,15 @@ public final class AddChunkserverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (count != null) {
-      Within.check("--count", count, 1, LocalChunkservers.COUNT_MAX);
+      RangeCheck.check("--count", count, 1, LocalChunkservers.COUNT_MAX);
     }
     if (firstPort != null) {
-      Within.check("--port", firstPort, 1, LocalPorts.FIRST_MAX);
+      RangeCheck.check("--port", firstPort, 1, LocalPorts.FIRST_MAX);
     }
     String advertised = host == null ? null : OwnAddresses.advertised("--host", host);
     Quorum quorum = where.quorum();
     DeploymentHome home = where.home();
-    return Alone.in(
+    return HomeLock.in(
         home, () -> run(home, new LocalChunkservers(home, quorum, advertised, options)));
   }
 
@@ -85,7 +85,7 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     List<String> existing = servers.names();
     List<String> lost = onlyExisting && count == null ? servers.lost() : List.of();
     int wanted = count == null ? wanted(existing, lost, servers) : count;
-    Attempts attempts = new Attempts();
+    IndependentSteps attempts = new IndependentSteps();
     Grid grid = Grid.of("chunkserver", "http", "pid", "directory", "done");
     List<String> stopped = servers.stopped();
     int missing = Math.max(0, wanted - (existing.size() - stopped.size()));
@@ -105,7 +105,7 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     options.output().print(grid);
     lost.forEach(each -> attempts.failed(lost(home, each)));
     attempts.requireAll();
-    String configuration = Quoted.of(home.configuration());
+    String configuration = ShellQuote.of(home.configuration());
     options.say("next:");
     options.say("  oncefs server ls --config " + configuration);
     options.say("  date | oncefs append /example.log --config " + configuration);
@@ -127,7 +127,7 @@ public final class AddChunkserverCommand implements Callable<Integer> {
         home.data(name) + " is missing: lost, or the disk is not mounted",
         "if it is lost, repeat this command without --existing and see oncefs server forget --help;"
             + " if it was removed for good: rm "
-            + Quoted.of(home.addressFile(name)));
+            + ShellQuote.of(home.addressFile(name)));
   }
 
   private void make(int count, LocalChunkservers servers, List<String> made)
@@ -143,7 +143,7 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     }
     Integer asked = firstPort;
     if (asked != null && count > 0) {
-      Within.check("--port", asked, 1, HostPort.PORT_MAX + 1 - count * ChunkserverPorts.COUNT);
+      RangeCheck.check("--port", asked, 1, HostPort.PORT_MAX + 1 - count * ChunkserverPorts.COUNT);
     }
     while (made.size() < count) {
       made.add(servers.make(asked == null ? null : asked + made.size() * ChunkserverPorts.COUNT));

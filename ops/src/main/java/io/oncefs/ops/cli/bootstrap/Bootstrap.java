@@ -3,14 +3,14 @@ package io.oncefs.ops.cli.bootstrap;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.MasterAsk;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.protocol.MasterReply.Identity;
 import java.io.IOException;
@@ -28,11 +28,12 @@ final class Bootstrap {
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(60);
 
   private final DeploymentHome home;
-  private final Invitation invitation;
+  private final BootstrapRequest invitation;
   private final OutputOptions options;
   private final Duration limit;
 
-  Bootstrap(DeploymentHome home, Invitation invitation, OutputOptions options, Duration limit) {
+  Bootstrap(
+      DeploymentHome home, BootstrapRequest invitation, OutputOptions options, Duration limit) {
     this.home = home;
     this.invitation = invitation;
     this.options = options;
@@ -46,7 +47,7 @@ final class Bootstrap {
       throw new CommandFailure(
           ExitCode.USAGE, "none of " + invitation.line() + " is an address of this machine");
     }
-    Alone.in(home, () -> run(here));
+    HomeLock.in(home, () -> run(here));
   }
 
   /** Of this host, which is one of them if the same line was run here before. */
@@ -67,19 +68,19 @@ final class Bootstrap {
     if (Files.exists(home.configuration())) {
       ConfigOptions.check(home.configuration(), Section.MASTER, options::say);
     }
-    try (MasterAsk masters = new MasterAsk()) {
+    try (MasterProbe masters = new MasterProbe()) {
       run(new LocalMasters(home, here, options), masters);
     }
     return true;
   }
 
-  private void run(LocalMasters local, MasterAsk masters)
+  private void run(LocalMasters local, MasterProbe masters)
       throws IOException, InterruptedException, CommandFailure {
     if (!Files.exists(home.configuration())) {
       requireReachable();
       local.requireFreePorts();
     }
-    Attempts attempts = new Attempts();
+    IndependentSteps attempts = new IndependentSteps();
     lose(EarlierQuorum.find(home, invitation, masters), local, attempts);
     local.giveUp(invitation.masters(), attempts);
     if (!local.areAllLost()) {
@@ -128,7 +129,7 @@ final class Bootstrap {
   }
 
   /** What took the place of a directory of an earlier quorum is not started. */
-  private void lose(Optional<EarlierQuorum> earlier, LocalMasters local, Attempts attempts)
+  private void lose(Optional<EarlierQuorum> earlier, LocalMasters local, IndependentSteps attempts)
       throws IOException {
     if (earlier.isPresent()) {
       earlier.get().note(home, invitation);
@@ -155,7 +156,7 @@ final class Bootstrap {
   }
 
   /** One that was restored does so alone. */
-  private boolean somebodyLeads(MasterAsk masters) throws InterruptedException {
+  private boolean somebodyLeads(MasterProbe masters) throws InterruptedException {
     for (String each : invitation.masters()) {
       if (masters.identify(each).filter(Identity::leader).isPresent()) {
         return true;
@@ -164,7 +165,7 @@ final class Bootstrap {
     return false;
   }
 
-  private void awaitLeader(MasterAsk masters) throws InterruptedException, CommandFailure {
+  private void awaitLeader(MasterProbe masters) throws InterruptedException, CommandFailure {
     try {
       Await.until(
           "a leader among " + invitation.line(),
@@ -174,7 +175,7 @@ final class Bootstrap {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           String.valueOf(late.getMessage()),
-          "oncefs raft status --config " + Quoted.of(home.configuration()),
+          "oncefs raft status --config " + ShellQuote.of(home.configuration()),
           late);
     }
   }
@@ -182,12 +183,13 @@ final class Bootstrap {
   private void sayNext(LocalMasters local) throws IOException {
     options.say(local.startable().isEmpty() ? "nothing was changed" : "the quorum has a leader");
     options.say("cluster " + ClusterFile.read(home.configuration()).cluster() + ", next:");
-    options.say("  oncefs add-chunkserver --dir " + Quoted.of(home.directory()) + " --count 3");
-    options.say("  oncefs raft status --config " + Quoted.of(home.configuration()));
+    options.say("  oncefs add-chunkserver --dir " + ShellQuote.of(home.directory()) + " --count 3");
+    options.say("  oncefs raft status --config " + ShellQuote.of(home.configuration()));
     options.say(
         "  curl "
-            + Quoted.of("http://" + MasterPorts.http(invitation.here().get(0)) + "/raft/status"));
-    options.say("  oncefs stop --dir " + Quoted.of(home.directory()));
+            + ShellQuote.of(
+                "http://" + MasterPorts.http(invitation.here().get(0)) + "/raft/status"));
+    options.say("  oncefs stop --dir " + ShellQuote.of(home.directory()));
   }
 
   static String name(String master) {

@@ -5,9 +5,9 @@ import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,8 +88,8 @@ public final class BootstrapCommand implements Callable<Integer> {
         directory == null
             ? DeploymentHome.usual(called, System.getenv())
             : new DeploymentHome(directory);
-    Within.check("--timeout", seconds, 0, SECONDS_MAX);
-    Invitation invitation = new Invitation(called, masters(home));
+    RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
+    BootstrapRequest invitation = new BootstrapRequest(called, masters(home));
     if (invitation.masters().size() == 2) {
       options.say("warning: two masters tolerate no failure, as one does; three tolerate one");
     }
@@ -107,7 +107,7 @@ public final class BootstrapCommand implements Callable<Integer> {
         throw new CommandFailure(ExitCode.USAGE, "--local takes 1 to 7 masters, not " + count);
       }
       if (port != null) {
-        Within.check("--port", port, 1, LocalPorts.FIRST_MAX);
+        RangeCheck.check("--port", port, 1, LocalPorts.FIRST_MAX);
       }
       return Quorum.local(count, LocalPorts.first(home, count, port, options::say));
     }
@@ -124,7 +124,7 @@ public final class BootstrapCommand implements Callable<Integer> {
       throws CommandFailure {
     for (String each : hosts) {
       try {
-        Within.check("the port of " + each, Quorum.port(each), 1, LocalPorts.FIRST_MAX);
+        RangeCheck.check("the port of " + each, Quorum.port(each), 1, LocalPorts.FIRST_MAX);
         // An existing quorum keeps the addresses that it was created with.
         if (!Files.exists(home.configuration())) {
           HostPort.parseAdvertised(each, MasterPorts.COUNT);

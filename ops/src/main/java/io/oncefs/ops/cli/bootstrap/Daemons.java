@@ -2,12 +2,12 @@ package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.PidFile;
-import io.oncefs.ops.cluster.PortUser;
+import io.oncefs.ops.cluster.PortOwner;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.AdminClient;
 import java.io.IOException;
@@ -59,17 +59,17 @@ final class Daemons {
                 + " of "
                 + host
                 + " is in use by "
-                + PortUser.of(each).orElse("a process that cannot be seen from here"),
+                + PortOwner.of(each).orElse("a process that cannot be seen from here"),
             "ss -ltnp 'sport = :" + each + "'");
       }
     }
   }
 
   /** One that may not answer yet. */
-  private record Starting(Launch launch, Process process) {}
+  private record Starting(LaunchSpec launch, Process process) {}
 
   /** Starts one, detached from this terminal, and waits until it answers. */
-  void start(Launch launch) throws IOException, InterruptedException, CommandFailure {
+  void start(LaunchSpec launch) throws IOException, InterruptedException, CommandFailure {
     awaitAnswer(begin(launch));
   }
 
@@ -78,9 +78,10 @@ final class Daemons {
    *
    * @return the names of those that answer
    */
-  Set<String> start(List<Launch> launches, Attempts attempts) throws InterruptedException {
+  Set<String> start(List<LaunchSpec> launches, IndependentSteps attempts)
+      throws InterruptedException {
     List<Starting> begun = new ArrayList<>();
-    for (Launch each : launches) {
+    for (LaunchSpec each : launches) {
       attempts.succeeds(() -> begun.add(begin(each)));
     }
     Set<String> answering = new HashSet<>();
@@ -92,19 +93,19 @@ final class Daemons {
     return answering;
   }
 
-  private Starting begin(Launch launch) throws CommandFailure {
+  private Starting begin(LaunchSpec launch) throws CommandFailure {
     try {
       return run(launch);
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.FAILED,
           launch.name() + " could not be started: " + e.getMessage(),
-          "ls -l " + Quoted.of(home.output(launch.name())),
+          "ls -l " + ShellQuote.of(home.output(launch.name())),
           e);
     }
   }
 
-  private Starting run(Launch launch) throws IOException {
+  private Starting run(LaunchSpec launch) throws IOException {
     String name = launch.name();
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
@@ -131,7 +132,7 @@ final class Daemons {
 
   private void awaitAnswer(Starting starting)
       throws IOException, InterruptedException, CommandFailure {
-    Launch launch = starting.launch();
+    LaunchSpec launch = starting.launch();
     String name = launch.name();
     Process process = starting.process();
     try {
@@ -144,7 +145,7 @@ final class Daemons {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           String.valueOf(late.getMessage()),
-          "tail " + Quoted.of(home.log(name)),
+          "tail " + ShellQuote.of(home.log(name)),
           late);
     }
     if (!process.isAlive()) {
@@ -152,7 +153,7 @@ final class Daemons {
       throw new CommandFailure(
           ExitCode.FAILED,
           name + " ended with " + process.exitValue() + ": " + lastLine(home.output(name)),
-          "tail " + Quoted.of(home.output(name)) + " " + Quoted.of(home.log(name)));
+          "tail " + ShellQuote.of(home.output(name)) + " " + ShellQuote.of(home.log(name)));
     }
     noteOrEnd(starting);
   }
@@ -175,16 +176,18 @@ final class Daemons {
    *
    * @return what came of each
    */
-  Map<String, String> stop(List<String> names, Attempts attempts)
+  Map<String, String> stop(List<String> names, IndependentSteps attempts)
       throws IOException, InterruptedException {
-    Map<String, Ending> endings = new HashMap<>();
+    Map<String, StoppingServer> endings = new HashMap<>();
     for (String each : names) {
       PidFile noted = home.pid(each);
-      noted.running().ifPresent(process -> endings.put(each, new Ending(each, process, noted)));
+      noted
+          .running()
+          .ifPresent(process -> endings.put(each, new StoppingServer(each, process, noted)));
     }
     Map<String, String> done = new HashMap<>();
     for (String each : names) {
-      Ending ending = endings.get(each);
+      StoppingServer ending = endings.get(each);
       if (ending == null) {
         home.pid(each).delete();
         done.put(each, "was gone already");

@@ -1,10 +1,10 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.MasterAsk;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.protocol.MasterReply.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
 
   /** As the file here says, even if a crash has emptied it, or a master that runs. */
-  static Optional<EarlierQuorum> find(DeploymentHome home, Invitation invitation, MasterAsk masters)
+  static Optional<EarlierQuorum> find(
+      DeploymentHome home, BootstrapRequest invitation, MasterProbe masters)
       throws IOException, InterruptedException {
     Path file = home.configuration();
     Optional<Quorum> made = ClusterFile.find(file);
@@ -38,7 +39,7 @@ record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
   }
 
   /** As one of these masters says. */
-  static Optional<EarlierQuorum> running(List<String> asked, MasterAsk masters)
+  static Optional<EarlierQuorum> running(List<String> asked, MasterProbe masters)
       throws InterruptedException {
     for (String each : asked) {
       Optional<ClusterId> cluster = masters.identify(each).map(Identity::cluster);
@@ -60,7 +61,7 @@ record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
   }
 
   /** Writes the cluster's file if that is lost, too: who replaces a master needs it. */
-  void note(DeploymentHome home, Invitation invitation) throws IOException {
+  void note(DeploymentHome home, BootstrapRequest invitation) throws IOException {
     if (cluster != null && ClusterFile.find(home.configuration()).isEmpty()) {
       ClusterFile.write(home.configuration(), new Quorum(cluster, invitation.masters()));
     }

@@ -2,10 +2,10 @@ package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cluster.ClusterFile;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class HomeOptions {
                         + " does not exist, or is empty: no quorum was made here, or the disk is"
                         + " not mounted",
                     "oncefs bootstrap-quorum --local 3 --dir "
-                        + Quoted.of(home.directory())
+                        + ShellQuote.of(home.directory())
                         + ", or copy that file from a host of the quorum"));
   }
 }

@@ -1,12 +1,12 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.oncefs.master.ratis.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterIdentity;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.config.Quorum;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +66,7 @@ final class KnownQuorums {
 
   /** Why the master of this directory must not be started; empty if it may be. */
   Optional<CommandFailure> refusal(Path data, MasterIdentity found) {
-    String replace = "oncefs replace-master --dir " + Quoted.of(data);
+    String replace = "oncefs replace-master --dir " + ShellQuote.of(data);
     if (isFirst(found)) {
       return another(found, each -> true)
           .map(

@@ -8,11 +8,11 @@ import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
-import io.oncefs.ops.cluster.ChunkStores;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Ports;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.daemon.ChunkStores;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -138,8 +138,8 @@ final class LocalChunkservers {
   }
 
   /** How one is started that is there. */
-  Launch launch(String name) throws IOException, CommandFailure {
-    return Launch.chunkserver(home, name, address(name));
+  LaunchSpec launch(String name) throws IOException, CommandFailure {
+    return LaunchSpec.chunkserver(home, name, address(name));
   }
 
   /** What it is known by: as it was started last, unless that is to change. */
@@ -182,14 +182,14 @@ final class LocalChunkservers {
    *
    * @return those that answer
    */
-  Set<String> start(List<String> names, Attempts attempts)
+  Set<String> start(List<String> names, IndependentSteps attempts)
       throws IOException, InterruptedException {
     if (!attempts.succeeds(
         () -> ConfigOptions.check(home.configuration(), Section.CHUNKSERVER, options::say))) {
       return Set.of();
     }
     awaitAddresses(names);
-    List<Launch> launches = new ArrayList<>();
+    List<LaunchSpec> launches = new ArrayList<>();
     for (String each : names) {
       attempts.succeeds(() -> launches.add(prepare(each)));
     }
@@ -209,7 +209,7 @@ final class LocalChunkservers {
     }
   }
 
-  private Launch prepare(String name) throws IOException, CommandFailure {
+  private LaunchSpec prepare(String name) throws IOException, CommandFailure {
     String address = address(name);
     // Without the port for large reads it does.
     Daemons.requireFree(
@@ -217,7 +217,7 @@ final class LocalChunkservers {
         List.of(Quorum.port(address), Quorum.port(ChunkserverPorts.http(address))));
     options.say("starting " + name);
     home.noteAddress(name, address);
-    return Launch.chunkserver(home, name, address);
+    return LaunchSpec.chunkserver(home, name, address);
   }
 
   /**

@@ -1,15 +1,15 @@
 package io.oncefs.ops.cli.bootstrap;
 
-import io.oncefs.master.ratis.MasterIdentity;
-import io.oncefs.master.ratis.MasterStorage;
-import io.oncefs.master.ratis.StorageRefused;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.ratis.storage.StorageRefused;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -115,7 +115,7 @@ final class LocalMasters {
   }
 
   /** Those whose directory took the place of one that was lost are not started. */
-  void lose(EarlierQuorum earlier, Attempts attempts) throws IOException {
+  void lose(EarlierQuorum earlier, IndependentSteps attempts) throws IOException {
     for (String each : startable()) {
       Optional<String> found =
           isEmpty(each)
@@ -144,7 +144,7 @@ final class LocalMasters {
             + data
             + " back if it was only moved or not mounted, never an older copy; or bring it back"
             + " under a new id: oncefs replace-master --dir "
-            + Quoted.of(data));
+            + ShellQuote.of(data));
   }
 
   /**
@@ -152,7 +152,8 @@ final class LocalMasters {
    *
    * @param masters all of the cluster
    */
-  void giveUp(List<String> masters, Attempts attempts) throws IOException, InterruptedException {
+  void giveUp(List<String> masters, IndependentSteps attempts)
+      throws IOException, InterruptedException {
     List<String> stopped = in(State.STOPPED);
     if (stopped.isEmpty()) {
       return;
@@ -180,8 +181,8 @@ final class LocalMasters {
     }
   }
 
-  void start(Attempts attempts) throws InterruptedException {
-    List<Launch> launches = new ArrayList<>();
+  void start(IndependentSteps attempts) throws InterruptedException {
+    List<LaunchSpec> launches = new ArrayList<>();
     for (String each : startable()) {
       attempts.succeeds(() -> launches.add(launch(each)));
     }
@@ -193,10 +194,10 @@ final class LocalMasters {
     }
   }
 
-  private Launch launch(String master) throws CommandFailure {
+  private LaunchSpec launch(String master) throws CommandFailure {
     requireFreePorts(master);
     options.say("starting master " + master);
-    return Launch.master(home, home.configuration(), Bootstrap.name(master), master);
+    return LaunchSpec.master(home, home.configuration(), Bootstrap.name(master), master);
   }
 
   /** Says of each where it is and what was done. */

@@ -2,11 +2,11 @@ package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.PortUser;
+import io.oncefs.ops.cluster.PortOwner;
 import io.oncefs.ops.cluster.Ports;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.util.List;
@@ -56,7 +56,7 @@ final class LocalPorts {
           "port "
               + taken.getAsInt()
               + " is in use by "
-              + PortUser.of(taken.getAsInt()).orElse("a process that cannot be seen from here")
+              + PortOwner.of(taken.getAsInt()).orElse("a process that cannot be seen from here")
               + ": trying the ports from "
               + (first + STEP)
               + " on");

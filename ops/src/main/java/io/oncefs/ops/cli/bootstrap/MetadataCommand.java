@@ -3,8 +3,8 @@ package io.oncefs.ops.cli.bootstrap;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.master.MetadataRestore;
-import io.oncefs.master.ratis.Backup;
-import io.oncefs.master.ratis.MasterDirectory;
+import io.oncefs.master.ratis.snapshot.Backup;
+import io.oncefs.master.ratis.storage.MasterDirectory;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.master.tables.rocksdb.RocksTables;
@@ -13,11 +13,11 @@ import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -63,7 +63,7 @@ public final class MetadataCommand {
       @Option(names = "--config", paramLabel = "FILE", description = "The cluster's file.")
           @Nullable Path file)
       throws IOException, CommandFailure, InterruptedException {
-    MasterPlace place = MasterPlace.of(directory, file, self, options);
+    MasterLocation place = MasterLocation.of(directory, file, self, options);
     askForSnapshot(options, place);
     DataDirectory.create(target);
     Path copy =
@@ -75,15 +75,15 @@ public final class MetadataCommand {
     options.output().print(parts);
     options.say(
         "to restore it: oncefs metadata restore --from "
-            + Quoted.of(copy)
+            + ShellQuote.of(copy)
             + " --dir "
-            + Quoted.of(place.data())
+            + ShellQuote.of(place.data())
             + place.moreOptions());
     return ExitCode.OK.number();
   }
 
   /** The old snapshot of a master that runs would be taken for what it knows now. */
-  private static void askForSnapshot(OutputOptions options, MasterPlace place)
+  private static void askForSnapshot(OutputOptions options, MasterLocation place)
       throws IOException, CommandFailure, InterruptedException {
     if (isTakenByAnother(place)) {
       options.say(OLD_SNAPSHOT + place.master() + " is a master of another cluster");
@@ -108,8 +108,8 @@ public final class MetadataCommand {
     }
   }
 
-  private static boolean isTakenByAnother(MasterPlace place) throws InterruptedException {
-    try (MasterAsk ask = new MasterAsk()) {
+  private static boolean isTakenByAnother(MasterLocation place) throws InterruptedException {
+    try (MasterProbe ask = new MasterProbe()) {
       return ask.identify(place.master())
           .filter(there -> !there.cluster().equals(place.quorum().cluster()))
           .isPresent();
@@ -148,8 +148,8 @@ public final class MetadataCommand {
           @Nullable Path file,
       @Option(names = "--yes", description = "Do it.") boolean yes)
       throws Exception {
-    Within.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
-    MasterPlace place = MasterPlace.of(directory, file, self, options);
+    RangeCheck.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
+    MasterLocation place = MasterLocation.of(directory, file, self, options);
     Path source = from == null ? place.data() : from.toAbsolutePath().normalize();
     if (!yes) {
       throw new CommandFailure(
@@ -159,11 +159,11 @@ public final class MetadataCommand {
               + "; what only other masters held would be missing; nothing was done",
           "repeat this command with --yes");
     }
-    return Alone.in(place.home(), () -> restore(options, place, source, beyondChunk));
+    return HomeLock.in(place.home(), () -> restore(options, place, source, beyondChunk));
   }
 
   private static int restore(
-      OutputOptions options, MasterPlace place, Path source, long beyondChunk)
+      OutputOptions options, MasterLocation place, Path source, long beyondChunk)
       throws IOException, CommandFailure, InterruptedException {
     refuseIfOneRuns(place);
     place.requireStopped();
@@ -186,14 +186,14 @@ public final class MetadataCommand {
   }
 
   /** One that does not lead now does so when another one is back: beside the new quorum. */
-  private static void refuseIfOneRuns(MasterPlace place)
+  private static void refuseIfOneRuns(MasterLocation place)
       throws CommandFailure, InterruptedException {
     Map<String, JsonNode> running = KnownQuorums.running(place.quorum().masters());
     if (running.values().stream().anyMatch(each -> each.path("leaderReady").asBoolean())) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "a master leads: the majority is not lost",
-          "oncefs replace-master --dir " + Quoted.of(place.data()) + place.moreOptions());
+          "oncefs replace-master --dir " + ShellQuote.of(place.data()) + place.moreOptions());
     }
     for (String each : running.keySet()) {
       if (!each.equals(place.master())) {
@@ -201,7 +201,7 @@ public final class MetadataCommand {
             ExitCode.EXISTS,
             "the master at " + each + " runs: it could lead the old quorum beside the new one",
             "if the majority is lost for good, stop it on its host: oncefs stop --dir "
-                + Quoted.of(place.home().directory())
+                + ShellQuote.of(place.home().directory())
                 + " "
                 + Bootstrap.name(each)
                 + "; then repeat this command");
@@ -210,7 +210,7 @@ public final class MetadataCommand {
   }
 
   private static void report(
-      OutputOptions options, MasterPlace place, Path left, MetadataRestore.Restored restored) {
+      OutputOptions options, MasterLocation place, Path left, MetadataRestore.Restored restored) {
     Map<String, Object> parts = new LinkedHashMap<>();
     parts.put("master", restored.identity().node().value());
     parts.put("group", restored.identity().group().toString());
@@ -229,7 +229,7 @@ public final class MetadataCommand {
     for (String each : place.quorum().masters()) {
       if (!each.equals(place.master())) {
         String name = Bootstrap.name(each);
-        String directory = Quoted.of(place.home().data(name));
+        String directory = ShellQuote.of(place.home().data(name));
         options.say("  oncefs replace-master --dir " + directory + place.configOption());
       }
     }

@@ -1,15 +1,15 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.master.ratis.MasterIdentity;
-import io.oncefs.master.ratis.MasterStorage;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.MasterAsk;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewQuorum {
   private final DeploymentHome home;
-  private final Invitation invitation;
+  private final BootstrapRequest invitation;
   private final List<String> others;
-  private final MasterAsk masters;
+  private final MasterProbe masters;
   private final Duration limit;
   private final Consumer<String> say;
   private @Nullable ClusterId chosen;
@@ -43,9 +43,9 @@ final class NewQuorum {
    */
   NewQuorum(
       DeploymentHome home,
-      Invitation invitation,
+      BootstrapRequest invitation,
       List<String> others,
-      MasterAsk masters,
+      MasterProbe masters,
       Duration limit,
       Consumer<String> say) {
     this.home = home;

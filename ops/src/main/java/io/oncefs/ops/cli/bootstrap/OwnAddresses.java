@@ -4,7 +4,7 @@ import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

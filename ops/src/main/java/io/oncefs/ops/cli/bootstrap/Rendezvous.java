@@ -3,11 +3,11 @@ package io.oncefs.ops.cli.bootstrap;
 import io.oncefs.common.ClusterId;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cluster.MasterAsk;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminServer;
-import io.oncefs.ops.http.Answer;
+import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.Page;
 import io.oncefs.protocol.MasterReply.Identity;
@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
 final class Rendezvous implements AutoCloseable {
   private static final String PATH = "/bootstrap";
 
-  private final Invitation invitation;
+  private final BootstrapRequest invitation;
   private final ClusterId cluster;
   private final List<AdminServer> servers = new ArrayList<>();
   private final AdminClient admin = new AdminClient();
-  private final MasterAsk masters;
+  private final MasterProbe masters;
   private final Set<String> made = new HashSet<>();
   private @Nullable String disputed;
   private @Nullable EarlierQuorum earlier;
 
-  private Rendezvous(Invitation invitation, ClusterId cluster, MasterAsk masters) {
+  private Rendezvous(BootstrapRequest invitation, ClusterId cluster, MasterProbe masters) {
     this.invitation = invitation;
     this.cluster = cluster;
     this.masters = masters;
@@ -46,11 +46,11 @@ final class Rendezvous implements AutoCloseable {
 
   /** Says from now on that the directories of these masters are made. */
   static Rendezvous open(
-      Invitation invitation, ClusterId cluster, List<String> ours, MasterAsk masters)
+      BootstrapRequest invitation, ClusterId cluster, List<String> ours, MasterProbe masters)
       throws IOException {
     Rendezvous rendezvous = new Rendezvous(invitation, cluster, masters);
     String text = invitation.digest() + " " + cluster;
-    Map<String, Page> pages = Map.of(PATH, query -> Answer.text(200, text));
+    Map<String, Page> pages = Map.of(PATH, query -> HttpResponse.text(200, text));
     for (String each : ours) {
       int port = Quorum.port(MasterPorts.http(each));
       rendezvous.servers.add(AdminServer.start(Quorum.host(each), port, pages));
@@ -59,7 +59,7 @@ final class Rendezvous implements AutoCloseable {
   }
 
   /** The id of the cluster that another host has made its directories for. */
-  static Optional<ClusterId> chosen(Invitation invitation, List<String> others)
+  static Optional<ClusterId> chosen(BootstrapRequest invitation, List<String> others)
       throws InterruptedException {
     AdminClient admin = new AdminClient();
     for (String each : others) {
@@ -129,7 +129,7 @@ final class Rendezvous implements AutoCloseable {
   }
 
   private static Optional<ClusterId> cluster(
-      AdminClient admin, Invitation invitation, String master) throws InterruptedException {
+      AdminClient admin, BootstrapRequest invitation, String master) throws InterruptedException {
     try {
       AdminClient.Reply reply = admin.get(MasterPorts.http(master), PATH);
       String prefix = invitation.digest() + " ";

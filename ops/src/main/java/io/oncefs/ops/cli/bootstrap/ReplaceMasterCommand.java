@@ -3,7 +3,7 @@ package io.oncefs.ops.cli.bootstrap;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import java.nio.file.Path;
@@ -46,10 +46,10 @@ public final class ReplaceMasterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    MasterPlace place = MasterPlace.of(directory, file, self, options);
+    MasterLocation place = MasterLocation.of(directory, file, self, options);
     String token = ConfigOptions.of(place.configuration(), Section.SHARED).adminToken();
     Replacement.Done done =
-        Alone.in(place.home(), () -> new Replacement(place, token, options).run());
+        HomeLock.in(place.home(), () -> new Replacement(place, token, options).run());
     Grid grid = Grid.of("master", "id", "replaced", "voters", "quarantined", "done");
     grid.row(
         place.master(),
@@ -59,7 +59,7 @@ public final class ReplaceMasterCommand implements Callable<Integer> {
         done.quarantined() == null ? null : done.quarantined().toString(),
         done.changed() ? "replaced" : "nothing, it runs and votes");
     options.output().print(grid);
-    options.say("next: oncefs raft status --config " + Quoted.of(place.configuration()));
+    options.say("next: oncefs raft status --config " + ShellQuote.of(place.configuration()));
     return ExitCode.OK.number();
   }
 }

@@ -3,14 +3,14 @@ package io.oncefs.ops.cli.bootstrap;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.master.ratis.MasterIdentity;
-import io.oncefs.master.ratis.MasterStorage;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * others hold. Every step looks first at what is there, so a run that was cut short is run again.
  */
 final class Replacement {
-  private final MasterPlace place;
+  private final MasterLocation place;
   private final QuorumChanges changes;
   private final OutputOptions options;
   private final AdminClient admin = new AdminClient();
 
-  Replacement(MasterPlace place, String adminToken, OutputOptions options) {
+  Replacement(MasterLocation place, String adminToken, OutputOptions options) {
     this.place = place;
     this.changes = new QuorumChanges(new Masters(place.quorum().line()), adminToken);
     this.options = options;
@@ -82,7 +82,7 @@ final class Replacement {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
         "the new master does not answer on http://" + MasterPorts.http(place.master()),
-        "tail " + Quoted.of(place.log()));
+        "tail " + ShellQuote.of(place.log()));
   }
 
   private void requireSameCluster(JsonNode leader) throws CommandFailure {
@@ -122,7 +122,7 @@ final class Replacement {
               + found
               + ")",
           "oncefs stop --dir "
-              + Quoted.of(place.home().directory())
+              + ShellQuote.of(place.home().directory())
               + " "
               + place.name()
               + "; then repeat this command");

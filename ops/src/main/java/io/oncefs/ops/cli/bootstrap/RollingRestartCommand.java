@@ -7,13 +7,13 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
 import io.oncefs.ops.cluster.Readiness;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Quorum quorum = where.quorum();
     DeploymentHome home = where.home();
-    return Alone.in(home, () -> run(home, quorum));
+    return HomeLock.in(home, () -> run(home, quorum));
   }
 
   private int run(DeploymentHome home, Quorum quorum)
@@ -89,7 +89,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
       if (wanted.contains(name)) {
         awaitTolerance(changes, name);
         giveLeadershipAway(changes, each, options::say);
-        restart(home, Launch.master(home, home.configuration(), name, each), grid);
+        restart(home, LaunchSpec.master(home, home.configuration(), name, each), grid);
       }
     }
     for (String each : chunkservers.names()) {
@@ -123,7 +123,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
   }
 
   private void requireNone(List<String> down, List<String> wanted) throws CommandFailure {
-    String directory = Quoted.of(where.home().directory());
+    String directory = ShellQuote.of(where.home().directory());
     String start =
         "start the masters: oncefs bootstrap-quorum --existing --dir "
             + directory
@@ -229,11 +229,11 @@ public final class RollingRestartCommand implements Callable<Integer> {
     }
   }
 
-  private void restart(DeploymentHome home, Launch launch, Grid grid)
+  private void restart(DeploymentHome home, LaunchSpec launch, Grid grid)
       throws IOException, InterruptedException, CommandFailure {
     Daemons daemons = new Daemons(home);
     options.say("restarting " + launch.name());
-    Attempts ending = new Attempts();
+    IndependentSteps ending = new IndependentSteps();
     daemons.stop(List.of(launch.name()), ending);
     ending.requireAll();
     daemons.start(launch);
@@ -245,7 +245,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           String.valueOf(late.getMessage()),
-          "tail " + Quoted.of(home.log(launch.name())),
+          "tail " + ShellQuote.of(home.log(launch.name())),
           late);
     }
     grid.row(launch.name(), daemons.pid(launch.name()).orElse(null), "restarted");

@@ -41,7 +41,7 @@ public final class StopCommand implements Callable<Integer> {
           "no servers live in " + home.directory(),
           "name the directory that bootstrap-quorum printed: oncefs stop --dir DIR");
     }
-    return Alone.in(home, () -> stop(home));
+    return HomeLock.in(home, () -> stop(home));
   }
 
   private int stop(DeploymentHome home) throws IOException, InterruptedException, CommandFailure {
@@ -53,7 +53,7 @@ public final class StopCommand implements Callable<Integer> {
       }
     }
     Daemons daemons = new Daemons(home);
-    Attempts attempts = new Attempts();
+    IndependentSteps attempts = new IndependentSteps();
     Grid grid = Grid.of("server", "done");
     List<String> ending = servers.isEmpty() ? started : servers;
     List<String> masters = ending.stream().filter(home.masters()::contains).toList();

@@ -1,13 +1,13 @@
 package io.oncefs.ops.cli.chaos;
 
 import io.oncefs.ops.chaos.ChaosPlan;
+import io.oncefs.ops.chaos.ChaosReport;
+import io.oncefs.ops.chaos.ChaosResult;
 import io.oncefs.ops.chaos.ChaosRun;
-import io.oncefs.ops.chaos.Findings;
-import io.oncefs.ops.chaos.Report;
-import io.oncefs.ops.chaos.fault.Catalogue;
-import io.oncefs.ops.chaos.fault.Fault;
-import io.oncefs.ops.chaos.ground.Ground;
-import io.oncefs.ops.chaos.ground.Undo;
+import io.oncefs.ops.chaos.fault.ChaosFault;
+import io.oncefs.ops.chaos.fault.FaultCatalogue;
+import io.oncefs.ops.chaos.testbed.CleanupLog;
+import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -92,7 +92,7 @@ public final class ChaosCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (list) {
       Grid grid = Grid.of("fault", "what", "needs", "run");
-      for (Fault each : Catalogue.all()) {
+      for (ChaosFault each : FaultCatalogue.all()) {
         grid.row(each.name(), each.what(), each.needs().toString(), each.span().toString());
       }
       options.output().print(grid);
@@ -102,10 +102,10 @@ public final class ChaosCommand implements Callable<Integer> {
     RealHost host = new RealHost(new HaltOnFault());
     Files.createDirectories(plan.work());
     Files.createDirectories(plan.report());
-    Findings findings;
-    try (Undo undo = new Undo(plan.work().resolve("undo"))) {
-      Ground ground =
-          new Ground(
+    ChaosResult findings;
+    try (CleanupLog undo = new CleanupLog(plan.work().resolve("undo"))) {
+      Testbed ground =
+          new Testbed(
               plan.work(),
               (int) ProcessHandle.current().pid(),
               MASTERS,
@@ -114,14 +114,14 @@ public final class ChaosCommand implements Callable<Integer> {
               undo);
       findings = new ChaosRun(plan, host.clock(), options::say).run(ground);
     }
-    Report.write(plan.report(), findings);
+    ChaosReport.write(plan.report(), findings);
     findings.anomalies().forEach(each -> options.say("anomaly: " + each));
     findings.errors().forEach(each -> options.say("client error: " + each));
     options.say(findings.inOneLine() + "; " + plan.report().resolve("report.md"));
     return exitCode(findings.verdict()).number();
   }
 
-  private static ExitCode exitCode(Findings.Verdict verdict) {
+  private static ExitCode exitCode(ChaosResult.Verdict verdict) {
     return switch (verdict) {
       case PASS -> ExitCode.OK;
       case FAIL -> ExitCode.FAILED;
@@ -134,10 +134,10 @@ public final class ChaosCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--work and --report are needed; ops/chaos/run gives them");
     }
-    List<Fault> named = new ArrayList<>();
+    List<ChaosFault> named = new ArrayList<>();
     for (String each : faults) {
       named.add(
-          Catalogue.named(each)
+          FaultCatalogue.named(each)
               .orElseThrow(
                   () ->
                       new ParameterException(

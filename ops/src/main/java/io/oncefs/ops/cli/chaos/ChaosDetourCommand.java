@@ -1,7 +1,7 @@
 package io.oncefs.ops.cli.chaos;
 
-import io.oncefs.ops.chaos.detour.Detour;
-import io.oncefs.ops.chaos.detour.Harm;
+import io.oncefs.ops.chaos.proxy.FaultProxy;
+import io.oncefs.ops.chaos.proxy.ProxyFault;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -39,7 +39,7 @@ public final class ChaosDetourCommand implements Callable<Integer> {
   private int listen;
 
   @Parameters(index = "3", paramLabel = "HARM", description = "${COMPLETION-CANDIDATES}")
-  private Harm harm = Harm.DELAY;
+  private ProxyFault harm = ProxyFault.DELAY;
 
   @Option(names = "--delay", paramLabel = "MS", defaultValue = "0", description = "For DELAY.")
   private long delayMillis;
@@ -51,8 +51,8 @@ public final class ChaosDetourCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     RealHost host = new RealHost(new HaltOnFault());
     InetAddress here = InetAddress.getByName(address);
-    Detour detour =
-        new Detour(
+    FaultProxy detour =
+        new FaultProxy(
             new InetSocketAddress(here, port),
             harm,
             Duration.ofMillis(delayMillis),

@@ -8,9 +8,9 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.GridPrinter;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.file.ClusterOptions;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Inspected;
@@ -43,10 +43,10 @@ public final class ChunkCommand {
           String path)
       throws CommandFailure, InterruptedException {
     GridPrinter rows = options.output().pages(COLUMNS);
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquire()) {
       inquiry.forEachChunk(inquiry.stat(path).file(), each -> rows.row(cells(each)));
-    } catch (ChunkInquiry.Failed failed) {
-      throw Inquiries.failed(failed);
+    } catch (ChunkInspector.Failed failed) {
+      throw InspectionErrors.failed(failed);
     }
     rows.end();
     return ExitCode.OK.number();
@@ -68,16 +68,16 @@ public final class ChunkCommand {
       @Parameters(index = "1", paramLabel = "OFFSET", description = "Of the byte.") long offset)
       throws CommandFailure, InterruptedException {
     ChunkInfo chunk;
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquire()) {
       chunk = inquiry.chunkAt(inquiry.stat(path).file(), Math.max(0, offset)).orElse(null);
-    } catch (ChunkInquiry.Failed failed) {
-      throw Inquiries.failed(failed);
+    } catch (ChunkInspector.Failed failed) {
+      throw InspectionErrors.failed(failed);
     }
     if (chunk == null || !holds(chunk, offset)) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           path + " has no byte " + offset,
-          "oncefs chunk ls " + Quoted.of(path));
+          "oncefs chunk ls " + ShellQuote.of(path));
     }
     options.output().print(Grid.of(COLUMNS).row(cells(chunk)));
     return ExitCode.OK.number();
@@ -115,7 +115,7 @@ public final class ChunkCommand {
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquire()) {
       ChunkInfo chunk = describe(inquiry, number);
       for (ReplicaLocation each : chunk.description().replicas()) {
         ChunkReply reply = inquiry.ask(each, new ChunkRequest.Inspect(chunk.description().chunk()));
@@ -150,7 +150,7 @@ public final class ChunkCommand {
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "finding", "detail");
     boolean whole = true;
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquire()) {
       ChunkInfo chunk = describe(inquiry, number);
       if (chunk.isOpen()) {
         throw new CommandFailure(
@@ -168,7 +168,7 @@ public final class ChunkCommand {
     return (whole ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 
-  private static ChunkInfo describe(ChunkInquiry inquiry, long number)
+  private static ChunkInfo describe(ChunkInspector inquiry, long number)
       throws CommandFailure, InterruptedException {
     if (number < 1) {
       throw new CommandFailure(
@@ -176,8 +176,8 @@ public final class ChunkCommand {
     }
     try {
       return inquiry.describe(new ChunkId(number));
-    } catch (ChunkInquiry.Failed failed) {
-      throw Inquiries.failed(failed);
+    } catch (ChunkInspector.Failed failed) {
+      throw InspectionErrors.failed(failed);
     }
   }
 }

@@ -1,14 +1,14 @@
 package io.oncefs.ops.cli.chunk;
 
-import io.oncefs.ops.cli.chunk.Findings.Trouble;
+import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.text.Counted;
 import java.time.Duration;
 import java.util.List;
@@ -53,9 +53,9 @@ public final class FsckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Within.check("--timeout", seconds, 0, SECONDS_MAX);
-    Findings findings;
-    try (ChunkInquiry inquiry = cluster.inquire()) {
+    RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
+    ChunkFindings findings;
+    try (ChunkInspector inquiry = cluster.inquire()) {
       TreeCheck check = new TreeCheck(inquiry, repair);
       check.run(path);
       findings = check.findings();
@@ -63,19 +63,19 @@ public final class FsckCommand implements Callable<Integer> {
         awaitRepair(check);
       }
       say(check);
-    } catch (ChunkInquiry.Failed failed) {
-      throw Inquiries.failed(failed);
+    } catch (ChunkInspector.Failed failed) {
+      throw InspectionErrors.failed(failed);
     }
     options.output().print(findings.grid());
     boolean whole = findings.troubles().isEmpty();
     if (!whole && !repair) {
-      options.say("mend it with: oncefs fsck --repair " + Quoted.of(path));
+      options.say("mend it with: oncefs fsck --repair " + ShellQuote.of(path));
     }
     return (whole ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 
   private void say(TreeCheck check) {
-    Findings findings = check.findings();
+    ChunkFindings findings = check.findings();
     int problems = findings.grid().rows().size();
     options.say(
         Counted.of(check.files(), "file")

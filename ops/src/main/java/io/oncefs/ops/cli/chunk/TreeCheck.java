@@ -4,10 +4,10 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.ops.cli.chunk.Findings.Trouble;
-import io.oncefs.ops.cluster.ChunkInquiry;
-import io.oncefs.ops.cluster.ChunkInquiry.Failed;
-import io.oncefs.ops.cluster.ChunkInquiry.Visitor;
+import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
+import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.ops.cluster.ChunkInspector.Failed;
+import io.oncefs.ops.cluster.ChunkInspector.Visitor;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.ReplicaLocation;
@@ -24,19 +24,20 @@ final class TreeCheck {
   /** So many are read or wait for their servers: enough to keep some dozens of these at work. */
   private static final int CHUNKS_AT_ONCE = 64;
 
-  private final ChunkInquiry inquiry;
+  private final ChunkInspector inquiry;
   private final boolean report;
   private final ReplicaChecks checks;
-  private final Findings findings = new Findings();
+  private final ChunkFindings findings = new ChunkFindings();
   private final Deque<String> directories = new ArrayDeque<>();
-  private final InOrder<CheckedChunk> underWay = new InOrder<>(CHUNKS_AT_ONCE, this::judge);
+  private final OrderedResults<CheckedChunk> underWay =
+      new OrderedResults<>(CHUNKS_AT_ONCE, this::judge);
   private long files;
   private long passedOver;
 
   /**
    * @param report whether the masters are told of bad replicas, and so replace them
    */
-  TreeCheck(ChunkInquiry inquiry, boolean report) {
+  TreeCheck(ChunkInspector inquiry, boolean report) {
     this.inquiry = inquiry;
     this.report = report;
     this.checks = new ReplicaChecks(inquiry::begin);
@@ -155,7 +156,7 @@ final class TreeCheck {
     }
   }
 
-  Findings findings() {
+  ChunkFindings findings() {
     return findings;
   }
 

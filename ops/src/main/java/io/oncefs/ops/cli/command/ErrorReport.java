@@ -27,14 +27,14 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
 
   /** Prints what ended the command; returns its exit code. */
   public int report(Exception ended, CommandLine command) {
-    CommandFailure failure = Failures.of(ended);
+    CommandFailure failure = FailureMapper.of(ended);
     LOG.debug("command failed", ended);
     if (ended instanceof OutputClosed) {
       return failure.code().number();
     }
     PrintWriter err = command.getErr();
     print(failure, command);
-    if (Failures.START_SOME.equals(failure.next()) && asksDefaultMasters(command)) {
+    if (FailureMapper.START_SOME.equals(failure.next()) && asksDefaultMasters(command)) {
       err.println("  no configuration was given (ONCEFS_CONFIG is unset): the defaults were asked");
     }
     for (Throwable each : failure.getSuppressed()) {

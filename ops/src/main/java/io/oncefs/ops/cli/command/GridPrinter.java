@@ -48,7 +48,8 @@ public final class GridPrinter {
           page.rows()
               .forEach(
                   row ->
-                      out.println(String.join("\t", row.stream().map(Cells::plainText).toList())));
+                      out.println(
+                          String.join("\t", row.stream().map(CellFormat::plainText).toList())));
     }
     begun = true;
     page = new Grid(columns);
@@ -74,12 +75,13 @@ public final class GridPrinter {
       page.rows()
           .forEach(
               row ->
-                  widths[column] = Math.max(widths[column], Cells.text(row.get(column)).length()));
+                  widths[column] =
+                      Math.max(widths[column], CellFormat.text(row.get(column)).length()));
     }
     if (!begun) {
       line(columns.stream().map(Grid::heading).toList());
     }
-    page.rows().forEach(row -> line(row.stream().map(Cells::text).toList()));
+    page.rows().forEach(row -> line(row.stream().map(CellFormat::text).toList()));
   }
 
   private boolean isNumeric(int column) {

@@ -43,7 +43,7 @@ final class LocalFailures {
   static @Nullable String next(Exception ended) {
     if (ended instanceof FileSystemException failed
         && (failed instanceof AccessDeniedException || failed instanceof NotDirectoryException)) {
-      return "ls -ld " + Quoted.of(failed.getFile());
+      return "ls -ld " + ShellQuote.of(failed.getFile());
     }
     return null;
   }

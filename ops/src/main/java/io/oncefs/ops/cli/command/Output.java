@@ -53,10 +53,10 @@ public final class Output {
       case table -> {
         int width = parts.keySet().stream().mapToInt(String::length).max().orElse(0);
         parts.forEach(
-            (name, value) -> out.println(padded(name + ":", width + 2) + Cells.text(value)));
+            (name, value) -> out.println(padded(name + ":", width + 2) + CellFormat.text(value)));
       }
       case plain ->
-          parts.forEach((name, value) -> out.println(name + "\t" + Cells.plainText(value)));
+          parts.forEach((name, value) -> out.println(name + "\t" + CellFormat.plainText(value)));
     }
     out.flush();
   }

@@ -7,7 +7,7 @@ import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Rule;
 import io.oncefs.common.config.Validated;
-import io.oncefs.ops.cluster.FileConfig;
+import io.oncefs.ops.config.FileConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,9 +8,9 @@ import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Validated;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Failures;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cluster.FileConfig;
+import io.oncefs.ops.cli.command.FailureMapper;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.config.FileConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,12 +70,12 @@ public final class SettingsLoader {
       throw new CommandFailure(
           ExitCode.USAGE,
           "configuration file " + file + " cannot be read",
-          "ls -l " + Quoted.of(file));
+          "ls -l " + ShellQuote.of(file));
     }
     try {
       return FileConfig.parse(file);
     } catch (IOException unreadable) {
-      throw Failures.of(unreadable);
+      throw FailureMapper.of(unreadable);
     }
   }
 

@@ -3,11 +3,11 @@ package io.oncefs.ops.cli.daemon;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.UntilAsked;
+import io.oncefs.ops.cli.command.ShutdownSignal;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
-import io.oncefs.ops.cluster.RunningChunkserver;
+import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.runtime.real.HaltOnFault;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -47,7 +47,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
               + ", http://"
               + server.httpAddress()
               + "/");
-      Optional<String> refused = UntilAsked.or(rejection, ended);
+      Optional<String> refused = ShutdownSignal.or(rejection, ended);
       if (refused.isPresent()) {
         throw new CommandFailure(
             ExitCode.DENIED,

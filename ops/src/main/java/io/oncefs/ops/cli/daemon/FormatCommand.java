@@ -4,14 +4,14 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.config.MasterList;
-import io.oncefs.master.ratis.MasterIdentity;
-import io.oncefs.master.ratis.MasterStorage;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cluster.ChunkStores;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -106,11 +106,11 @@ public final class FormatCommand {
         "next: oncefs master -Doncefs.cluster="
             + made.cluster()
             + " -Doncefs.masters="
-            + Quoted.of(quorum.line())
+            + ShellQuote.of(quorum.line())
             + " -Doncefs.master.address="
-            + Quoted.of(self)
+            + ShellQuote.of(self)
             + " -Doncefs.master.dir="
-            + Quoted.of(directory));
+            + ShellQuote.of(directory));
     return 0;
   }
 
@@ -138,7 +138,7 @@ public final class FormatCommand {
     options.say(
         "next: oncefs chunkserver -Doncefs.masters=MASTERS -Doncefs.chunkserver.address="
             + "HOST:PORT -Doncefs.chunkserver.dir="
-            + Quoted.of(directory));
+            + ShellQuote.of(directory));
     return 0;
   }
 }

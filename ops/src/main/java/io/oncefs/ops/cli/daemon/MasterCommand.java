@@ -2,12 +2,12 @@ package io.oncefs.ops.cli.daemon;
 
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.UntilAsked;
+import io.oncefs.ops.cli.command.ShutdownSignal;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
-import io.oncefs.ops.cluster.Quorum;
-import io.oncefs.ops.cluster.RunningMaster;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.daemon.RunningMaster;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.runtime.real.HaltOnFault;
 import java.net.InetAddress;
@@ -59,7 +59,7 @@ public final class MasterCommand implements Callable<Integer> {
               + ", http://"
               + master.httpAddress()
               + "/");
-      UntilAsked.or(new CompletableFuture<>(), ended);
+      ShutdownSignal.or(new CompletableFuture<>(), ended);
       master.handOver();
     } finally {
       ended.countDown();

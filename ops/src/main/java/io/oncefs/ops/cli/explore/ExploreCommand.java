@@ -3,9 +3,9 @@ package io.oncefs.ops.cli.explore;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.explore.CoverageGoal;
 import io.oncefs.ops.explore.Explorer;
 import io.oncefs.ops.explore.Scope;
-import io.oncefs.ops.explore.Witness;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -131,7 +131,7 @@ public final class ExploreCommand implements Callable<Integer> {
             .row("endings", outcome.endings(), "of them that differ on disks and in the log")
             .row("depth", outcome.depthMax(), "the longest way to a state")
             .row("seconds", (clock.nanos() - begun) / SECOND, null);
-    for (Witness each : Witness.values()) {
+    for (CoverageGoal each : CoverageGoal.values()) {
       String name = each.name().toLowerCase(Locale.ROOT).replace('_', '-');
       grid.row(name, outcome.witnesses().contains(each) ? 1 : 0, each.what());
     }

@@ -8,9 +8,14 @@ import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.RowPrinter;
-import io.oncefs.ops.cli.command.Within;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.file.transfer.AppendFeed;
+import io.oncefs.ops.cli.file.transfer.AppendReport;
+import io.oncefs.ops.cli.file.transfer.LineRecords;
+import io.oncefs.ops.cli.file.transfer.SequencedSender;
+import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
@@ -78,11 +83,11 @@ public final class AppendCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE,
           "a sequence belongs to a writer's name",
-          "oncefs append " + Quoted.of(path) + " --writer NAME --sequence " + sequence);
+          "oncefs append " + ShellQuote.of(path) + " --writer NAME --sequence " + sequence);
     }
     if (sequence != null) {
       // Before the writer is opened: that ends the incarnation of it that may be at work.
-      Within.check("--sequence", sequence, 1, Appender.SEQUENCE_MAX);
+      RangeCheck.check("--sequence", sequence, 1, Appender.SEQUENCE_MAX);
     }
     try (InputStream in = Streams.source(local)) {
       LineRecords records = lines ? new LineRecords(in, sequence != null) : null;
@@ -121,7 +126,7 @@ public final class AppendCommand implements Callable<Integer> {
   }
 
   private AppendFeed.Sending sending(Appender appender) {
-    return sequence == null ? appender::appendAsync : new NumberedSending(appender, sequence);
+    return sequence == null ? appender::appendAsync : new SequencedSender(appender, sequence);
   }
 
   private byte[] whole(InputStream in) throws IOException, CommandFailure {

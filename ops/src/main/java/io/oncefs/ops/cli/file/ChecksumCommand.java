@@ -5,6 +5,7 @@ import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
+import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.MessageDigest;

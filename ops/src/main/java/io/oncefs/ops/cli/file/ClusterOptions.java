@@ -12,8 +12,8 @@ import io.oncefs.ops.cli.command.Terminal;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
-import io.oncefs.ops.cluster.ChunkInquiry;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.ChunkInspector;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.runtime.real.Threads;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,7 @@ public final class ClusterOptions implements MastersOrigin {
   }
 
   private static void requireOf(ClusterId expected, List<String> addresses) throws CommandFailure {
-    try (MasterAsk ask = new MasterAsk()) {
+    try (MasterProbe ask = new MasterProbe()) {
       for (Map.Entry<String, ClusterId> each : ask.clusters(addresses).entrySet()) {
         if (!each.getValue().equals(expected)) {
           throw new CommandFailure(
@@ -98,8 +98,8 @@ public final class ClusterOptions implements MastersOrigin {
   }
 
   /** Asks its masters what the client has no need of, and single servers; the caller closes it. */
-  public ChunkInquiry inquire() throws CommandFailure {
-    return ChunkInquiry.connect(MasterList.parse(masters()), this::sayWhyItWaits);
+  public ChunkInspector inquire() throws CommandFailure {
+    return ChunkInspector.connect(MasterList.parse(masters()), this::sayWhyItWaits);
   }
 
   /** On a thread of its own: a terminal that was stopped must not stop the client, too. */

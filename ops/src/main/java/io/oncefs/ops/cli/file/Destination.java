@@ -6,7 +6,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class Destination {
         throw new CommandFailure(
             ExitCode.NOT_FOUND,
             "no such directory: " + path,
-            "oncefs mkdir " + Quoted.of(path),
+            "oncefs mkdir " + ShellQuote.of(path),
             absent);
       }
       return path;

@@ -6,8 +6,10 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.StandardOutput;
+import io.oncefs.ops.cli.file.transfer.AtomicLocalFile;
+import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -77,20 +79,20 @@ public final class GetCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.EXISTS,
             "local file " + target + " exists",
-            "oncefs get --force " + Quoted.of(path) + " " + Quoted.of(target));
+            "oncefs get --force " + ShellQuote.of(path) + " " + ShellQuote.of(target));
       }
       if (Files.isSymbolicLink(target) && !Files.exists(target)) {
         throw new CommandFailure(
             ExitCode.EXISTS,
             "local " + target + " is a link that leads to no file",
-            "ls -l " + Quoted.of(target.toString()));
+            "ls -l " + ShellQuote.of(target.toString()));
       }
       Path parent = target.toAbsolutePath().getParent();
       if (parent != null && !Files.isDirectory(parent)) {
         throw new CommandFailure(
             ExitCode.NOT_FOUND,
             "no such local directory: " + parent,
-            "mkdir -p " + Quoted.of(parent.toString()));
+            "mkdir -p " + ShellQuote.of(parent.toString()));
       }
       options.output().print(fetch(fs, target));
     }
@@ -116,7 +118,7 @@ public final class GetCommand implements Callable<Integer> {
   }
 
   private Map<String, Object> fetch(OnceFs fs, Path target) throws IOException {
-    try (WholeFile file = WholeFile.begin(target)) {
+    try (AtomicLocalFile file = AtomicLocalFile.begin(target)) {
       Map<String, Object> result = copy(fs, file.out());
       if (force) {
         file.replace();

@@ -30,7 +30,7 @@ public final class ListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    UnknownEnds unknown = new UnknownEnds();
+    InexactLengths unknown = new InexactLengths();
     try (OnceFs fs = cluster.connect()) {
       FileInfo asked = fs.stat(path);
       GridPrinter rows = options.output().pages("type", "length", "chunks", "modified", "path");

@@ -8,7 +8,12 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
+import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
+import io.oncefs.ops.cli.file.transfer.Upload;
+import io.oncefs.ops.cli.file.transfer.UploadedPrefix;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -89,7 +94,7 @@ public final class PutCommand implements Callable<Integer> {
 
   private void sayWhatIsLeftBehind(OnceFs fs) {
     try {
-      LeftBehind.in(fs, path).say(options);
+      AbandonedUploads.in(fs, path).say(options);
     } catch (NotFound taken) {
       // Whoever waited for the file has it: the next upload says what is left there.
       return;
@@ -112,30 +117,31 @@ public final class PutCommand implements Callable<Integer> {
   }
 
   private String anew() {
-    return "oncefs put --force " + Quoted.of(local) + " " + Quoted.of(path);
+    return "oncefs put --force " + ShellQuote.of(local) + " " + ShellQuote.of(path);
   }
 
   private String elsewhere(String name) {
     return "oncefs put --writer "
-        + Quoted.of(name)
+        + ShellQuote.of(name)
         + " "
-        + Quoted.of(local)
+        + ShellQuote.of(local)
         + " "
-        + Quoted.of(path + ".new");
+        + ShellQuote.of(path + ".new");
   }
 
   private Upload resumed(OnceFs fs, InputStream in, String name, Progress progress)
       throws IOException, CommandFailure {
     try (Appender appender = fs.appender(path).writer(name).open();
-        StoredPart stored =
-            StoredPart.of(fs, path, appender, new StoredPart.Next(anew(), elsewhere(name)))) {
+        UploadedPrefix stored =
+            UploadedPrefix.of(
+                fs, path, appender, new UploadedPrefix.Next(anew(), elsewhere(name)))) {
       Upload upload = Upload.stream(appender, in, stored, progress);
       requireLength(fs, path, upload, stored);
       return upload;
     }
   }
 
-  private static void requireLength(OnceFs fs, String path, Upload upload, StoredPart stored)
+  private static void requireLength(OnceFs fs, String path, Upload upload, UploadedPrefix stored)
       throws OnceFsException, CommandFailure {
     long length = fs.length(path);
     if (length != upload.length()) {
@@ -146,11 +152,11 @@ public final class PutCommand implements Callable<Integer> {
   /** Under another name until it is complete, so that nobody ever sees half a file. */
   private Upload whole(OnceFs fs, InputStream in, Progress progress)
       throws IOException, CommandFailure {
-    Unfinished unfinished = Unfinished.create(fs, path, options::say);
+    TemporaryUpload unfinished = TemporaryUpload.create(fs, path, options::say);
     try {
       Upload upload;
       try (Appender appender = fs.appender(unfinished.path()).open();
-          StoredPart nothing = StoredPart.nothing(unfinished.path())) {
+          UploadedPrefix nothing = UploadedPrefix.nothing(unfinished.path())) {
         upload = Upload.stream(appender, in, nothing, progress);
         requireLength(fs, unfinished.path(), upload, nothing);
       }

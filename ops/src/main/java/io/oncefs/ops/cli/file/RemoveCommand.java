@@ -5,7 +5,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.text.Counted;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -52,7 +52,7 @@ public final class RemoveCommand implements Callable<Integer> {
                 + Counted.of(usage.directories(), "directory", "directories")
                 + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
                 + "; nothing was removed (a removed tree stays in the trash for a while)",
-            "oncefs rm -r --yes " + Quoted.of(path));
+            "oncefs rm -r --yes " + ShellQuote.of(path));
       }
       fs.delete(path, recursive);
     }

@@ -36,16 +36,16 @@ public final class TailCommand implements Callable<Integer> {
   @Option(
       names = {"-n", "--lines"},
       paramLabel = "N",
-      converter = Extent.Converter.class,
+      converter = TailRange.Converter.class,
       description = "So many lines; +N: from line N on, counted from 1. Default ${DEFAULT-VALUE}.")
-  private Extent lines = Extent.last(10);
+  private TailRange lines = TailRange.last(10);
 
   @Option(
       names = {"-c", "--bytes"},
       paramLabel = "N",
-      converter = Extent.Converter.class,
+      converter = TailRange.Converter.class,
       description = "So many bytes instead; +N: from byte N on, counted from 1.")
-  private @Nullable Extent bytes;
+  private @Nullable TailRange bytes;
 
   @Option(
       names = {"-f", "--follow"},
@@ -57,7 +57,7 @@ public final class TailCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    Extent wanted = bytes == null ? lines : bytes;
+    TailRange wanted = bytes == null ? lines : bytes;
     if (wanted.number() < 0) {
       throw new CommandFailure(
           ExitCode.USAGE, "tail takes a number from 0 on, not " + wanted.number());
@@ -80,7 +80,8 @@ public final class TailCommand implements Callable<Integer> {
   }
 
   /** Where reading begins. */
-  private long begin(Extent wanted, SeekableByteChannel channel, long length) throws IOException {
+  private long begin(TailRange wanted, SeekableByteChannel channel, long length)
+      throws IOException {
     if (bytes == null) {
       return wanted.fromStart() ? 0 : LastLines.begin(channel, length, wanted.number());
     }
@@ -90,7 +91,7 @@ public final class TailCommand implements Callable<Integer> {
   }
 
   /** What is wanted may begin behind where reading does, and even where the file does not reach. */
-  private OutputStream output(Extent wanted, long from) {
+  private OutputStream output(TailRange wanted, long from) {
     OutputStream out = new StandardOutput();
     if (!wanted.fromStart()) {
       return out;

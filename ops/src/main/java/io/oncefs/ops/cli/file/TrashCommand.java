@@ -7,7 +7,7 @@ import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.text.Counted;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -72,7 +72,7 @@ public final class TrashCommand {
               + " with all that was in there; nothing was done",
           path.equals("/")
               ? "oncefs trash empty --yes"
-              : "oncefs trash empty --yes " + Quoted.of(path));
+              : "oncefs trash empty --yes " + ShellQuote.of(path));
     }
   }
 

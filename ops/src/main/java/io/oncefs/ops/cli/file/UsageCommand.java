@@ -4,6 +4,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -30,8 +31,8 @@ public final class UsageCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
       Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
-      LeftBehind left = LeftBehind.byThisClock();
-      UnknownEnds unknown = new UnknownEnds();
+      AbandonedUploads left = AbandonedUploads.byThisClock();
+      InexactLengths unknown = new InexactLengths();
       for (String path : paths) {
         Usage usage =
             Usage.of(

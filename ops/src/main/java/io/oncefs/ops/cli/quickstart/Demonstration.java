@@ -3,16 +3,16 @@ package io.oncefs.ops.cli.quickstart;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.bench.NumberedAppends;
-import io.oncefs.ops.check.Anomaly;
-import io.oncefs.ops.check.Attempt;
-import io.oncefs.ops.check.HistoryChecker;
-import io.oncefs.ops.cli.command.Outcomes;
+import io.oncefs.ops.cli.command.Futures;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.history.Anomaly;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.HistoryChecker;
+import io.oncefs.ops.history.NumberedAppends;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +47,7 @@ final class Demonstration {
   private final OnceFs fs;
   private final Clock clock;
   private final OutputOptions options;
-  private final Findings findings = new Findings();
+  private final QuickstartChecks findings = new QuickstartChecks();
 
   Demonstration(LocalCluster cluster, OnceFs fs, Clock clock, OutputOptions options) {
     this.cluster = cluster;
@@ -56,7 +56,7 @@ final class Demonstration {
     this.options = options;
   }
 
-  Findings run() throws IOException, InterruptedException, TookTooLong {
+  QuickstartChecks run() throws IOException, InterruptedException, TookTooLong {
     putAndReadBack();
     appendText();
     killTheLeader();
@@ -123,7 +123,7 @@ final class Demonstration {
         asked.add(appender.appendAsync(sequence, each));
       }
       for (CompletableFuture<AppendResult> each : asked) {
-        results.add(Outcomes.of(each));
+        results.add(Futures.of(each));
       }
     }
     return results;

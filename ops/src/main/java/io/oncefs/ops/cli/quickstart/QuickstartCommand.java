@@ -8,11 +8,11 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cli.command.Quoted;
-import io.oncefs.ops.cli.command.UntilAsked;
-import io.oncefs.ops.cluster.DaemonLogging;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.command.ShutdownSignal;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -71,7 +71,7 @@ public final class QuickstartCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.EXISTS,
             "a quickstart runs in " + home.directory() + " already",
-            "oncefs raft status --config " + Quoted.of(home.configuration()));
+            "oncefs raft status --config " + ShellQuote.of(home.configuration()));
       }
       return run(home, before);
     }
@@ -107,13 +107,13 @@ public final class QuickstartCommand implements Callable<Integer> {
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       options.say(String.format(Locale.ROOT, "up after %.1f s", (clock.nanos() - start) / 1e9));
       removeWhatAnEarlierRunLeft(fs);
-      Findings findings = new Demonstration(cluster, fs, clock, options).run();
+      QuickstartChecks findings = new Demonstration(cluster, fs, clock, options).run();
       options.say("");
       options.output().print(findings.grid());
       endpoints(cluster, home, log);
       if (!exit) {
         options.say("stays up until you press Ctrl-C");
-        UntilAsked.or(new CompletableFuture<>(), ended);
+        ShutdownSignal.or(new CompletableFuture<>(), ended);
       }
       return (findings.allRight() ? ExitCode.OK : ExitCode.FAILED).number();
     } finally {
@@ -143,7 +143,7 @@ public final class QuickstartCommand implements Callable<Integer> {
       return;
     }
     options.say("the log is " + log + "; next, in another terminal:");
-    options.say("  export ONCEFS_CONFIG=" + Quoted.of(home.configuration()));
+    options.say("  export ONCEFS_CONFIG=" + ShellQuote.of(home.configuration()));
     options.say("  oncefs raft status");
     options.say("  oncefs ls " + Demonstration.DIRECTORY);
     options.say("  date | oncefs append /mine.log --writer me --sequence 1");

@@ -3,12 +3,12 @@ package io.oncefs.ops.cli.sim;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
-import io.oncefs.ops.cluster.DaemonLogging;
+import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.sim.Campaign;
-import io.oncefs.ops.sim.FaultMix;
 import io.oncefs.ops.sim.SimulationPlan;
 import io.oncefs.ops.sim.Workload;
-import io.oncefs.ops.sim.watch.Sighting;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.nemesis.FaultMix;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -159,7 +159,7 @@ public final class SimCommand implements Callable<Integer> {
                     "seed " + each + " did not repeat: its run depends on more than its seed"));
     boolean allSeen = true;
     if (seeds >= Campaign.SEEDS_FOR_ALL_SIGHTINGS && workload == null && faults == null) {
-      for (Sighting each : campaign.unseen()) {
+      for (CoverageProbe each : campaign.unseen()) {
         options.say("never reached: " + name(each) + ", " + each.what());
         allSeen = false;
       }
@@ -183,7 +183,7 @@ public final class SimCommand implements Callable<Integer> {
             .row("reads", campaign.reads(), "of whole files")
             .row("chunks", campaign.chunks(), null);
     campaign.faults().forEach((fault, times) -> grid.row(name(fault), times, "fault"));
-    for (Sighting each : Sighting.values()) {
+    for (CoverageProbe each : CoverageProbe.values()) {
       grid.row(name(each), campaign.sightings().getOrDefault(each, 0L), each.what());
     }
     options.output().print(grid);
@@ -205,7 +205,7 @@ public final class SimCommand implements Callable<Integer> {
         + " s; "
         + campaign.sightings().size()
         + " of "
-        + Sighting.values().length
+        + CoverageProbe.values().length
         + " rare branches reached, the rarest: "
         + rarest;
   }

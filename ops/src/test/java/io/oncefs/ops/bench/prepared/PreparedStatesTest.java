@@ -30,7 +30,7 @@ class PreparedStatesTest {
       try (ProcessCluster cluster =
               ProcessCluster.start(
                   directory.resolve("cluster"),
-                  new PreparedPremises(Loopback.of(1, 1), tables, population, "128m"));
+                  new PreparedEnvironment(Loopback.of(1, 1), tables, population, "128m"));
           OnceFs fs = OnceFs.connect(cluster.masters())) {
         assertEquals(2, fs.list(Population.ROOT).size());
         assertEquals(1_000, fs.list(Population.directoryOf(0)).size());

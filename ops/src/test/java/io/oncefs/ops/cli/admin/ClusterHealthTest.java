@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.http.AdminServer;
-import io.oncefs.ops.http.Answer;
+import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class ClusterHealthTest {
         Map.of("role", role, "health", health, "problems", List.of(problems));
     AdminServer http =
         AdminServer.start(
-            "127.0.0.1", 0, Map.of("/v1/cluster/health", query -> Answer.json(200, says)));
+            "127.0.0.1", 0, Map.of("/v1/cluster/health", query -> HttpResponse.json(200, says)));
     masters.add(http);
     return "127.0.0.1:" + (http.port() + 1 - MasterPorts.COUNT);
   }

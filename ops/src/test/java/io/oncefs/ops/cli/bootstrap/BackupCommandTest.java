@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.master.ratis.Salvage;
+import io.oncefs.master.ratis.snapshot.UnsafeRecovery;
 import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
@@ -14,8 +14,8 @@ import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.ops.cli.FakeAdminHttp;
 import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cli.SharedCluster;
-import io.oncefs.ops.cluster.ClusterFile;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,8 @@ class BackupCommandTest {
     try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
       tables.apply(new AppliedPosition(1, 5), () -> {});
       String log = MasterPorts.raft(address);
-      Salvage.found(directory.resolve("m"), cluster, log, new Id128(3, 4), new Id128(5, 6), tables);
+      UnsafeRecovery.found(
+          directory.resolve("m"), cluster, log, new Id128(3, 4), new Id128(5, 6), tables);
     }
     return Ran.command("metadata", "backup", "--dir=" + directory.resolve("m"), "--to=" + to());
   }

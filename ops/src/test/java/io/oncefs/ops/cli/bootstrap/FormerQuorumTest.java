@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.master.ratis.MasterStorage;
+import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.ops.cli.FakeAdminHttp;
 import io.oncefs.ops.cli.Ran;
-import io.oncefs.ops.cluster.ClusterFile;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Ports;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.ops.cli.FakeAdminHttp;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

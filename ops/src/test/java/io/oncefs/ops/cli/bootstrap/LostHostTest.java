@@ -9,7 +9,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
@@ -46,25 +46,25 @@ class LostHostTest {
   }
 
   /** The master is not started, and the command that is named instead finds what it needs. */
-  private void assertIsReplaced(Invitation invitation, LocalMasters local, EarlierQuorum earlier)
-      throws Exception {
-    Attempts attempts = new Attempts();
+  private void assertIsReplaced(
+      BootstrapRequest invitation, LocalMasters local, EarlierQuorum earlier) throws Exception {
+    IndependentSteps attempts = new IndependentSteps();
     earlier.note(home(), invitation);
     local.lose(earlier, attempts);
     assertTrue(local.areAllLost());
     CommandFailure told = assertThrows(CommandFailure.class, attempts::requireAll);
     Path data = home().data(Bootstrap.name(lost));
     assertTrue(String.valueOf(told.next()).endsWith("replace-master --dir " + data), told::next);
-    MasterPlace place = MasterPlace.of(data, null, null, new OutputOptions());
+    MasterLocation place = MasterLocation.of(data, null, null, new OutputOptions());
     assertEquals(lost, place.master());
     assertEquals(RUNNING, place.quorum().cluster());
   }
 
   @Test
   void itsMasterIsReplacedWithWhatTheOthersSayOfTheCluster() throws Exception {
-    try (MasterAsk masters = new MasterAsk();
+    try (MasterProbe masters = new MasterProbe();
         MasterElsewhere running = new MasterElsewhere(other, RUNNING)) {
-      Invitation invitation = new Invitation("logs", List.of(lost, running.address()));
+      BootstrapRequest invitation = new BootstrapRequest("logs", List.of(lost, running.address()));
       assertIsReplaced(
           invitation, local(), EarlierQuorum.find(home(), invitation, masters).orElseThrow());
     }
@@ -72,9 +72,9 @@ class LostHostTest {
 
   /** The others did not answer when it looked for them first. */
   private void assertNoticesTheOthers(List<String> line) throws Exception {
-    Invitation invitation = new Invitation("logs", line);
+    BootstrapRequest invitation = new BootstrapRequest("logs", line);
     LocalMasters local = local();
-    try (MasterAsk masters = new MasterAsk()) {
+    try (MasterProbe masters = new MasterProbe()) {
       assertEquals(Optional.empty(), EarlierQuorum.find(home(), invitation, masters));
       try (MasterElsewhere running = new MasterElsewhere(other, RUNNING)) {
         List<String> others = List.of(running.address());

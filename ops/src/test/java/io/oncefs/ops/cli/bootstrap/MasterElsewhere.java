@@ -1,13 +1,13 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.ops.cluster.Quorum;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
-import io.oncefs.wire.BindAddress;
-import io.oncefs.wire.GrpcServer;
 import io.oncefs.wire.Network;
+import io.oncefs.wire.server.BindAddress;
+import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 
 /** A master that runs, as far as another host can tell: it says of which cluster it is. */

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.ops.cli.command.CommandFailure;
-import io.oncefs.ops.cluster.MasterAsk;
+import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.Ports;
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +21,7 @@ class RendezvousTest {
   private static final ClusterId CHOSEN = new ClusterId(new Id128(1, 2));
   private static final ClusterId OTHER = new ClusterId(new Id128(3, 4));
 
-  private Invitation invitation = new Invitation("logs", List.of());
+  private BootstrapRequest invitation = new BootstrapRequest("logs", List.of());
   private String one = "";
   private String two = "";
 
@@ -30,12 +30,12 @@ class RendezvousTest {
     Ports ports = new Ports();
     one = "127.0.0.1:" + ports.freeRow(3);
     two = "127.0.0.1:" + ports.freeRow(3);
-    invitation = new Invitation("logs", List.of(one, two));
+    invitation = new BootstrapRequest("logs", List.of(one, two));
   }
 
   @Test
   void theOtherHostLearnsWhatTheFirstHasChosenAndBothSeeWhenAllIsMade() throws Exception {
-    try (MasterAsk masters = new MasterAsk();
+    try (MasterProbe masters = new MasterProbe();
         Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
       assertEquals(List.of(two), first.missing(List.of(two)));
       assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(invitation, List.of(two, one)));
@@ -49,9 +49,9 @@ class RendezvousTest {
 
   @Test
   void anotherLineIsNotThisQuorum() throws Exception {
-    try (MasterAsk masters = new MasterAsk();
+    try (MasterProbe masters = new MasterProbe();
         Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
-      Invitation other = new Invitation("events", invitation.masters());
+      BootstrapRequest other = new BootstrapRequest("events", invitation.masters());
       assertEquals(Optional.empty(), Rendezvous.chosen(other, List.of(one)));
       assertFalse(first.isInVain());
     }
@@ -59,7 +59,7 @@ class RendezvousTest {
 
   @Test
   void directoriesMadeForTwoClustersNeverBecomeOne() throws Exception {
-    try (MasterAsk masters = new MasterAsk();
+    try (MasterProbe masters = new MasterProbe();
         Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters);
         Rendezvous second = Rendezvous.open(invitation, OTHER, List.of(two), masters)) {
       assertEquals(List.of(one), second.missing(List.of(one)));

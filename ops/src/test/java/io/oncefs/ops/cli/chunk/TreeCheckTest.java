@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.session.ClusterSession;
-import io.oncefs.client.session.SessionEvents;
-import io.oncefs.client.session.SessionSettings;
+import io.oncefs.client.session.common.SessionEvents;
+import io.oncefs.client.session.common.SessionSettings;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Digest;
 import io.oncefs.common.FileId;
@@ -14,8 +14,8 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.ops.cli.chunk.Findings.Trouble;
-import io.oncefs.ops.cluster.ChunkInquiry;
+import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
+import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
@@ -56,10 +56,10 @@ class TreeCheckTest {
   /** What happens as soon as a question of a kind was answered. */
   private final Map<Class<?>, Runnable> meanwhile = new HashMap<>();
 
-  private final ChunkInquiry inquiry = inquire();
+  private final ChunkInspector inquiry = inquire();
   private final TreeCheck check = new TreeCheck(inquiry, false);
 
-  private ChunkInquiry inquire() {
+  private ChunkInspector inquire() {
     RealHost host = new RealHost(new FailOnFault());
     MasterCalls masters =
         (master, request, nanos, listener) -> {
@@ -76,7 +76,7 @@ class TreeCheckTest {
     ClusterSession session =
         new ClusterSession(
             host, servers, masters, List.of("m1"), SessionSettings.DEFAULT, SessionEvents.NONE);
-    return new ChunkInquiry(session, servers, () -> {});
+    return new ChunkInspector(session, servers, () -> {});
   }
 
   private MasterReply answer(MasterRequest request) {

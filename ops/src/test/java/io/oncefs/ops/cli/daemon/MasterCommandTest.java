@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.oncefs.ops.http.AdminGuard;
-import io.oncefs.ops.http.Answer;
+import io.oncefs.ops.http.HttpResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -27,7 +27,8 @@ class MasterCommandTest {
             + "\"\n");
   }
 
-  private static @Nullable Answer refusal(AdminGuard guard, String caller) throws IOException {
+  private static @Nullable HttpResponse refusal(AdminGuard guard, String caller)
+      throws IOException {
     return guard.refusal(List.of("Bearer none"), InetAddress.getByName(caller));
   }
 

@@ -35,14 +35,18 @@ public final class Seals {
   private final Table<Removed, Present> removed;
   private final Table<ChunkId, Present> open;
   private final Table<Copy, Present> unconfirmed;
-  private final Orders orders;
+  private final ReplicaCommands orders;
   private final Namespace namespace;
   private final Tails tails;
   private final ChunkIndex index;
   private final Registry registry;
 
   public Seals(
-      TableSource tables, ChunkRows chunks, Namespace namespace, Tails tails, Orders orders) {
+      TableSource tables,
+      ChunkRows chunks,
+      Namespace namespace,
+      Tails tails,
+      ReplicaCommands orders) {
     this.chunks = chunks;
     this.places = tables.table(ChunkTables.PLACES);
     this.removed = tables.table(ChunkTables.REMOVED);

@@ -1,8 +1,8 @@
 package io.oncefs.master.core.namespace;
 
+import io.oncefs.master.model.FileOptionRules;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
-import io.oncefs.master.model.Options;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
@@ -21,20 +21,20 @@ final class CreateFileOperation implements NamespaceOperation<CreateFile> {
 
   @Override
   public CreateFile withDefaults(CreateFile change, FileOptions defaults) {
-    FileOptions options = Options.complete(change.options(), defaults);
+    FileOptions options = FileOptionRules.complete(change.options(), defaults);
     return new CreateFile(
         change.request(), change.path(), options, change.parents(), change.exclusive());
   }
 
   @Override
   public @Nullable String problemWith(CreateFile change) {
-    return Options.problemWith(change.options());
+    return FileOptionRules.problemWith(change.options());
   }
 
   @Override
   public Result apply(CreateFile change, Namespace namespace, Stamp now) {
     FilePath path = new FilePath(change.path());
-    Walk walk = namespace.tree().walk(path);
+    PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();
     if (found == null) {
       return namespace.add(walk, change.parents(), false, change.options(), now.wallMillis());

@@ -25,7 +25,7 @@ final class DeleteOperation implements NamespaceOperation<Delete> {
     if (path.isRoot()) {
       return new Refused(Code.INVALID, "the root directory cannot be deleted");
     }
-    Walk walk = namespace.tree().walk(path);
+    PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();
     if (found == null) {
       return walk.refusal();

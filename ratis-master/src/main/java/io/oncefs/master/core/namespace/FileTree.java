@@ -49,7 +49,7 @@ public final class FileTree {
   }
 
   /** Follows a path from the root as far as it leads. Only directories have children. */
-  public Walk walk(FilePath path) {
+  public PathWalk walk(FilePath path) {
     FileId at = FileRow.ROOT;
     int depth = 0;
     for (String name : path.names()) {
@@ -60,7 +60,7 @@ public final class FileTree {
       at = child;
       depth++;
     }
-    return new Walk(path, depth, existing(at));
+    return new PathWalk(path, depth, existing(at));
   }
 
   /** The path of an id now; null if it does not exist or was deleted, alone or with a tree. */

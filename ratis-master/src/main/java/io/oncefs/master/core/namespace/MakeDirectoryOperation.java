@@ -20,7 +20,7 @@ final class MakeDirectoryOperation implements NamespaceOperation<MakeDirectory> 
   @Override
   public Result apply(MakeDirectory change, Namespace namespace, Stamp now) {
     FilePath path = new FilePath(change.path());
-    Walk walk = namespace.tree().walk(path);
+    PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();
     if (found == null) {
       return namespace.add(walk, change.parents(), true, FileOptions.DEFAULT, now.wallMillis());

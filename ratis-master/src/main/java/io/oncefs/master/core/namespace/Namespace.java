@@ -20,7 +20,7 @@ import java.util.Map;
 
 /**
  * The tables of the namespace, and the steps that each {@link NamespaceOperation} builds on. Every
- * path in it stays within the limits; see {@link Reaches} for trees that are moved.
+ * path in it stays within the limits; see {@link PathLimits} for trees that are moved.
  */
 public final class Namespace {
   private static final int CLEARED_MAX = 1_024;
@@ -31,7 +31,7 @@ public final class Namespace {
   private final Counters counters;
   private final Trash trash;
   private final FileTree tree;
-  private final Reaches reaches;
+  private final PathLimits reaches;
 
   /**
    * The last name that was cleared of detached directories. Where scans begin, since one from the
@@ -47,7 +47,7 @@ public final class Namespace {
     this.counters = counters;
     this.trash = new Trash(tables, counters);
     this.tree = new FileTree(tables::table);
-    this.reaches = new Reaches(files, tree);
+    this.reaches = new PathLimits(files, tree);
   }
 
   public FileTree tree() {
@@ -58,7 +58,7 @@ public final class Namespace {
     return trash;
   }
 
-  Reaches reaches() {
+  PathLimits reaches() {
     return reaches;
   }
 
@@ -68,7 +68,8 @@ public final class Namespace {
   }
 
   /** Adds what the walk did not find, with the directories above it if they may be made. */
-  Result add(Walk walk, boolean parents, boolean directory, FileOptions options, long nowMillis) {
+  Result add(
+      PathWalk walk, boolean parents, boolean directory, FileOptions options, long nowMillis) {
     if (walk.isBlocked() || !(parents || walk.reachesParent())) {
       return walk.refusal();
     }

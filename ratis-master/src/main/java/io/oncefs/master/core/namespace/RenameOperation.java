@@ -23,12 +23,12 @@ final class RenameOperation implements NamespaceOperation<Rename> {
     if (from.isRoot()) {
       return new Refused(Code.INVALID, "the root directory cannot be renamed");
     }
-    Walk source = namespace.tree().walk(from);
+    PathWalk source = namespace.tree().walk(from);
     FileRow moving = source.found();
     if (moving == null) {
       return source.refusal();
     }
-    Walk target = namespace.tree().walk(to);
+    PathWalk target = namespace.tree().walk(to);
     FileRow there = target.found();
     if (there != null) {
       return change.replace()

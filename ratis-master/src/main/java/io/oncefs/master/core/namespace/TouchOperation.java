@@ -17,7 +17,7 @@ final class TouchOperation implements NamespaceOperation<Touch> {
   @Override
   public Result apply(Touch change, Namespace namespace, Stamp now) {
     FilePath path = new FilePath(change.path());
-    Walk walk = namespace.tree().walk(path);
+    PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();
     if (found == null) {
       return walk.refusal();

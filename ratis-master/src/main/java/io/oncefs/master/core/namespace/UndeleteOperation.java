@@ -22,7 +22,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
   public Result apply(Undelete change, Namespace namespace, Stamp now) {
     FilePath path = new FilePath(change.path());
     FilePath to = new FilePath(change.to());
-    Walk target = namespace.tree().walk(to);
+    PathWalk target = namespace.tree().walk(to);
     if (target.found() != null) {
       return new Refused(
           Code.ALREADY_EXISTS,

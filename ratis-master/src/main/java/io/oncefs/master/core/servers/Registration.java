@@ -4,14 +4,14 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.AdminStateRow;
 import io.oncefs.master.model.Command;
-import io.oncefs.master.model.DutyRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterReply.Failed.Code;
-import io.oncefs.protocol.ServerDuty;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Registration {
   private final Table<StoreId, ServerRow> servers;
 
-  private final Table<StoreId, DutyRow> duties;
+  private final Table<StoreId, AdminStateRow> duties;
   private final Counters counters;
 
   public Registration(TableSource tables, Counters counters) {
@@ -118,9 +118,9 @@ public final class Registration {
     if (isForgotten(store)) {
       return forgotten(store);
     }
-    DutyRow row = duties.get(store);
-    ServerDuty now = row == null ? ServerDuty.IN_SERVICE : row.at(ledMillis);
-    boolean leaves = now == ServerDuty.LEAVING || now == ServerDuty.LEFT;
+    AdminStateRow row = duties.get(store);
+    AdminState now = row == null ? AdminState.IN_SERVICE : row.at(ledMillis);
+    boolean leaves = now == AdminState.LEAVING || now == AdminState.LEFT;
     counters.take(Counter.SERVER_CHANGES);
     switch (command.duty()) {
       case IN_SERVICE -> duties.delete(store);
@@ -133,27 +133,28 @@ public final class Registration {
                   + store
                   + "` first");
         }
-        duties.put(store, new DutyRow(ServerDuty.MAINTENANCE, ledMillis + command.forMillis()));
+        duties.put(
+            store, new AdminStateRow(AdminState.MAINTENANCE, ledMillis + command.forMillis()));
       }
       case LEAVING -> {
         if (!leaves) {
-          duties.put(store, new DutyRow(ServerDuty.LEAVING, 0));
+          duties.put(store, new AdminStateRow(AdminState.LEAVING, 0));
         }
       }
       case LEFT -> {
         if (!leaves) {
           return new Result.Cleared(0);
         }
-        duties.put(store, new DutyRow(ServerDuty.LEFT, 0));
+        duties.put(store, new AdminStateRow(AdminState.LEFT, 0));
       }
-      case FORGOTTEN -> duties.put(store, new DutyRow(ServerDuty.FORGOTTEN, 0));
+      case FORGOTTEN -> duties.put(store, new AdminStateRow(AdminState.FORGOTTEN, 0));
     }
     return new Result.Cleared(1);
   }
 
   private boolean isForgotten(StoreId store) {
-    @Nullable DutyRow row = duties.get(store);
-    return row != null && row.duty() == ServerDuty.FORGOTTEN;
+    @Nullable AdminStateRow row = duties.get(store);
+    return row != null && row.duty() == AdminState.FORGOTTEN;
   }
 
   /** Not as a copy is: masters that came back with a backup may want what it has. */

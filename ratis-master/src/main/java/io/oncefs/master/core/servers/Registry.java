@@ -5,13 +5,13 @@ import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.log.codec.RowCodecs;
-import io.oncefs.master.model.DutyRow;
+import io.oncefs.master.model.AdminStateRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ReplicaLocation;
-import io.oncefs.protocol.ServerDuty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +24,11 @@ public final class Registry {
       new TableSpec<>("servers", Keys.STORE, RowCodecs.SERVER);
 
   /** Those that are not simply in service; called after the first duty there was. */
-  static final TableSpec<StoreId, DutyRow> DUTIES =
+  static final TableSpec<StoreId, AdminStateRow> DUTIES =
       new TableSpec<>("draining-servers", Keys.STORE, RowCodecs.DUTY);
 
   private final Rows<StoreId, ServerRow> servers;
-  private final Rows<StoreId, DutyRow> duties;
+  private final Rows<StoreId, AdminStateRow> duties;
 
   public Registry(RowSource source) {
     this.servers = source.rows(SERVERS);
@@ -40,9 +40,9 @@ public final class Registry {
   }
 
   /** What an operator wants of it. */
-  public DutyRow duty(StoreId store) {
-    DutyRow row = duties.get(store);
-    return row == null ? DutyRow.IN_SERVICE : row;
+  public AdminStateRow duty(StoreId store) {
+    AdminStateRow row = duties.get(store);
+    return row == null ? AdminStateRow.IN_SERVICE : row;
   }
 
   /**
@@ -50,21 +50,21 @@ public final class Registry {
    * not heard of it proposes: so what is still there becomes less and less.
    */
   public boolean isGoing(StoreId store) {
-    ServerDuty duty = duty(store).duty();
-    return duty == ServerDuty.LEAVING || duty == ServerDuty.LEFT || duty == ServerDuty.FORGOTTEN;
+    AdminState duty = duty(store).duty();
+    return duty == AdminState.LEAVING || duty == AdminState.LEFT || duty == AdminState.FORGOTTEN;
   }
 
   /** All but those that are forgotten. */
   public List<ServerRow> all() {
     return Scans.values(servers.scan(null, null), SERVERS_MAX).stream()
-        .filter(each -> duty(each.store()).duty() != ServerDuty.FORGOTTEN)
+        .filter(each -> duty(each.store()).duty() != AdminState.FORGOTTEN)
         .toList();
   }
 
   /** Those that never come back. */
   public List<StoreId> forgotten() {
     return Scans.keys(duties.scan(null, null), SERVERS_MAX).stream()
-        .filter(each -> duty(each).duty() == ServerDuty.FORGOTTEN)
+        .filter(each -> duty(each).duty() == AdminState.FORGOTTEN)
         .toList();
   }
 

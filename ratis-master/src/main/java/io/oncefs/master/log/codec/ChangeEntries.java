@@ -10,7 +10,7 @@ import io.oncefs.protocol.MasterRequest.MakeDirectory;
 import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
-import io.oncefs.wire.Changes;
+import io.oncefs.wire.codec.NamespaceChangeCodec;
 
 /**
  * Writes namespace changes into log entries. A change is logged in its wire encoding, so a new one
@@ -63,7 +63,7 @@ final class ChangeEntries {
       return entry.setTouch(
           Entries.Touch.newBuilder().setRequest(Part.write(from.request())).setPath(from.path()));
     }
-    return entry.setChange(Changes.encode(change));
+    return entry.setChange(NamespaceChangeCodec.encode(change));
   }
 
   static Command read(Entries.CreateFile from) {

@@ -11,8 +11,8 @@ import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.protocol.ServerDuty;
-import io.oncefs.wire.Changes;
+import io.oncefs.protocol.AdminState;
+import io.oncefs.wire.codec.NamespaceChangeCodec;
 
 /** Log entries as bytes. */
 public final class EntryCodec {
@@ -57,13 +57,13 @@ public final class EntryCodec {
       case DRAIN_SERVER ->
           new Command.AssignDuty(
               Part.readStore(entry.getDrainServer().getStore()),
-              entry.getDrainServer().getDraining() ? ServerDuty.LEAVING : ServerDuty.IN_SERVICE,
+              entry.getDrainServer().getDraining() ? AdminState.LEAVING : AdminState.IN_SERVICE,
               0);
       case ASSIGN_DUTY -> OrderCodec.read(entry.getAssignDuty());
       case SWITCH_BALANCING -> new Command.SwitchBalancing(entry.getSwitchBalancing().getOn());
       case UNDELETE -> ChangeEntries.read(entry.getUndelete());
       case EXPUNGE -> ChangeEntries.read(entry.getExpunge());
-      case CHANGE -> new Command.Change(Changes.decode(entry.getChange()));
+      case CHANGE -> new Command.Change(NamespaceChangeCodec.decode(entry.getChange()));
       case EMPTY_TRASH ->
           new Command.EmptyTrash(
               entry.getEmptyTrash().getKeptMillis(), entry.getEmptyTrash().getRows());

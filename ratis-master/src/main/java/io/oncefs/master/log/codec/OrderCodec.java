@@ -4,8 +4,8 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
-import io.oncefs.protocol.ServerDuty;
 
 /** Commands about single replicas, there and back. */
 final class OrderCodec {
@@ -113,7 +113,7 @@ final class OrderCodec {
         Part.readStore(from.getStore()), from.getChunksList().stream().map(ChunkId::new).toList());
   }
 
-  static Entries.AssignDuty.Duty write(ServerDuty duty) {
+  static Entries.AssignDuty.Duty write(AdminState duty) {
     return switch (duty) {
       case IN_SERVICE -> Entries.AssignDuty.Duty.DUTY_IN_SERVICE;
       case MAINTENANCE -> Entries.AssignDuty.Duty.DUTY_MAINTENANCE;
@@ -124,13 +124,13 @@ final class OrderCodec {
   }
 
   static Command read(Entries.AssignDuty from) {
-    ServerDuty duty =
+    AdminState duty =
         switch (from.getDuty()) {
-          case DUTY_IN_SERVICE -> ServerDuty.IN_SERVICE;
-          case DUTY_MAINTENANCE -> ServerDuty.MAINTENANCE;
-          case DUTY_LEAVING -> ServerDuty.LEAVING;
-          case DUTY_LEFT -> ServerDuty.LEFT;
-          case DUTY_FORGOTTEN -> ServerDuty.FORGOTTEN;
+          case DUTY_IN_SERVICE -> AdminState.IN_SERVICE;
+          case DUTY_MAINTENANCE -> AdminState.MAINTENANCE;
+          case DUTY_LEAVING -> AdminState.LEAVING;
+          case DUTY_LEFT -> AdminState.LEFT;
+          case DUTY_FORGOTTEN -> AdminState.FORGOTTEN;
           case DUTY_UNSPECIFIED, UNRECOGNIZED ->
               throw new IllegalArgumentException("a duty of no known kind: " + from.getDuty());
         };

@@ -8,15 +8,15 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.codec.proto.TableRows;
+import io.oncefs.master.model.AdminStateRow;
 import io.oncefs.master.model.ChunkRow;
-import io.oncefs.master.model.DutyRow;
 import io.oncefs.master.model.FileRow;
-import io.oncefs.master.model.Reach;
+import io.oncefs.master.model.MaxSubtreePath;
 import io.oncefs.master.model.RequestRow;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Codec;
-import io.oncefs.protocol.ServerDuty;
+import io.oncefs.protocol.AdminState;
 import java.util.function.Function;
 
 /** How the rows of the master's tables are written. */
@@ -29,7 +29,7 @@ public final class RowCodecs {
       codec(TableRows.ServerRow.parser(), RowCodecs::write, RowCodecs::read);
   public static final Codec<TrashRow> TRASH =
       codec(TableRows.TrashRow.parser(), RowCodecs::write, RowCodecs::read);
-  public static final Codec<DutyRow> DUTY =
+  public static final Codec<AdminStateRow> DUTY =
       codec(TableRows.DutyRow.parser(), RowCodecs::write, RowCodecs::read);
   public static final Codec<RequestRow> REQUEST =
       codec(TableRows.RequestRow.parser(), RowCodecs::write, RowCodecs::read);
@@ -70,8 +70,8 @@ public final class RowCodecs {
             .setChunks(row.chunks())
             .setLastChunk(Part.write(row.lastChunk()))
             .setOpenTail(row.openTail());
-    Reach below = row.below();
-    if (row.directory() && !below.equals(Reach.UNKNOWN)) {
+    MaxSubtreePath below = row.below();
+    if (row.directory() && !below.equals(MaxSubtreePath.UNKNOWN)) {
       to.setBelow(
           TableRows.Reach.newBuilder().setComponents(below.components()).setBytes(below.bytes()));
     }
@@ -92,12 +92,12 @@ public final class RowCodecs {
         Part.readChunk(from.getLastChunk()),
         from.getOpenTail(),
         from.hasBelow()
-            ? new Reach(from.getBelow().getComponents(), from.getBelow().getBytes())
+            ? new MaxSubtreePath(from.getBelow().getComponents(), from.getBelow().getBytes())
             : unwritten(from));
   }
 
-  private static Reach unwritten(TableRows.FileRow from) {
-    return from.getDirectory() ? Reach.UNKNOWN : Reach.NONE;
+  private static MaxSubtreePath unwritten(TableRows.FileRow from) {
+    return from.getDirectory() ? MaxSubtreePath.UNKNOWN : MaxSubtreePath.NONE;
   }
 
   private static TableRows.ChunkRow write(ChunkRow row) {
@@ -175,7 +175,7 @@ public final class RowCodecs {
         new FileId(from.getFile()), from.getPath(), from.getDeletedMillis(), from.getLedMillis());
   }
 
-  private static TableRows.DutyRow write(DutyRow row) {
+  private static TableRows.DutyRow write(AdminStateRow row) {
     return TableRows.DutyRow.newBuilder()
         .setDuty(
             switch (row.duty()) {
@@ -190,16 +190,16 @@ public final class RowCodecs {
         .build();
   }
 
-  private static DutyRow read(TableRows.DutyRow from) {
-    ServerDuty duty =
+  private static AdminStateRow read(TableRows.DutyRow from) {
+    AdminState duty =
         switch (from.getDuty()) {
-          case DUTY_MAINTENANCE -> ServerDuty.MAINTENANCE;
-          case DUTY_LEAVING -> ServerDuty.LEAVING;
-          case DUTY_LEFT -> ServerDuty.LEFT;
-          case DUTY_FORGOTTEN -> ServerDuty.FORGOTTEN;
+          case DUTY_MAINTENANCE -> AdminState.MAINTENANCE;
+          case DUTY_LEAVING -> AdminState.LEAVING;
+          case DUTY_LEFT -> AdminState.LEFT;
+          case DUTY_FORGOTTEN -> AdminState.FORGOTTEN;
           case UNRECOGNIZED -> throw new IllegalArgumentException("a duty of a newer version");
         };
-    return new DutyRow(duty, from.getUntilLedMillis());
+    return new AdminStateRow(duty, from.getUntilLedMillis());
   }
 
   private static TableRows.RequestRow write(RequestRow row) {

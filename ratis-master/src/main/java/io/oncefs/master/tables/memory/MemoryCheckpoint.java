@@ -39,7 +39,7 @@ final class MemoryCheckpoint {
     DurableFiles.forceTree(directory);
   }
 
-  static AppliedPosition read(Path directory, Rows rows) throws IOException {
+  static AppliedPosition read(Path directory, MemoryRows rows) throws IOException {
     try (var in =
         new DataInputStream(
             new BufferedInputStream(Files.newInputStream(directory.resolve(FILE))))) {

@@ -21,7 +21,7 @@ final class MemoryStore implements ByteStore {
   /** Held from begin to close of a write, so that views see committed rows only. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private Rows rows = new Rows();
+  private MemoryRows rows = new MemoryRows();
   private AppliedPosition applied = AppliedPosition.NOTHING;
 
   @Override
@@ -85,7 +85,7 @@ final class MemoryStore implements ByteStore {
 
   @Override
   public void restore(Path checkpoint) {
-    Rows restored = new Rows();
+    MemoryRows restored = new MemoryRows();
     AppliedPosition position;
     try {
       position = MemoryCheckpoint.read(checkpoint, restored);

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A version of the rows that no write changes as long as this is open. */
 final class MemoryView implements ByteView {
-  private final Rows rows;
+  private final MemoryRows rows;
   private final AppliedPosition position;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  MemoryView(Rows rows, AppliedPosition position) {
+  MemoryView(MemoryRows rows, AppliedPosition position) {
     this.rows = rows;
     this.position = position;
     rows.share();
@@ -39,7 +39,7 @@ final class MemoryView implements ByteView {
     return open().cursor();
   }
 
-  private Rows open() {
+  private MemoryRows open() {
     if (closed.get()) {
       throw new IllegalStateException("the view is closed");
     }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes rows in place and undoes that, last change first, if it is not committed. */
 final class MemoryWrite implements ByteWrite {
-  private final Rows rows;
+  private final MemoryRows rows;
   private final Consumer<AppliedPosition> committed;
   private final Runnable whenClosed;
   private final Deque<Runnable> undo = new ArrayDeque<>();
 
-  MemoryWrite(Rows rows, Consumer<AppliedPosition> committed, Runnable whenClosed) {
+  MemoryWrite(MemoryRows rows, Consumer<AppliedPosition> committed, Runnable whenClosed) {
     this.rows = rows;
     this.committed = committed;
     this.whenClosed = whenClosed;

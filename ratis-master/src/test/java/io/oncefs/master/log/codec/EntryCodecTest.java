@@ -23,6 +23,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
@@ -33,8 +34,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.ServerDuty;
-import io.oncefs.wire.Changes;
+import io.oncefs.wire.codec.NamespaceChangeCodec;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class EntryCodecTest {
         new Command.Change(new MasterRequest.Touch(REQUEST, PATH.text())),
         new Command.Change(new MasterRequest.Undelete(REQUEST, PATH.text(), "/b")),
         new Command.Change(new MasterRequest.Expunge(REQUEST, List.of(1L, Long.MAX_VALUE))),
-        new Command.AssignDuty(STORE, ServerDuty.MAINTENANCE, 60_000),
+        new Command.AssignDuty(STORE, AdminState.MAINTENANCE, 60_000),
         new Command.SwitchBalancing(true),
         new Command.EmptyTrash(86_400_000, 100),
         new Command.PlanCopies(List.of(new CopyPlan(new ChunkId(2), CANDIDATES.get(1)))),
@@ -141,7 +141,10 @@ class EntryCodecTest {
   void aChangeInItsWireEncodingIsRead() {
     var touch = new MasterRequest.Touch(new RequestId(REQUEST.client(), 7), "/a");
     byte[] entry =
-        Entries.Entry.newBuilder().setChange(Changes.encode(touch)).build().toByteArray();
+        Entries.Entry.newBuilder()
+            .setChange(NamespaceChangeCodec.encode(touch))
+            .build()
+            .toByteArray();
     assertEquals(new Command.Change(touch), EntryCodec.decode(entry).command());
   }
 

@@ -1,0 +1,18 @@
+package io.oncefs.chunk.core.context;
+
+import static io.oncefs.common.Checks.argument;
+
+/**
+ * When the next LSN is left to a writer.
+ *
+ * @param afterAppends it has made in a row, beyond the first, with nobody else
+ * @param withinNanos of the answer to the one before each of them has to come
+ */
+public record DirectWriteSettings(int afterAppends, long withinNanos) {
+  /** Sixteen, each within a millisecond. */
+  public static final DirectWriteSettings DEFAULT = new DirectWriteSettings(16, 1_000_000);
+
+  public DirectWriteSettings {
+    argument(afterAppends >= 1 && withinNanos > 0, "a turn is for who appends again and again");
+  }
+}

@@ -1,0 +1,62 @@
+package io.oncefs.chunk.core.context;
+
+/**
+ * What the writer tables of all chunks that a server leads may take in memory together. Each
+ * primary counts its own.
+ *
+ * <p>Under pressure chunks with large tables that nobody appends to are sealed: their tables are on
+ * disk, and the file goes on from there when somebody comes. Beyond the budget no large table is
+ * taken in, so that the file goes on at another server; large ones that are in use are sealed, and
+ * small ones that are not.
+ */
+public interface WriterTableBudget {
+  /** Counts nothing, and has room for everything. */
+  WriterTableBudget UNBOUNDED =
+      new WriterTableBudget() {
+        @Override
+        public void grown(long bytes) {}
+
+        @Override
+        public WriterTableLimits limits() {
+          return WriterTableLimits.DEFAULT;
+        }
+
+        @Override
+        public boolean hasRoom(long bytes) {
+          return true;
+        }
+
+        @Override
+        public boolean isExceeded() {
+          return false;
+        }
+
+        @Override
+        public boolean isFarExceeded() {
+          return false;
+        }
+
+        @Override
+        public boolean isTight() {
+          return false;
+        }
+      };
+
+  /** A table has grown by so much; less than nothing if it shrank or is gone. */
+  void grown(long bytes);
+
+  /** Which tables may be in question. */
+  WriterTableLimits limits();
+
+  /** Whether a table of this size may be taken in; a small one always may. */
+  boolean hasRoom(long bytes);
+
+  /** Whether there is too much. */
+  boolean isExceeded();
+
+  /** Whether there is half as much again as there should be. */
+  boolean isFarExceeded();
+
+  /** Whether there will soon be too much. */
+  boolean isTight();
+}

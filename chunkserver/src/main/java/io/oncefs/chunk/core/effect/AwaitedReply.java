@@ -1,0 +1,15 @@
+package io.oncefs.chunk.core.effect;
+
+/** Which answer a core waits for. */
+public sealed interface AwaitedReply {
+  /** Nobody cares. */
+  record Nothing() implements AwaitedReply {
+    public static final Nothing INSTANCE = new Nothing();
+  }
+
+  /** A replica's vote; {@code replica} is its index in the chunk's description. */
+  record VoteOf(int replica, long lsn) implements AwaitedReply {}
+
+  /** The writer table of the predecessor; only the answer to the latest attempt counts. */
+  record Writers(int attempt) implements AwaitedReply {}
+}

@@ -1,0 +1,241 @@
+package io.oncefs.chunk.core.writers;
+
+import static io.oncefs.common.Checks.invariant;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.WriterEpoch;
+import io.oncefs.common.WriterId;
+import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.RecordKind;
+import io.oncefs.protocol.WriterRow;
+import io.oncefs.protocol.WriterTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A writer table while it changes: the table of batch 0 with the records of later batches folded
+ * in, in order. The same table and the same records give the same result wherever they are folded:
+ * in the primary as it admits, at a replica that hands the table over, in a checker.
+ *
+ * <p>How long writers have been idle is counted on the clock of whoever folds. Rows bring their age
+ * with them and take it along; what is between two folds, and what nobody measured, does not count.
+ * Without a clock no time passes.
+ *
+ * <p>All rows together keep at most {@link Limits#TABLE_RESULTS_MAX} results: with one more, those
+ * with the most lose their oldest, which are found in the chunks from then on.
+ *
+ * <p>The work per record does not depend on the number of rows, spread over many records.
+ */
+public final class WriterState {
+  private static final long ENTRY_MEMORY_BYTES = 300;
+  private static final long RESULT_MEMORY_BYTES = 64;
+
+  private final Map<WriterId, WriterEntry> entries;
+  private final int resultsMax;
+  private WriterEpoch lastEpoch;
+  private int results;
+  private int idBytes;
+
+  private WriterState(int rows, WriterEpoch lastEpoch, int resultsMax) {
+    this.entries = new HashMap<>(Math.max(16, rows * 2));
+    this.lastEpoch = lastEpoch;
+    this.resultsMax = resultsMax;
+  }
+
+  /** Starts from a table, without a clock. */
+  public static WriterState of(WriterTable table) {
+    return of(table, 0);
+  }
+
+  /** Starts from a table that was made just now. */
+  public static WriterState of(WriterTable table, long nowNanos) {
+    return of(table, nowNanos, Limits.TABLE_RESULTS_MAX);
+  }
+
+  static WriterState of(WriterTable table, long nowNanos, int resultsMax) {
+    WriterState fold = new WriterState(table.rows().size(), table.lastEpoch(), resultsMax);
+    for (WriterRow each : table.rows()) {
+      fold.entries.put(each.writer(), WriterEntry.of(each, nowNanos));
+      fold.results += each.results().size();
+      fold.idBytes += each.writer().bytes();
+    }
+    return fold;
+  }
+
+  /**
+   * Folds one record in.
+   *
+   * @param chunk that holds it
+   * @param lsn of its batch
+   * @param nowNanos when it is recorded, or some time later
+   * @throws io.oncefs.common.InvariantBroken if no correct primary could have admitted it here
+   */
+  public void fold(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
+    boolean folded = tryFold(chunk, lsn, record, nowNanos);
+    invariant(folded, "%s at LSN %s: nobody admits %s here", chunk, lsn, record);
+  }
+
+  /** False, and nothing is changed, if no correct primary could have admitted the record here. */
+  private boolean tryFold(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
+    WriterEntry before = entries.get(record.writer());
+    if (!mayFollow(before, record)) {
+      return false;
+    }
+    results -= before == null ? 0 : before.results().size();
+    if (record.kind() == RecordKind.EVICT_WRITER) {
+      idBytes -= entries.remove(record.writer()) == null ? 0 : record.writer().bytes();
+      return true;
+    }
+    WriterEntry entry = before == null ? newEntry(record.writer()) : before;
+    switch (record.kind()) {
+      case APPEND, REFUSED -> entry.appended(chunk, lsn, record);
+      case OPEN_WRITER -> {
+        entry.opened(lsn, record.epoch(), record.nonce());
+        lastEpoch = record.epoch();
+      }
+      case CLOSE_WRITER -> entry.closed(lsn);
+      case EXPIRE_WRITER -> entry.expired(lsn);
+      case EVICT_WRITER -> {}
+    }
+    entry.touched(nowNanos);
+    results += entry.results().size();
+    if (results > resultsMax) {
+      results = ResultShares.cut(entries.values(), resultsMax - resultsMax / 8);
+    }
+    return true;
+  }
+
+  private boolean mayFollow(@Nullable WriterEntry writer, IdempotencyRecord record) {
+    return switch (record.kind()) {
+      case APPEND, REFUSED ->
+          writer == null
+              ? record.epoch().value() == 0 && record.sequence() > 0
+              : record.epoch().equals(writer.epoch())
+                  && writer.life() == WriterRow.Life.ACTIVE
+                  && record.sequence() > writer.lastSequence();
+      case OPEN_WRITER -> record.epoch().compareTo(lastEpoch) > 0;
+      case CLOSE_WRITER, EXPIRE_WRITER -> writer != null;
+      case EVICT_WRITER -> !record.writer().isNamed();
+    };
+  }
+
+  /**
+   * Folds in, in order and without a clock, what some other server has had stored.
+   *
+   * @return false if that cannot have been a correct primary: the table means nothing then
+   */
+  public boolean foldAll(ChunkId chunk, long lsn, List<IdempotencyRecord> records) {
+    for (IdempotencyRecord each : records) {
+      if (!tryFold(chunk, lsn, each, 0)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The table without a clock. */
+  public WriterTable table() {
+    return table(0);
+  }
+
+  /** The table as it is now; costs as much as it has rows. */
+  public WriterTable table(long nowNanos) {
+    return table(each -> each.row(nowNanos));
+  }
+
+  /**
+   * The table of a replica, which folds without a clock. Writers of whom the chunk holds something
+   * count as heard of just now.
+   *
+   * @param heldNanos for how long the chunk has been here: so much older are all others
+   */
+  public WriterTable tableHeldFor(long heldNanos) {
+    return table(each -> each.row(each.lastLsn() == 0 ? heldNanos : 0));
+  }
+
+  private WriterTable table(Function<WriterEntry, WriterRow> row) {
+    List<WriterRow> rows = new ArrayList<>(entries.size());
+    entries.values().forEach(each -> rows.add(row.apply(each)));
+    rows.sort(Comparator.comparing(WriterRow::writer));
+    return new WriterTable(lastEpoch, rows);
+  }
+
+  /**
+   * The first entries by writer, without sorting all of them.
+   *
+   * @param from the least writer wanted; null for any
+   */
+  public List<WriterEntry> first(@Nullable WriterId from, int max) {
+    PriorityQueue<WriterEntry> greatestFirst =
+        new PriorityQueue<>(Comparator.comparing(WriterEntry::writer).reversed());
+    for (WriterEntry each : entries.values()) {
+      if (from == null || each.writer().compareTo(from) >= 0) {
+        greatestFirst.add(each);
+        if (greatestFirst.size() > max) {
+          greatestFirst.poll();
+        }
+      }
+    }
+    List<WriterEntry> page = new ArrayList<>(greatestFirst);
+    page.sort(Comparator.comparing(WriterEntry::writer));
+    return page;
+  }
+
+  /** Some of the writers that are due to be forgotten, at most so many, in no particular order. */
+  public List<WriterId> forgettable(WriterExpiry ages, long nowNanos, int max) {
+    List<WriterId> due = new ArrayList<>();
+    for (WriterEntry each : entries.values()) {
+      if (due.size() == max) {
+        break;
+      }
+      if (ages.isDue(each.writer(), each.life(), each.idleNanos(nowNanos))) {
+        due.add(each.writer());
+      }
+    }
+    return due;
+  }
+
+  /** About what it takes in memory. */
+  public long memoryBytes() {
+    return entries.size() * ENTRY_MEMORY_BYTES + results * RESULT_MEMORY_BYTES + idBytes;
+  }
+
+  /** The same for a fold of this table, without making one. */
+  static long memoryBytes(WriterTable table) {
+    long bytes = 0;
+    for (WriterRow each : table.rows()) {
+      bytes +=
+          ENTRY_MEMORY_BYTES + each.results().size() * RESULT_MEMORY_BYTES + each.writer().bytes();
+    }
+    return bytes;
+  }
+
+  public @Nullable WriterEntry find(WriterId writer) {
+    return entries.get(writer);
+  }
+
+  /** Whether there is no room for this writer, who has no row. */
+  public boolean isFull(WriterId writer) {
+    return entries.size() >= Limits.WRITERS_PER_FILE_MAX
+        || idBytes + writer.bytes() > Limits.WRITER_IDS_BYTES_MAX;
+  }
+
+  /** The highest epoch ever issued in the file. */
+  public WriterEpoch lastEpoch() {
+    return lastEpoch;
+  }
+
+  private WriterEntry newEntry(WriterId writer) {
+    WriterEntry entry = new WriterEntry(writer, new WriterEpoch(0));
+    entries.put(writer, entry);
+    idBytes += writer.bytes();
+    return entry;
+  }
+}

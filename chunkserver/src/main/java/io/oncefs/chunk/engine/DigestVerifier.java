@@ -1,0 +1,120 @@
+package io.oncefs.chunk.engine;
+
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.ReadFailed;
+import io.oncefs.chunk.store.StoreDamaged;
+import io.oncefs.chunk.store.StoredReplica;
+import io.oncefs.chunk.store.StoredReplica.Phase;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Position;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.ChunkReply.Batches;
+import io.oncefs.protocol.ChunkRequest.FetchBatches;
+import io.oncefs.protocol.FirstBatch;
+import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.RecordKind;
+
+/**
+ * Reads all of a replica, a piece at a time, and works out its digest anew: from batch 0 over every
+ * record, each with its bytes.
+ */
+public final class DigestVerifier {
+  private final ChunkStore store;
+  private final ChunkId chunk;
+  private final Phase phase;
+  private final Position end;
+  private Position at = Position.ZERO;
+
+  /** Of a sealed replica; nothing was read yet. */
+  public DigestVerifier(ChunkStore store, ChunkId chunk, Position sealedAt) {
+    this(store, chunk, Phase.SEALED, sealedAt);
+  }
+
+  /**
+   * Of what a replica holds now; nothing was read yet. Until an open one is sealed that stays as it
+   * is, whatever is appended meanwhile.
+   */
+  public DigestVerifier(ChunkStore store, StoredReplica replica) {
+    this(store, replica.chunk(), replica.phase(), replica.prepared());
+  }
+
+  private DigestVerifier(ChunkStore store, ChunkId chunk, Phase phase, Position end) {
+    this.store = store;
+    this.chunk = chunk;
+    this.phase = phase;
+    this.end = end;
+  }
+
+  /** How far it has come. */
+  public enum Outcome {
+    GOING_ON,
+    /** It is what was decided, or prepared. */
+    WHOLE,
+    /** There is no such replica here, or no longer. */
+    ABSENT,
+    /** It reads well but is not what it should be. */
+    DIFFERENT
+  }
+
+  public ChunkId chunk() {
+    return chunk;
+  }
+
+  /** Bytes of the file that were read so far. */
+  public long readBytes() {
+    return at.length();
+  }
+
+  /**
+   * Reads on.
+   *
+   * @param bytes about so many
+   * @throws StoreDamaged if it does not read well
+   */
+  public Outcome step(int bytes) throws ReadFailed, StoreDamaged {
+    StoredReplica replica = store.replica(chunk);
+    if (replica == null || replica.phase() != phase) {
+      return Outcome.ABSENT;
+    }
+    if (phase == Phase.SEALED && !replica.prepared().equals(end)) {
+      return Outcome.DIFFERENT;
+    }
+    if (at.lsn() >= end.lsn()) {
+      return at.equals(end) ? Outcome.WHOLE : Outcome.DIFFERENT;
+    }
+    Batches frame =
+        CopyFrameReader.next(store, new FetchBatches(chunk, end, at.lsn(), Math.max(1, bytes)));
+    if (frame == null) {
+      // An open one was cut just now, whatever its state says: batches go a moment before it does.
+      boolean cut = phase == Phase.OPEN;
+      return cut || store.replica(chunk) == null ? Outcome.ABSENT : Outcome.DIFFERENT;
+    }
+    FirstBatch first = frame.first();
+    if (first != null) {
+      at = first.after(Position.ZERO);
+    }
+    for (Batch each : frame.batches()) {
+      if (!bytesMatch(each)) {
+        throw new StoreDamaged(
+            chunk, at.length(), "the bytes of a record do not match its checksum", null);
+      }
+      at = each.after(at);
+    }
+    return Outcome.GOING_ON;
+  }
+
+  private static boolean bytesMatch(Batch batch) {
+    int offset = 0;
+    for (IdempotencyRecord each : batch.records()) {
+      if (each.kind() == RecordKind.APPEND) {
+        Slice bytes = batch.payload().slice(offset, each.length());
+        if (bytes.crc32c() != each.crc32c()) {
+          return false;
+        }
+        offset += each.length();
+      }
+    }
+    return offset == batch.payload().length();
+  }
+}

@@ -1,0 +1,50 @@
+package io.oncefs.chunk.engine;
+
+import io.oncefs.chunk.core.context.WriterTableBudget;
+import io.oncefs.chunk.core.context.WriterTableLimits;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The budget that all cores of a server share, whichever shard they belong to. */
+public final class SharedWriterTableBudget implements WriterTableBudget {
+  private final WriterTableLimits limits;
+  private final AtomicLong used = new AtomicLong();
+
+  public SharedWriterTableBudget(WriterTableLimits limits) {
+    this.limits = limits;
+  }
+
+  @Override
+  public void grown(long bytes) {
+    used.addAndGet(bytes);
+  }
+
+  @Override
+  public WriterTableLimits limits() {
+    return limits;
+  }
+
+  @Override
+  public boolean hasRoom(long bytes) {
+    return bytes <= limits.smallBytes() || used.get() + bytes <= limits.bytesMax();
+  }
+
+  @Override
+  public boolean isExceeded() {
+    return used.get() > limits.bytesMax();
+  }
+
+  @Override
+  public boolean isFarExceeded() {
+    return used.get() > limits.bytesMax() + limits.bytesMax() / 2;
+  }
+
+  /** Three quarters are in use. */
+  @Override
+  public boolean isTight() {
+    return used.get() > limits.bytesMax() - limits.bytesMax() / 4;
+  }
+
+  public long usedBytes() {
+    return used.get();
+  }
+}

@@ -1,0 +1,50 @@
+package io.oncefs.chunk.maintenance;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest.DescribeChunk;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Which chunk ids the masters can have given by now. They count them up, so an id far beyond all
+ * that this server has heard of is made up; unless it has heard of none for long, and so it asks.
+ * What is made up would be stored and never forgotten: a fence, a replica. From any thread.
+ */
+public final class ChunkIdBound {
+  /** Ids that are given before this server hears of any of them. */
+  public static final long AHEAD_MAX = 1 << 16;
+
+  private final LeaderClient leader;
+  private final AtomicLong highest = new AtomicLong();
+  private final AtomicBoolean asking = new AtomicBoolean();
+
+  public ChunkIdBound(LeaderClient leader) {
+    this.leader = leader;
+  }
+
+  /** A master has given this id, or will give no other before it. */
+  public void heardOf(long id) {
+    highest.accumulateAndGet(id, Math::max);
+  }
+
+  /**
+   * Whether there may be such a chunk. The masters are asked, about one at a time, half way to
+   * where there may not: their floor stays where the oldest open chunk is, and nobody is to be
+   * refused for that.
+   */
+  public boolean mayBeGiven(ChunkId chunk) {
+    long ahead = chunk.value() - highest.get();
+    if (ahead > AHEAD_MAX / 2 && asking.compareAndSet(false, true)) {
+      leader.ask(new DescribeChunk(chunk), this::told);
+    }
+    return ahead <= AHEAD_MAX;
+  }
+
+  private void told(MasterReply reply) {
+    if (reply instanceof MasterReply.Chunk known) {
+      heardOf(known.chunk().description().chunk().value());
+    }
+    asking.set(false);
+  }
+}

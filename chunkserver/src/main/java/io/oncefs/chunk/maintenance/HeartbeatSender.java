@@ -1,0 +1,151 @@
+package io.oncefs.chunk.maintenance;
+
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.MasterCalls;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
+import io.oncefs.protocol.MasterRequest.Heartbeat;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.Host;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells every master, leader or not, that this server lives, so that a new leader is warm; hears
+ * what the leader wants done.
+ *
+ * <p>One whose disk hangs keeps silent: what it has is made anew elsewhere if that lasts, as if it
+ * had died. It does not end itself. Many disks may hang at once, and for a while only: once a write
+ * is done, its server is back, with all it has.
+ */
+public final class HeartbeatSender {
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+  /** A write that takes longer says that the disk hangs. Appends have gone on elsewhere by then. */
+  private static final long HANGING_NANOS = 30_000_000_000L;
+
+  private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
+
+  private final EventLoop loop;
+  private final Host host;
+  private final Clock clock;
+  private final MasterCalls calls;
+  private final ChunkStore store;
+  private final LongSupplier storingNanos;
+  private final Lease lease;
+  private final MembershipListener membership;
+  private final Registration registration;
+  private final SealApplier sealing;
+  private final long periodNanos;
+  private boolean hanging;
+
+  /**
+   * @param storingNanos for how long the disk has not answered a write
+   */
+  public HeartbeatSender(
+      EventLoop loop,
+      Host host,
+      MasterCalls calls,
+      ChunkStore store,
+      LongSupplier storingNanos,
+      Lease lease,
+      MembershipListener membership,
+      Registration registration,
+      SealApplier sealing,
+      long periodNanos) {
+    this.loop = loop;
+    this.host = host;
+    this.clock = host.clock();
+    this.calls = calls;
+    this.store = store;
+    this.storingNanos = storingNanos;
+    this.lease = lease;
+    this.membership = membership;
+    this.registration = registration;
+    this.sealing = sealing;
+    this.periodNanos = periodNanos;
+  }
+
+  /** Begins; each master has a beat of its own, so that a slow one delays no other. */
+  public void start(List<String> masters) {
+    masters.forEach(each -> loop.execute(() -> beat(each)));
+  }
+
+  private void beat(String master) {
+    long sent = clock.nanos();
+    if (isDiskHanging()) {
+      beatLater(master, sent);
+      return;
+    }
+    Heartbeat heartbeat;
+    try {
+      ChunkStore.Usage usage = store.usage();
+      heartbeat =
+          new Heartbeat(
+              store.cluster(),
+              store.store(),
+              store.generation(),
+              usage.capacityBytes(),
+              usage.freeBytes(),
+              usage.chunks(),
+              sealing.done());
+    } catch (StoreFailed failed) {
+      host.faults().fatal("the store does not say how full it is", failed);
+      return;
+    }
+    calls.call(
+        master,
+        heartbeat,
+        TIMEOUT_NANOS,
+        CallListener.of(
+            reply -> loop.execute(() -> heard(master, sent, reply)),
+            (failure, detail) -> loop.execute(() -> beatLater(master, sent))));
+  }
+
+  private boolean isDiskHanging() {
+    long waited = storingNanos.getAsLong();
+    if (hanging != waited > HANGING_NANOS) {
+      hanging = !hanging;
+      if (hanging) {
+        LOG.error(
+            "the disk has not answered a write for {} s: the masters hear nothing until it does",
+            TimeUnit.NANOSECONDS.toSeconds(waited));
+      } else {
+        LOG.warn("the disk answers again, and so does this server");
+      }
+    }
+    return hanging;
+  }
+
+  private void beatLater(String master, long sentNanos) {
+    long wait = Math.max(periodNanos / 10, sentNanos + periodNanos - clock.nanos());
+    loop.after(wait, () -> beat(master));
+  }
+
+  private void heard(String master, long sentNanos, MasterReply reply) {
+    beatLater(master, sentNanos);
+    if (reply instanceof MasterReply.Failed failed) {
+      if (failed.code() == MasterReply.Failed.Code.WRONG_CLUSTER) {
+        membership.rejected(failed.message());
+      } else if (failed.code() == MasterReply.Failed.Code.STALE_GENERATION) {
+        membership.outdated(failed.message());
+      }
+    } else if (reply instanceof HeartbeatAnswer answer) {
+      lease.renewed(sentNanos, answer.leaseMillis());
+      registration.attend(answer);
+      membership.floor(answer.floor().value());
+      if (answer.leader()) {
+        sealing.attend(answer.seals());
+        if (answer.ordersWait()) {
+          membership.ordersWait();
+        }
+      }
+    }
+  }
+}

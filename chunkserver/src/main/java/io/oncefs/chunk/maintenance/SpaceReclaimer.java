@@ -1,0 +1,58 @@
+package io.oncefs.chunk.maintenance;
+
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.Host;
+
+/**
+ * Brings the space of dropped chunks back, a while after the first of them went: then it is done
+ * for many at once. On a loop of its own, since it may take long.
+ */
+public final class SpaceReclaimer {
+  private static final long DELAY_NANOS = 10_000_000_000L;
+
+  /** Until what was left is tried again. */
+  private static final long AGAIN_NANOS = 60_000_000_000L;
+
+  private final Host host;
+  private final EventLoop loop;
+  private final ChunkStore store;
+  private boolean due;
+
+  public SpaceReclaimer(Host host, ChunkStore store) {
+    this.host = host;
+    this.loop = host.newLoop("reclaim");
+    this.store = store;
+  }
+
+  /** Something was dropped or cut; from any thread. */
+  public void dropped() {
+    loop.execute(() -> reclaimAfter(DELAY_NANOS));
+  }
+
+  private void reclaimAfter(long nanos) {
+    if (!due) {
+      due = true;
+      loop.after(nanos, this::reclaim);
+    }
+  }
+
+  private void reclaim() {
+    due = false;
+    try {
+      if (store.reclaim()) {
+        reclaimAfter(AGAIN_NANOS);
+      }
+    } catch (StoreFailed failed) {
+      host.faults().fatal("the space of dropped chunks could not be brought back", failed);
+    }
+  }
+
+  /** Begins no more; a run under way goes on until the store is closed. */
+  public void close() {
+    // From the loop itself: closed from outside, a run would be interrupted, and an interrupt
+    // closes the file of the journal under whoever writes to it.
+    loop.execute(loop::close);
+  }
+}

@@ -1,0 +1,180 @@
+package io.oncefs.chunk.maintenance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Id128;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.NotLeader;
+import io.oncefs.protocol.MasterReply.Noted;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.SealChunk;
+import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.protocol.MasterRequest.Touch;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.runtime.sim.FailOnFault;
+import io.oncefs.runtime.sim.SimHost;
+import io.oncefs.runtime.sim.SimScheduler;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class LeaderLinkTest {
+  private static final MasterRequest ANY = new MasterRequest.ConfirmLeader(new ChunkId(1));
+  private static final NotLeader KNOWS_NONE = new NotLeader(null);
+
+  private final SimScheduler scheduler = new SimScheduler(1);
+  private final SimHost host = new SimHost(scheduler, new FailOnFault());
+  private final Queue<Call> calls = new ArrayDeque<>();
+  private final List<MasterReply> heard = new ArrayList<>();
+  private final LeaderClient leader =
+      new LeaderClient(
+          host.newLoop("control"),
+          (master, request, timeoutNanos, listener) ->
+              calls.add(new Call(master, request, listener)),
+          List.of("first", "second", "third"));
+
+  /** Waits at a master for the test to answer it. */
+  private record Call(String master, MasterRequest request, CallListener<MasterReply> listener) {}
+
+  private void ask(MasterRequest request) {
+    leader.ask(request, heard::add);
+    settle();
+  }
+
+  private void settle() {
+    while (scheduler.step()) {}
+  }
+
+  /** Answers the oldest call, which must be at this master. */
+  private void answer(String master, MasterReply reply) {
+    Call call = calls.remove();
+    assertEquals(master, call.master());
+    call.listener().onReply(reply);
+    settle();
+  }
+
+  private void lose(String master, CallFailure failure) {
+    Call call = calls.remove();
+    assertEquals(master, call.master());
+    call.listener().onFailure(failure, "");
+    settle();
+  }
+
+  @Test
+  void whoKnowsTheLeaderIsBelievedByAllThatIsAskedFromThenOn() {
+    ask(ANY);
+    answer("first", new NotLeader("third"));
+    answer("third", new Noted());
+    ask(ANY);
+    answer("third", new Noted());
+    assertEquals(List.of(new Noted(), new Noted()), heard);
+  }
+
+  @Test
+  void whereNoLeaderIsKnownTheNextMasterIsAsked() {
+    ask(ANY);
+    answer("first", KNOWS_NONE);
+    answer("second", new NotLeader("second"));
+    answer("third", KNOWS_NONE);
+    answer("first", new Noted());
+    assertEquals(List.of(new Noted()), heard);
+  }
+
+  @Test
+  void aLeaderThatDoesNotAnswerIsNotWaitedFor() {
+    ask(ANY);
+    lose("first", CallFailure.UNREACHABLE);
+    lose("second", CallFailure.TIMEOUT);
+    answer("third", new Noted());
+    assertEquals(List.of(new Noted()), heard);
+  }
+
+  @Test
+  void manyThatLoseTheLeaderTogetherDoNotPassOverTheNextOne() {
+    ask(ANY);
+    ask(ANY);
+    lose("first", CallFailure.BROKEN);
+    lose("first", CallFailure.BROKEN);
+    answer("second", new Noted());
+    answer("second", new Noted());
+  }
+
+  @Test
+  void whatMayHaveHappenedIsAskedAgainUnderTheSameRequestId() {
+    MasterRequest touch = new Touch(new RequestId(new Id128(1, 2), 3), "/a");
+    ask(touch);
+    answer("first", new Failed(Failed.Code.OUTCOME_UNKNOWN, ""));
+    assertEquals(touch, calls.element().request());
+    answer("first", new Failed(Failed.Code.UNAVAILABLE, ""));
+    assertEquals(touch, calls.element().request());
+    assertEquals(List.of(), heard);
+  }
+
+  @Test
+  void whatWouldNotChangeIsTheAnswer() {
+    Failed gone = new Failed(Failed.Code.NOT_FOUND, "");
+    ask(ANY);
+    answer("first", gone);
+    assertEquals(List.of(gone), heard);
+    assertTrue(calls.isEmpty());
+  }
+
+  @Test
+  void anElectionIsWaitedForInPeaceAndItsEndIsSeenSoon() {
+    long electedNanos = TimeUnit.SECONDS.toNanos(3);
+    int asked = 0;
+    ask(ANY);
+    while (scheduler.nowNanos() < electedNanos) {
+      answer(calls.element().master(), KNOWS_NONE);
+      asked++;
+    }
+    assertTrue(asked < 30, "asked " + asked + " times");
+    long lateMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nowNanos() - electedNanos);
+    assertTrue(lateMillis <= 150, lateMillis + " ms late");
+  }
+
+  /** A server that many chunks ask for at once would be taken for dead. */
+  @Test
+  void thereIsAlwaysRoomForAHeartbeat() {
+    int many = 2 * Limits.MASTER_CALLS_MAX;
+    LongStream.rangeClosed(1, many).forEach(chunk -> ask(seal(chunk, SealReason.REPLICA_BROKEN)));
+    for (int answered = 0; answered < many; answered++) {
+      assertTrue(calls.size() <= Limits.MASTER_CALLS_MAX / 2);
+      answer("first", new Noted());
+    }
+    assertEquals(many, heard.size());
+  }
+
+  @Test
+  void afterARestartEightAreAskedAtOnceAndTheOthersInTheirOrder() {
+    LongStream.rangeClosed(1, 20).forEach(chunk -> ask(seal(chunk, SealReason.PRIMARY_RESTARTED)));
+    for (int chunk = 1; chunk <= 20; chunk++) {
+      assertEquals(Math.min(8, 21 - chunk), calls.size());
+      assertEquals(seal(chunk, SealReason.PRIMARY_RESTARTED), calls.element().request());
+      answer("first", new Noted());
+    }
+    assertEquals(20, heard.size());
+  }
+
+  @Test
+  void whatAppendersWaitForDoesNotWaitBehindARestart() {
+    LongStream.rangeClosed(1, 20).forEach(chunk -> ask(seal(chunk, SealReason.PRIMARY_RESTARTED)));
+    MasterRequest urgent = seal(21, SealReason.REPLICA_BROKEN);
+    ask(urgent);
+    assertTrue(calls.stream().anyMatch(each -> each.request().equals(urgent)));
+  }
+
+  private static SealChunk seal(long chunk, SealReason reason) {
+    return new SealChunk(new ChunkId(chunk), reason, null, false);
+  }
+}

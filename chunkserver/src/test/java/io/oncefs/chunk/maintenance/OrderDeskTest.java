@@ -1,0 +1,149 @@
+package io.oncefs.chunk.maintenance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.chunk.core.CoreBench;
+import io.oncefs.chunk.engine.DeafOutside;
+import io.oncefs.chunk.engine.DiskCommitter;
+import io.oncefs.chunk.engine.Engine;
+import io.oncefs.chunk.engine.EngineMeter;
+import io.oncefs.chunk.engine.EngineSettings;
+import io.oncefs.chunk.store.ChunkScript;
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.StoreException;
+import io.oncefs.chunk.store.WriteUnit;
+import io.oncefs.chunk.store.memory.MemoryDisk;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.CopyOrder;
+import io.oncefs.protocol.MasterReply.DropOrder;
+import io.oncefs.protocol.MasterReply.Orders;
+import io.oncefs.protocol.MasterRequest.FetchOrders;
+import io.oncefs.protocol.MasterRequest.SettleOrders;
+import io.oncefs.protocol.MasterRequest.SettledOrder;
+import io.oncefs.protocol.MasterRequest.SettledOrder.Kind;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.sim.FailOnFault;
+import io.oncefs.runtime.sim.SimHost;
+import io.oncefs.runtime.sim.SimScheduler;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class OrderDeskTest {
+  private static final ChunkId FIRST = new ChunkId(1);
+  private static final ChunkId SECOND_PAGE = new ChunkId(5_001);
+  private static final ChunkId THIRD_PAGE = new ChunkId(9_001);
+
+  private final SimScheduler scheduler = new SimScheduler(1);
+  private final SimHost host = new SimHost(scheduler, new FailOnFault());
+  private final ChunkStore store =
+      new MemoryDisk(new ClusterId(new Id128(1, 1)), new StoreId(new Id128(1, 2))).open();
+  private final EventLoop loop = host.newLoop("control");
+  private final Engine engine =
+      new Engine(
+          host,
+          store,
+          shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
+          new CoreBench.Here(),
+          new DeafOutside(),
+          EngineMeter.NONE,
+          EngineSettings.DEFAULT);
+  private final ReplicaCopier copier =
+      new ReplicaCopier(loop, host, null, store, engine, CopySettings.DEFAULT);
+
+  /** What the master has noted. */
+  private final List<SettledOrder> settled = new ArrayList<>();
+
+  /** Asks a master that has these orders from a chunk on. */
+  private ReplicaCommandExecutor desk(
+      Function<ChunkId, Orders> orders, ReplicaCommandExecutor.Dropping dropping) {
+    LeaderClient leader =
+        new LeaderClient(
+            loop,
+            (master, request, timeoutNanos, listener) -> {
+              if (request instanceof SettleOrders done) {
+                settled.addAll(done.settled());
+                listener.onReply(new MasterReply.Noted());
+              } else {
+                listener.onReply(orders.apply(((FetchOrders) request).from()));
+              }
+            },
+            List.of("master"));
+    return new ReplicaCommandExecutor(loop, leader, store, dropping, copier, () -> {});
+  }
+
+  private void settle() {
+    while (scheduler.step()) {}
+  }
+
+  /** A unit of the disk with a thousand of them would keep appends waiting for seconds. */
+  @Test
+  void onlySomeAreDroppedAtOnce() {
+    List<DropOrder> orders =
+        LongStream.rangeClosed(1, 1_000).mapToObj(i -> new DropOrder(i, new ChunkId(i))).toList();
+    Queue<Consumer<ChunkReply>> dropping = new ArrayDeque<>();
+    ReplicaCommandExecutor desk =
+        desk(from -> new Orders(orders, List.of(), null), (chunk, answer) -> dropping.add(answer));
+    loop.execute(desk::attend);
+    for (int i = 0; i < orders.size(); i++) {
+      settle();
+      assertTrue(dropping.size() <= 16, () -> dropping.size() + " at once");
+      dropping.remove().accept(new ChunkReply.Done());
+    }
+    settle();
+    assertEquals(orders.size(), settled.size());
+  }
+
+  /** It is here already, and only has to be read: so one that is begun twice is told twice. */
+  @Test
+  void aCopyThatIsDoneIsNotBegunAgainWhileTheMasterHasYetToHearOfIt() throws StoreException {
+    ChunkScript script = new ChunkScript(3);
+    store.commit(
+        new WriteUnit().add(script.create()).add(script.append(1_000)).add(script.sealAt(2)));
+    ChunkInfo chunk = new ChunkInfo(script.state().description(), script.position());
+    List<CopyOrder> orders = List.of(new CopyOrder(1, chunk));
+    ReplicaCommandExecutor desk =
+        desk(
+            from -> new Orders(List.of(), settled.isEmpty() ? orders : List.of(), null),
+            (id, answer) -> {});
+    loop.execute(desk::attend);
+    settle();
+    assertEquals(
+        List.of(new SettledOrder(1, script.chunk(), Kind.COPIED, script.position())), settled);
+  }
+
+  @Test
+  void pagesWithoutOrdersAreTurnedToTheEndAndNoFurther() {
+    List<ChunkId> asked = new ArrayList<>();
+    ReplicaCommandExecutor desk =
+        desk(
+            from -> {
+              asked.add(from);
+              return new Orders(List.of(), List.of(), after(from));
+            },
+            (chunk, answer) -> {});
+    loop.execute(desk::attend);
+    settle();
+    assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), asked);
+    asked.clear();
+    loop.execute(desk::attend);
+    settle();
+    assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), asked, "from the first again");
+  }
+
+  private static ChunkId after(ChunkId from) {
+    return from.equals(FIRST) ? SECOND_PAGE : from.equals(SECOND_PAGE) ? THIRD_PAGE : null;
+  }
+}

@@ -1,0 +1,58 @@
+package io.oncefs.chunk.maintenance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.chunk.HandLoop;
+import io.oncefs.chunk.OneLoopHost;
+import io.oncefs.chunk.store.ChunkStore;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+class ReclaimingTest {
+  /** Real loops interrupt what runs when they are closed. */
+  @Test
+  void closingLetsARunComeToItsEnd() {
+    HandLoop loop = new HandLoop();
+    AtomicInteger runs = new AtomicInteger();
+    SpaceReclaimer[] reclaiming = new SpaceReclaimer[1];
+    BooleanSupplier run =
+        () -> {
+          runs.incrementAndGet();
+          reclaiming[0].close();
+          assertFalse(loop.isClosed(), "a run is under way");
+          return false;
+        };
+    reclaiming[0] = new SpaceReclaimer(new OneLoopHost(loop), storeThatReclaims(run));
+    reclaiming[0].dropped();
+    loop.runAll();
+    assertEquals(1, runs.get());
+    assertTrue(loop.isClosed());
+  }
+
+  @Test
+  void whatIsLeftIsTriedAgain() {
+    HandLoop loop = new HandLoop();
+    AtomicInteger runs = new AtomicInteger();
+    SpaceReclaimer reclaiming =
+        new SpaceReclaimer(
+            new OneLoopHost(loop), storeThatReclaims(() -> runs.incrementAndGet() < 3));
+    reclaiming.dropped();
+    loop.runAll();
+    assertEquals(3, runs.get());
+  }
+
+  private static ChunkStore storeThatReclaims(BooleanSupplier run) {
+    return (ChunkStore)
+        Proxy.newProxyInstance(
+            ReclaimingTest.class.getClassLoader(),
+            new Class<?>[] {ChunkStore.class},
+            (self, method, arguments) -> {
+              assertEquals("reclaim", method.getName());
+              return run.getAsBoolean();
+            });
+  }
+}

@@ -1,0 +1,93 @@
+package io.oncefs.client;
+
+import io.oncefs.client.flow.ByteBudget;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.write.AppendSession;
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.runtime.FaultHandler;
+import io.oncefs.runtime.real.DaemonPool;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens appenders, and has what they share: memory, and threads for what hangs on their futures.
+ */
+final class AppenderFactory implements AutoCloseable {
+  /** So many appenders may have callbacks that block before those of others wait. */
+  private static final int CALLBACK_THREADS_MAX = 16;
+
+  /**
+   * For what callbacks have asked for and may wait for. Enough for each of those 16 to do so four
+   * deep: what hangs on such a future asks for another one and waits for that.
+   */
+  private static final int BESIDE_THREADS_MAX = 4 * CALLBACK_THREADS_MAX;
+
+  /** Of each appender; more would only fill the memory of who does not hear of them. */
+  private static final int UNTOLD_FUTURES_MAX = 1 << 16;
+
+  private final ClusterSession session;
+  private final NamespaceClient namespace;
+  private final AppenderSettings usual;
+  private final FaultHandler faults;
+  private final ExecutorService callbacks = DaemonPool.of("oncefs-callbacks", CALLBACK_THREADS_MAX);
+  private final ExecutorService besideCallbacks =
+      DaemonPool.of("oncefs-beside-callbacks", BESIDE_THREADS_MAX);
+
+  /** Of all appenders together: in a small heap a few of them would take it all. */
+  private final ByteBudget unacked = new ByteBudget(Runtime.getRuntime().maxMemory() / 4);
+
+  /**
+   * @param usual what appenders begin with
+   */
+  AppenderFactory(
+      ClusterSession session,
+      NamespaceClient namespace,
+      AppenderSettings usual,
+      FaultHandler faults) {
+    this.session = session;
+    this.namespace = namespace;
+    this.usual = usual;
+    this.faults = faults;
+  }
+
+  AppenderBuilder at(String path) {
+    return new AppenderBuilder(this, path, usual);
+  }
+
+  /**
+   * Opens a file, creating it and its directories if they are missing.
+   *
+   * @param writer null for one without a name
+   */
+  Appender open(String path, @Nullable String writer, AppenderSettings settings)
+      throws OnceFsException {
+    return PathOperation.go(
+        () -> namespace.existingOrNew(path), there -> open(there, writer, settings));
+  }
+
+  private Appender open(FileStatus status, @Nullable String writer, AppenderSettings settings)
+      throws OnceFsException {
+    FileId file = status.file();
+    CompletableFuture<AppendSession> opened =
+        writer == null
+            ? session.appender(file, settings.terms())
+            : session.appender(file, writer, settings.terms());
+    return new Appender(
+        session,
+        file,
+        status.options().chunkBytes(),
+        ExceptionMapper.await(opened, session::close),
+        new CallbackDispatcher(callbacks, besideCallbacks, faults, UNTOLD_FUTURES_MAX),
+        unacked,
+        settings);
+  }
+
+  /** What hangs on futures that have an outcome by now still runs. */
+  @Override
+  public void close() {
+    callbacks.shutdown();
+    besideCallbacks.shutdown();
+  }
+}

@@ -1,0 +1,90 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest.ListDirectory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Lists directories. The ends of files that are being appended to are asked all at once. */
+final class DirectoryLister {
+  /** Enough for a chunk whose primary is silent to be sealed, if most of its replicas are there. */
+  private static final long LENGTH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final ClusterSession session;
+
+  DirectoryLister(ClusterSession session) {
+    this.session = session;
+  }
+
+  void forEach(String path, Consumer<FileInfo> visitor) throws OnceFsException {
+    String startAfter = "";
+    boolean complete = false;
+    while (!complete) {
+      MasterReply.Page page = ask(path, startAfter, Limits.PAGE_MAX);
+      List<FileInfo> entries = infos(page);
+      entries.forEach(visitor);
+      complete = page.complete() || entries.isEmpty();
+      if (!complete) {
+        startAfter = entries.get(entries.size() - 1).name();
+      }
+    }
+  }
+
+  List<FileInfo> page(String path, String startAfter, int max) throws OnceFsException {
+    return infos(ask(path, startAfter, Math.min(max, Limits.PAGE_MAX)));
+  }
+
+  private MasterReply.Page ask(String path, String startAfter, int max) throws OnceFsException {
+    ListDirectory question =
+        new ListDirectory(TextChecks.path(path), TextChecks.path(startAfter), max);
+    return ExceptionMapper.await(session.ask(question, MasterReply.Page.class));
+  }
+
+  private List<FileInfo> infos(MasterReply.Page page) throws OnceFsException {
+    List<@Nullable CompletableFuture<Long>> lengths = new ArrayList<>();
+    for (FileStatus each : page.entries()) {
+      boolean growing = !each.directory() && each.openTail();
+      lengths.add(growing ? session.lengthWithin(each.file(), LENGTH_NANOS) : null);
+    }
+    List<FileInfo> infos = new ArrayList<>();
+    for (int i = 0; i < lengths.size(); i++) {
+      infos.add(info(page.entries().get(i), lengths.get(i)));
+    }
+    return infos;
+  }
+
+  /** A tail that cannot be asked must not keep the others from being listed. */
+  private static FileInfo info(FileStatus status, @Nullable CompletableFuture<Long> length)
+      throws OnceFsException {
+    if (length == null) {
+      return info(status, status.sealedLength(), true);
+    }
+    try {
+      return info(status, ExceptionMapper.await(length), true);
+    } catch (Unavailable | NotFound unknown) {
+      return info(status, status.sealedLength(), false);
+    }
+  }
+
+  static FileInfo info(FileStatus status, long length, boolean exact) {
+    return new FileInfo(
+        status.path(),
+        status.directory(),
+        status.directory() ? 0 : length,
+        exact,
+        status.openTail(),
+        status.chunks(),
+        status.createdMillis(),
+        status.modifiedMillis(),
+        status.options().replication(),
+        status.options().minimumReplicas(),
+        status.options().chunkBytes());
+  }
+}

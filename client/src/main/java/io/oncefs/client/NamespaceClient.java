@@ -1,0 +1,147 @@
+package io.oncefs.client;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.RequestId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Has the masters look up paths, and change what is at them. */
+final class NamespaceClient {
+  /** What a look at a path fails with that leads nowhere: a file may lie across it. */
+  private static final Set<Failure.Kind> NOTHING_THERE =
+      Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY);
+
+  private final ClusterSession session;
+  private final SpinWait waits;
+
+  NamespaceClient(ClusterSession session, SpinWait waits) {
+    this.session = session;
+    this.waits = waits;
+  }
+
+  FileStatus status(String path) throws OnceFsException {
+    MasterRequest.Stat question = new MasterRequest.Stat(TextChecks.path(path));
+    return waits.await(session.ask(question, MasterReply.Status.class)).status();
+  }
+
+  /** The same; a directory is refused. */
+  FileStatus file(String path) throws OnceFsException {
+    FileStatus status = status(path);
+    if (status.directory()) {
+      throw new IsADirectory(path + " is a directory; list it with `oncefs ls " + path + "`");
+    }
+    return status;
+  }
+
+  /** Looks before it creates: a look costs the masters no log entry. */
+  FileStatus existingOrNew(String path) throws OnceFsException {
+    try {
+      return file(path);
+    } catch (NotFound nothing) {
+      return createIfAbsent(path);
+    }
+  }
+
+  /** To do this twice is the same as once, so whoever wants to append may try again. */
+  private FileStatus createIfAbsent(String path) throws OnceFsException {
+    try {
+      return create(path, FileSettings.DEFAULT, false);
+    } catch (DeadlineExceeded inDoubt) {
+      throw new Unavailable("nothing was appended: " + inDoubt.getMessage());
+    }
+  }
+
+  /** The id of the file at the path, if there is one; a directory is none. Does not wait. */
+  CompletableFuture<Optional<FileId>> find(String path) {
+    return session
+        .askAside(new MasterRequest.Stat(path), MasterReply.Status.class)
+        .thenApply(
+            answer ->
+                answer.status().directory()
+                    ? Optional.<FileId>empty()
+                    : Optional.of(answer.status().file()))
+        .exceptionallyCompose(
+            thrown ->
+                NOTHING_THERE.contains(OperationFailed.failureOf(thrown).kind())
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(thrown));
+  }
+
+  /** With the exact length. */
+  FileInfo stat(String path) throws OnceFsException {
+    return PathOperation.go(
+        () -> status(path),
+        there -> {
+          boolean growing = !there.directory() && there.openTail();
+          long length = growing ? length(there) : there.sealedLength();
+          return DirectoryLister.info(there, length, true);
+        });
+  }
+
+  long length(String path) throws OnceFsException {
+    return PathOperation.go(() -> file(path), this::length);
+  }
+
+  private long length(FileStatus there) throws OnceFsException {
+    return ExceptionMapper.await(session.length(there.file()));
+  }
+
+  /**
+   * Creates a file, and the directories above it.
+   *
+   * @param exclusive whether there may be none yet
+   */
+  FileStatus create(String path, FileSettings settings, boolean exclusive) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    FileOptions options =
+        new FileOptions(settings.replication(), settings.minimumReplicas(), settings.chunkBytes());
+    return change(
+        request -> new MasterRequest.CreateFile(request, checked, options, true, exclusive));
+  }
+
+  FileStatus makeDirectories(String path) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    return change(request -> new MasterRequest.MakeDirectory(request, checked, true));
+  }
+
+  FileStatus move(String from, String to, boolean replace) throws OnceFsException {
+    String source = TextChecks.path(from);
+    String target = TextChecks.path(to);
+    return change(request -> new MasterRequest.Rename(request, source, target, replace));
+  }
+
+  /** Says how many files and directories went. */
+  long delete(String path, boolean recursive) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    return ExceptionMapper.await(
+            session.change(
+                request -> new MasterRequest.Delete(request, checked, recursive),
+                MasterReply.Deleted.class))
+        .entries();
+  }
+
+  FileStatus undelete(String path, String to) throws OnceFsException {
+    String source = TextChecks.path(path);
+    String target = TextChecks.path(to);
+    return change(request -> new MasterRequest.Undelete(request, source, target));
+  }
+
+  FileStatus touch(String path) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    return change(request -> new MasterRequest.Touch(request, checked));
+  }
+
+  private FileStatus change(Function<RequestId, Change> request) throws OnceFsException {
+    return ExceptionMapper.await(session.change(request, MasterReply.Status.class)).status();
+  }
+}

@@ -1,0 +1,55 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.common.SessionEvents;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hands on what the sessions say. A listener that throws costs nobody an outcome. */
+final class SessionEventAdapter implements SessionEvents {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionEventAdapter.class);
+
+  private final ClientEvents listener;
+  private final AtomicBoolean complained = new AtomicBoolean();
+
+  SessionEventAdapter(ClientEvents listener) {
+    this.listener = listener;
+  }
+
+  @Override
+  public void appended(long nanos, int bytes, boolean duplicate) {
+    tell(() -> listener.appended(nanos, bytes, duplicate));
+  }
+
+  @Override
+  public void appendFailed() {
+    tell(listener::appendFailed);
+  }
+
+  @Override
+  public void requestRepeated() {
+    tell(listener::requestRepeated);
+  }
+
+  @Override
+  public void tailChanged() {
+    tell(listener::tailChanged);
+  }
+
+  @Override
+  public void stalled(String problem) {
+    LOG.warn("waiting for the cluster, and trying again: {}", problem);
+    tell(() -> listener.stalled(problem));
+  }
+
+  private void tell(Runnable event) {
+    try {
+      event.run();
+    } catch (RuntimeException | Error broken) {
+      if (complained.compareAndSet(false, true)) {
+        LOG.warn(
+            "the client's event listener threw an exception; later ones are not logged", broken);
+      }
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package io.oncefs.client.core;
+
+import io.oncefs.client.core.Failure.Kind;
+import io.oncefs.client.core.WriterEffect.EndAt;
+import io.oncefs.client.core.WriterEffect.Fail;
+import io.oncefs.client.core.WriterEffect.Search;
+import io.oncefs.common.WriterId;
+import io.oncefs.protocol.ChunkReply.Refused;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a session ends: says to each record without an outcome what is known of it. Each method
+ * returns why the session ended.
+ */
+final class SessionTerminator<T> {
+  private final WriterId writer;
+  private final SendWindow<T> window;
+  private final List<WriterEffect<T>> effects;
+
+  /** Whether an append has failed because the session ended. */
+  private boolean causeReported;
+
+  SessionTerminator(WriterId writer, SendWindow<T> window, List<WriterEffect<T>> effects) {
+    this.writer = writer;
+    this.window = window;
+    this.effects = effects;
+  }
+
+  /**
+   * There is none to be had. If that is because the file was deleted, what was sent may be on
+   * record in what lies in the trash, and comes back with it.
+   *
+   * @param last the one that was sent to last; null if nothing was
+   */
+  Failure noTail(Failure failure, @Nullable Tail last) {
+    if (failure.kind() != Kind.NOT_FOUND) {
+      return abandoned(failure);
+    }
+    if (last != null) {
+      effects.add(new EndAt<>(last));
+    }
+    return searchAll(Failures.deleted(failure));
+  }
+
+  /** Nobody waits any longer. */
+  Failure abandoned(Failure failure) {
+    return failAll(
+        failure, each -> each.wasSent() ? outcomeUnknown(each, failure.message()) : failure);
+  }
+
+  /** The first record's deadline has passed. */
+  Failure outOfTime(PendingRecord<T> first, long deliveryNanos, String lastProblem) {
+    String problem =
+        "no outcome within the delivery timeout of "
+            + Failures.duration(deliveryNanos)
+            + "; last problem: "
+            + lastProblem;
+    Failure failure =
+        first.wasSent()
+            ? outcomeUnknown(first, problem)
+            : Failure.of(Kind.UNAVAILABLE, "not written: " + problem);
+    return failAll(
+        failure,
+        each -> {
+          if (each == first) {
+            return failure;
+          }
+          return each.wasSent() ? outcomeUnknown(each, problem) : Failures.notSentAfter(failure);
+        });
+  }
+
+  /** The tail's primary refused the first record, and the answer holds. */
+  Failure refused(PendingRecord<T> first, Refused refused) {
+    return switch (refused.code()) {
+      case WRITER_FENCED -> searchAll(Failures.fenced(writer, refused.detail()));
+      case WRITER_EXPIRED -> searchAll(Failures.expired(writer));
+      case OUT_OF_SEQUENCE -> failFirst(first, Failures.outOfSequence(refused.detail()));
+      case SEQUENCE_REUSED -> failFirst(first, Failures.sequenceReused(first.sequence()));
+      default -> {
+        Failure failure = Failures.ofRefusal(refused);
+        yield first.wasSentAgain() ? failInDoubt(first, failure) : failFirst(first, failure);
+      }
+    };
+  }
+
+  /** An earlier copy may have been committed before: the idempotency records know. */
+  private Failure searchAll(Failure failure) {
+    for (PendingRecord<T> each : window.clear()) {
+      if (each.wasSent()) {
+        effects.add(new Search<>(each.ticket(), each.sequence(), failure));
+      } else {
+        fail(each.ticket(), failure);
+      }
+    }
+    return failure;
+  }
+
+  /** What follows a record that was not taken cannot have been taken either. */
+  private Failure failFirst(PendingRecord<T> first, Failure failure) {
+    return failAll(failure, each -> each == first ? failure : Failures.notSentAfter(failure));
+  }
+
+  /** An earlier copy may still be on its way, with what followed the record in it. */
+  private Failure failInDoubt(PendingRecord<T> first, Failure refusal) {
+    Failure failure = outcomeUnknown(first, refusal.message());
+    return failAll(
+        failure,
+        each -> {
+          if (each == first) {
+            return failure;
+          }
+          return each.wasSentAgain()
+              ? outcomeUnknown(each, refusal.message())
+              : Failures.notSentAfter(failure);
+        });
+  }
+
+  private Failure failAll(Failure failure, Function<PendingRecord<T>, Failure> failureOf) {
+    for (PendingRecord<T> each : window.clear()) {
+      fail(each.ticket(), failureOf.apply(each));
+    }
+    return failure;
+  }
+
+  /**
+   * Fails an append that was offered after the end. A session can end without failing an append,
+   * when none was pending or the search found them all. The next append then gets the cause itself.
+   */
+  void offeredAfter(T ticket, Failure cause) {
+    fail(ticket, causeReported ? Failures.notSentAfter(cause) : cause);
+  }
+
+  void onSearchFailed(Failure failure) {
+    // A failed precondition is the append's own outcome and says nothing about the session.
+    causeReported |= failure.kind() != Kind.PRECONDITION_FAILED;
+  }
+
+  private void fail(T ticket, Failure failure) {
+    causeReported = true;
+    effects.add(new Fail<>(ticket, failure));
+  }
+
+  private Failure outcomeUnknown(PendingRecord<T> record, String problem) {
+    return Failures.outcomeUnknown(writer, record.sequence(), problem);
+  }
+}

@@ -1,0 +1,33 @@
+package io.oncefs.client.session.common;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Keeps the values used last, up to a number; makes what is missing. For one thread. */
+public final class LruCache<K, V> {
+  private final Map<K, V> values;
+  private final Function<K, V> maker;
+
+  public LruCache(int max, Function<K, V> maker) {
+    this.maker = maker;
+    this.values =
+        new LinkedHashMap<>(16, 0.75f, true) {
+          private static final long serialVersionUID = 1L;
+
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
+            return size() > max;
+          }
+        };
+  }
+
+  public V get(K key) {
+    V value = values.get(key);
+    if (value == null) {
+      value = maker.apply(key);
+      values.put(key, value);
+    }
+    return value;
+  }
+}

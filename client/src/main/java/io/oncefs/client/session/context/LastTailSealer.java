@@ -1,0 +1,36 @@
+package io.oncefs.client.session.context;
+
+import io.oncefs.client.core.Tail;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Position;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest.SealChunk;
+import io.oncefs.protocol.MasterRequest.SealReason;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The last tail that a writer sent anything to, sealed: what is neither in it nor before it never
+ * comes in. Masters seal by the chunk's id, so it may be one of a file in the trash.
+ */
+public final class LastTailSealer {
+  private LastTailSealer() {}
+
+  public static CompletableFuture<ChunkInfo> of(
+      ClientContext context, Tail tail, long deadlineNanos) {
+    return of(context, tail.chunk(), deadlineNanos)
+        .thenApply(at -> new ChunkInfo(tail.info().description(), at));
+  }
+
+  /** Seals the chunk and returns its final position. */
+  public static CompletableFuture<Position> of(
+      ClientContext context, ChunkId chunk, long deadlineNanos) {
+    return context
+        .masters()
+        .ask(
+            new SealChunk(chunk, SealReason.REQUESTED, null, false),
+            MasterReply.SealDecided.class,
+            deadlineNanos)
+        .thenApply(MasterReply.SealDecided::at);
+  }
+}

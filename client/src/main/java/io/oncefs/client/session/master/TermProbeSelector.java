@@ -1,0 +1,89 @@
+package io.oncefs.client.session.master;
+
+import io.oncefs.runtime.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which masters a read asks as witnesses, if any ({@link TermProbeReads}). Only those of a client
+ * that reads again and again, one at a time, have some: reads that come together share one proof at
+ * the leader, and a few are not worth another connection. The same ones are asked as long as that
+ * works; when it does not, the next ones, after longer and longer rests. For any thread.
+ */
+final class TermProbeSelector {
+  /** So many reads in a row were alone before one has witnesses. */
+  static final int ALONE_MIN = 4;
+
+  /** Witnesses that were heard, and of no use so often in a row, have failed. */
+  static final int USELESS_MAX = 8;
+
+  private static final long REST_NANOS_MIN = 50_000_000L;
+  private static final long REST_NANOS_MAX = 10_000_000_000L;
+
+  private final List<String> masters;
+  private final Clock clock;
+
+  /** What follows is guarded by this. */
+  private int first;
+
+  private int underWay;
+  private int aloneInARow;
+  private int uselessInARow;
+  private long nextRestNanos;
+  private long restsUntilNanos;
+
+  /**
+   * @param masters host:port of each
+   * @param first which of them is tried first; clients should differ in it
+   */
+  TermProbeSelector(List<String> masters, int first, Clock clock) {
+    this.masters = List.copyOf(masters);
+    this.first = first;
+    this.clock = clock;
+    this.restsUntilNanos = clock.nanos();
+  }
+
+  /**
+   * A read begins; {@link #ended} must follow.
+   *
+   * @return as many as make a majority with the one that is asked, or nobody
+   */
+  synchronized List<String> began(String asked) {
+    aloneInARow = underWay++ > 0 ? 0 : Math.min(aloneInARow + 1, ALONE_MIN + 1);
+    if (aloneInARow <= ALONE_MIN || clock.nanos() - restsUntilNanos < 0) {
+      return List.of();
+    }
+    List<String> others = new ArrayList<>(masters);
+    others.remove(asked);
+    List<String> witnesses = new ArrayList<>();
+    for (int i = 0; i < masters.size() / 2; i++) {
+      witnesses.add(others.get(Math.floorMod(first + i, others.size())));
+    }
+    return witnesses;
+  }
+
+  synchronized void ended() {
+    underWay--;
+  }
+
+  /** Witnesses have borne a claim out, and promptly. */
+  synchronized void helped() {
+    uselessInARow = 0;
+    nextRestNanos = 0;
+  }
+
+  /** They were late, or there was no claim: that happens to the best of them, and of leaders. */
+  synchronized void wereUseless() {
+    if (++uselessInARow == USELESS_MAX) {
+      failed();
+    }
+  }
+
+  /** They were silent, or did not bear a claim out. */
+  synchronized void failed() {
+    uselessInARow = 0;
+    first++;
+    restsUntilNanos = clock.nanos() + nextRestNanos;
+    nextRestNanos = Math.min(REST_NANOS_MAX, Math.max(REST_NANOS_MIN, 2 * nextRestNanos));
+  }
+}

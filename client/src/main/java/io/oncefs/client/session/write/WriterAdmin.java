@@ -1,0 +1,42 @@
+package io.oncefs.client.session.write;
+
+import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.common.WriterEpoch;
+import io.oncefs.common.WriterId;
+import io.oncefs.protocol.ChunkReply.Done;
+import io.oncefs.protocol.ChunkReply.WriterPage;
+import io.oncefs.protocol.ChunkRequest.ListWriters;
+import io.oncefs.protocol.ChunkRequest.RemoveWriter;
+import io.oncefs.protocol.WriterRow;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** What an operator asks about the writers of a file, of its tail's primary. Lives on the loop. */
+public final class WriterAdmin {
+  private final ClientContext context;
+  private final FileTail tails;
+
+  public WriterAdmin(ClientContext context, FileTail tails) {
+    this.context = context;
+    this.tails = tails;
+  }
+
+  public CompletableFuture<WriterPage> list(@Nullable WriterId from, int max) {
+    return PrimaryCall.ask(
+        context,
+        tails,
+        chunk -> new ListWriters(chunk, from, max),
+        WriterPage.class,
+        context.deadline());
+  }
+
+  public CompletableFuture<Done> remove(WriterId writer) {
+    return PrimaryCall.ask(
+        context, tails, chunk -> new RemoveWriter(chunk, writer), Done.class, context.deadline());
+  }
+
+  /** Raises the epoch if it is still this one: whoever holds it is fenced. */
+  public CompletableFuture<WriterRow> fence(WriterId writer, WriterEpoch holder) {
+    return new WriterOpener(context, tails, writer).raise(holder);
+  }
+}

@@ -1,0 +1,67 @@
+package io.oncefs.client.session.write;
+
+import io.oncefs.client.core.Failures;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.common.WriterEpoch;
+import io.oncefs.common.WriterId;
+import io.oncefs.protocol.ChunkReply.WriterOpened;
+import io.oncefs.protocol.ChunkRequest.OpenWriter;
+import io.oncefs.protocol.WriterRow;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Takes a named writer over: raises its epoch, so that every earlier incarnation is fenced. All
+ * attempts of one opening carry the same nonce, so that one whose answer was lost is recognized.
+ */
+public final class WriterOpener {
+  private final ClientContext context;
+  private final FileTail tails;
+  private final WriterId writer;
+  private final long nonce;
+
+  public WriterOpener(ClientContext context, FileTail tails, WriterId writer) {
+    this.context = context;
+    this.tails = tails;
+    this.writer = writer;
+    // 0 stands for no nonce.
+    this.nonce = context.host().entropy().nextLong() | 1;
+  }
+
+  /** Takes it over from whoever holds it; the row as it is then. */
+  public CompletableFuture<WriterRow> takeOver() {
+    return takeOverFrom(new WriterEpoch(0), context.deadline());
+  }
+
+  private CompletableFuture<WriterRow> takeOverFrom(WriterEpoch holder, long deadlineNanos) {
+    return ask(holder, deadlineNanos)
+        .thenCompose(
+            opened ->
+                opened.granted()
+                    ? CompletableFuture.completedFuture(opened.row())
+                    : takeOverFrom(opened.row().epoch(), deadlineNanos));
+  }
+
+  /**
+   * Raises the epoch if it is still this one; else the caller itself is fenced. If that fails in
+   * doubt, whoever wants to go on as this writer must ask again, here: it may have been raised.
+   */
+  CompletableFuture<WriterRow> raise(WriterEpoch holder) {
+    return ask(holder, context.deadline())
+        .thenCompose(
+            opened ->
+                opened.granted()
+                    ? CompletableFuture.completedFuture(opened.row())
+                    : OperationFailed.future(
+                        Failures.fenced(writer, opened.row().epoch().value())));
+  }
+
+  private CompletableFuture<WriterOpened> ask(WriterEpoch holder, long deadlineNanos) {
+    return PrimaryCall.ask(
+        context,
+        tails,
+        chunk -> new OpenWriter(chunk, writer, nonce, holder),
+        WriterOpened.class,
+        deadlineNanos);
+  }
+}

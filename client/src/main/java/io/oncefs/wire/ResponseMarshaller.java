@@ -1,0 +1,38 @@
+package io.oncefs.wire;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import java.io.InputStream;
+
+/**
+ * Writes answers, but not the empty one, which nobody is given: gRPC drops a call of which a
+ * message cannot be written, with all it holds. To close the call would wait until the other side
+ * has taken everything before.
+ */
+final class ResponseMarshaller<A extends Message> implements MethodDescriptor.Marshaller<A> {
+  private final A empty;
+  private final MethodDescriptor.Marshaller<A> written;
+
+  ResponseMarshaller(A empty) {
+    this.empty = empty;
+    this.written = ProtoUtils.marshaller(empty);
+  }
+
+  @Override
+  public InputStream stream(A answer) {
+    if (answer.equals(empty)) {
+      throw Status.RESOURCE_EXHAUSTED
+          .withDescription(
+              "the caller takes no answers, or ends no message, and others need the memory")
+          .asRuntimeException();
+    }
+    return written.stream(answer);
+  }
+
+  @Override
+  public A parse(InputStream answer) {
+    return written.parse(answer);
+  }
+}

@@ -1,0 +1,54 @@
+package io.oncefs.wire.client;
+
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.wire.Network;
+import io.oncefs.wire.proto.ChunkCall;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The connections of one client for large reads, one for each chunkserver it reads much from. They
+ * are made beside the work: as long as a server has none, it is asked as for anything else.
+ */
+final class BulkConnectionPool {
+  /** Less is not worth a connection. */
+  private static final int READ_BYTES_MIN = 128 << 10;
+
+  private final Network network;
+  private final Map<String, BulkConnection> byAddress = new ConcurrentHashMap<>();
+  private boolean closed;
+
+  BulkConnectionPool(Network network) {
+    this.network = network;
+  }
+
+  /** Takes a call if it is a large read and there is a connection for it. */
+  boolean offer(String address, ChunkRequest request, PendingCall<ChunkCall, ChunkReply> call) {
+    if (!(request instanceof Read read) || read.max() < READ_BYTES_MIN || read.waitMillis() > 0) {
+      return false;
+    }
+    BulkConnection connection = byAddress.get(address);
+    if (connection != null && connection.offer(call)) {
+      return true;
+    }
+    if (connection == null || connection.isToBeReplaced()) {
+      open(address);
+    }
+    return false;
+  }
+
+  private synchronized void open(String address) {
+    if (!closed) {
+      byAddress.values().removeIf(BulkConnection::isToBeReplaced);
+      byAddress.computeIfAbsent(address, to -> BulkConnection.open(network, to));
+    }
+  }
+
+  /** Breaks all of them: unanswered calls fail. */
+  synchronized void close() {
+    closed = true;
+    byAddress.values().forEach(each -> each.end("this client is closed"));
+  }
+}

@@ -1,0 +1,72 @@
+package io.oncefs.wire.client;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.wire.GrpcMethods;
+import io.oncefs.wire.RawMarshaller;
+import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.codec.MasterReplyCodec;
+import io.oncefs.wire.proto.MasterAnswer;
+import io.oncefs.wire.proto.MasterCall;
+import java.util.List;
+
+/** How masters are asked. */
+final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, MasterReply> {
+  @Override
+  public MethodDescriptor<MasterCall, byte[]> method() {
+    return GrpcMethods.ASK_MASTER;
+  }
+
+  @Override
+  public int callsMax() {
+    return Limits.MASTER_CALLS_MAX;
+  }
+
+  @Override
+  public MasterCall together(MasterCall first, List<MasterCall> others) {
+    return first.toBuilder().addAllOthers(others).build();
+  }
+
+  @Override
+  public List<MasterAnswer> others(MasterAnswer answer) {
+    return answer.getOthersList();
+  }
+
+  @Override
+  public MasterAnswer parse(byte[] bytes) throws MalformedMessage {
+    return RawMarshaller.read(MasterAnswer.parser(), bytes);
+  }
+
+  @Override
+  public long idOf(MasterAnswer answer) {
+    return answer.getId();
+  }
+
+  @Override
+  public MasterReply reply(MasterAnswer answer) throws MalformedMessage {
+    return MasterReplyCodec.read(answer);
+  }
+
+  /** Nothing was sent: another master may be asked. */
+  @Override
+  public void overloaded(PendingCall<MasterCall, MasterReply> call, String address) {
+    call.fail(
+        CallFailure.UNREACHABLE,
+        address
+            + " does not keep up: "
+            + Limits.MASTER_CALLS_MAX
+            + " calls or "
+            + Limits.STREAM_QUEUED_BYTES_MAX
+            + " bytes wait for it");
+  }
+
+  @Override
+  public GrpcFailures.Ending ended(String address, Status status, boolean connected) {
+    return WrongPortDetector.is(status)
+        ? new GrpcFailures.Ending(CallFailure.STRANGER, WrongPortDetector.detail(address, status))
+        : GrpcFailures.of(address, status, connected);
+  }
+}

@@ -1,0 +1,85 @@
+package io.oncefs.wire.codec;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply.Page;
+import io.oncefs.wire.proto.ListingReply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/**
+ * Pages of a directory, from and to messages. They travel in columns: a message for each entry
+ * would be four objects more at either end.
+ */
+final class ListingCodec {
+  private ListingCodec() {}
+
+  static ListingReply write(Page page) {
+    ListingReply.Builder columns = ListingReply.newBuilder().setComplete(page.complete());
+    Map<FileOptions, Integer> places = new HashMap<>();
+    for (FileStatus entry : page.entries()) {
+      Integer place = places.get(entry.options());
+      if (place == null) {
+        place = places.size();
+        places.put(entry.options(), place);
+        columns.addDistinctOptions(FileCodec.write(entry.options()));
+      }
+      columns
+          .addPaths(entry.path())
+          .addFiles(entry.file().value())
+          .addDirectories(entry.directory())
+          .addSealedLengths(entry.sealedLength())
+          .addOpenTails(entry.openTail())
+          .addChunks(entry.chunks())
+          .addCreatedMillis(entry.createdMillis())
+          .addModifiedMillis(entry.modifiedMillis())
+          .addOptions(place);
+    }
+    return columns.build();
+  }
+
+  static Page read(ListingReply columns) {
+    int count = entriesOf(columns);
+    List<FileOptions> options =
+        FieldChecks.list(
+            0, count, "listing's options", columns.getDistinctOptionsList(), FileCodec::read);
+    List<FileStatus> entries = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      int place =
+          FieldChecks.within(0, options.size() - 1, "listing.options", columns.getOptions(i));
+      entries.add(
+          new FileStatus(
+              FieldChecks.path(columns.getPaths(i)),
+              new FileId(columns.getFiles(i)),
+              columns.getDirectories(i),
+              FieldChecks.notNegative("listing.sealed_lengths", columns.getSealedLengths(i)),
+              columns.getOpenTails(i),
+              FieldChecks.notNegative("listing.chunks", columns.getChunks(i)),
+              columns.getCreatedMillis(i),
+              columns.getModifiedMillis(i),
+              options.get(place)));
+    }
+    return new Page(entries, columns.getComplete());
+  }
+
+  private static int entriesOf(ListingReply columns) {
+    int count = FieldChecks.within(0, Limits.PAGE_MAX, "number of paths", columns.getPathsCount());
+    IntStream.of(
+            columns.getFilesCount(),
+            columns.getDirectoriesCount(),
+            columns.getSealedLengthsCount(),
+            columns.getOpenTailsCount(),
+            columns.getChunksCount(),
+            columns.getCreatedMillisCount(),
+            columns.getModifiedMillisCount(),
+            columns.getOptionsCount())
+        .forEach(
+            length -> FieldChecks.within(count, count, "length of a listing's column", length));
+    return count;
+  }
+}

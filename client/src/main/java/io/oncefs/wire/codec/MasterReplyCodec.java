@@ -1,0 +1,247 @@
+package io.oncefs.wire.codec;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Generation;
+import io.oncefs.common.Id128;
+import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Chunk;
+import io.oncefs.protocol.MasterReply.Chunks;
+import io.oncefs.protocol.MasterReply.Claimed;
+import io.oncefs.protocol.MasterReply.Deleted;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
+import io.oncefs.protocol.MasterReply.Identity;
+import io.oncefs.protocol.MasterReply.LeaderConfirmed;
+import io.oncefs.protocol.MasterReply.NotLeader;
+import io.oncefs.protocol.MasterReply.Noted;
+import io.oncefs.protocol.MasterReply.Page;
+import io.oncefs.protocol.MasterReply.Registered;
+import io.oncefs.protocol.MasterReply.SealDecided;
+import io.oncefs.protocol.MasterReply.SealOrder;
+import io.oncefs.protocol.MasterReply.Servers;
+import io.oncefs.protocol.MasterReply.Status;
+import io.oncefs.protocol.MasterReply.Trash;
+import io.oncefs.wire.proto.ChunksReply;
+import io.oncefs.wire.proto.DeletedReply;
+import io.oncefs.wire.proto.FailedReply;
+import io.oncefs.wire.proto.FailureCodeProto;
+import io.oncefs.wire.proto.HeartbeatReply;
+import io.oncefs.wire.proto.MasterAnswer;
+import io.oncefs.wire.proto.NotLeaderReply;
+import io.oncefs.wire.proto.NotedReply;
+import io.oncefs.wire.proto.RegisteredReply;
+import io.oncefs.wire.proto.SealDecidedReply;
+import io.oncefs.wire.proto.SealOrderProto;
+import io.oncefs.wire.proto.ServersReply;
+import io.oncefs.wire.proto.StatusReply;
+import io.oncefs.wire.proto.TailPlannedReply;
+
+/** Answers of masters, from and to messages. */
+public final class MasterReplyCodec {
+  private static final EnumMapping<Failed.Code, FailureCodeProto> FAILURE =
+      new EnumMapping<>("failure code", Failed.Code.class, FailureCodeProto.class, "FAILURE_CODE_");
+
+  private MasterReplyCodec() {}
+
+  static MasterAnswer write(long id, MasterReply reply) {
+    MasterAnswer.Builder answer = MasterAnswer.newBuilder().setId(id);
+    if (reply instanceof Claimed claimed) {
+      write(claimed.reply(), answer.setClaim(IdentityCodec.write(claimed.claim())));
+    } else {
+      write(reply, answer);
+    }
+    return answer.build();
+  }
+
+  private static void write(MasterReply reply, MasterAnswer.Builder answer) {
+    if (reply instanceof Status status) {
+      answer.setStatus(StatusReply.newBuilder().setStatus(FileCodec.write(status.status())));
+    } else if (reply instanceof Deleted deleted) {
+      answer.setDeleted(DeletedReply.newBuilder().setEntries(deleted.entries()));
+    } else if (reply instanceof Page page) {
+      answer.setListing(ListingCodec.write(page));
+    } else if (reply instanceof Chunks chunks) {
+      answer.setChunks(write(chunks));
+    } else if (reply instanceof Chunk chunk) {
+      answer.setChunk(FileCodec.write(chunk.chunk()));
+    } else if (reply instanceof LeaderConfirmed) {
+      answer.setTailPlanned(TailPlannedReply.getDefaultInstance());
+    } else if (reply instanceof SealDecided decided) {
+      answer.setSealDecided(write(decided));
+    } else if (reply instanceof Registered registered) {
+      answer.setRegistered(
+          RegisteredReply.newBuilder().setGeneration(registered.generation().value()));
+    } else if (reply instanceof HeartbeatAnswer heartbeat) {
+      answer.setHeartbeat(write(heartbeat));
+    } else if (reply instanceof MasterReply.Orders orders) {
+      answer.setOrders(ReplicaCommandCodec.write(orders));
+    } else if (reply instanceof Noted) {
+      answer.setNoted(NotedReply.getDefaultInstance());
+    } else if (reply instanceof Trash trash) {
+      answer.setTrash(TrashCodec.write(trash));
+    } else if (reply instanceof Servers servers) {
+      answer.setServers(write(servers));
+    } else if (reply instanceof Identity identity) {
+      answer.setIdentity(IdentityCodec.write(identity));
+    } else if (reply instanceof NotLeader notLeader) {
+      answer.setNotLeader(write(notLeader));
+    } else if (reply instanceof Failed failed) {
+      answer.setFailed(write(failed));
+    } else {
+      throw new InvariantBroken("no message for " + reply.getClass());
+    }
+  }
+
+  public static MasterReply read(MasterAnswer answer) throws MalformedMessage {
+    return MalformedMessage.guard(answer, MasterReplyCodec::readUnguarded);
+  }
+
+  private static MasterReply readUnguarded(MasterAnswer answer) {
+    MasterReply reply = readReply(answer);
+    return answer.hasClaim() ? new Claimed(reply, IdentityCodec.read(answer.getClaim())) : reply;
+  }
+
+  private static MasterReply readReply(MasterAnswer answer) {
+    return switch (answer.getReplyCase()) {
+      case STATUS -> read(answer.getStatus());
+      case DELETED ->
+          new Deleted(FieldChecks.notNegative("deleted.entries", answer.getDeleted().getEntries()));
+      case LISTING -> ListingCodec.read(answer.getListing());
+      case CHUNKS -> read(answer.getChunks());
+      case CHUNK -> new Chunk(FileCodec.read(answer.getChunk()));
+      case TAIL_PLANNED -> new LeaderConfirmed();
+      case SEAL_DECIDED -> read(answer.getSealDecided());
+      case REGISTERED -> new Registered(new Generation(answer.getRegistered().getGeneration()));
+      case HEARTBEAT -> read(answer.getHeartbeat());
+      case ORDERS -> ReplicaCommandCodec.read(answer.getOrders());
+      case NOTED -> new Noted();
+      case TRASH -> TrashCodec.read(answer.getTrash());
+      case SERVERS -> read(answer.getServers());
+      case IDENTITY -> IdentityCodec.read(answer.getIdentity());
+      case NOT_LEADER -> read(answer.getNotLeader());
+      case FAILED -> read(answer.getFailed());
+      case REPLY_NOT_SET ->
+          throw new IllegalArgumentException("the reply is missing or newer than this process");
+    };
+  }
+
+  private static Status read(StatusReply status) {
+    return new Status(
+        FileCodec.read(FieldChecks.present("status", status.hasStatus(), status.getStatus())));
+  }
+
+  private static ChunksReply write(Chunks chunks) {
+    ChunksReply.Builder message = ChunksReply.newBuilder().setComplete(chunks.complete());
+    chunks.chunks().forEach(chunk -> message.addChunks(FileCodec.write(chunk)));
+    return message.build();
+  }
+
+  private static Chunks read(ChunksReply chunks) {
+    return new Chunks(
+        FieldChecks.list(0, Limits.PAGE_MAX, "chunks", chunks.getChunksList(), FileCodec::read),
+        chunks.getComplete());
+  }
+
+  private static SealDecidedReply write(SealDecided decided) {
+    SealDecidedReply.Builder message =
+        SealDecidedReply.newBuilder()
+            .setChunk(decided.chunk().value())
+            .setAt(ValueCodec.write(decided.at()));
+    ChunkInfo nextTail = decided.nextTail();
+    if (nextTail != null) {
+      message.setNextTail(FileCodec.write(nextTail));
+    }
+    return message.build();
+  }
+
+  private static SealDecided read(SealDecidedReply decided) {
+    return new SealDecided(
+        new ChunkId(decided.getChunk()),
+        ValueCodec.readPosition("seal_decided.at", decided.hasAt(), decided.getAt()),
+        decided.hasNextTail() ? FileCodec.read(decided.getNextTail()) : null);
+  }
+
+  private static HeartbeatReply write(HeartbeatAnswer heartbeat) {
+    HeartbeatReply.Builder message =
+        HeartbeatReply.newBuilder()
+            .setRegistered(heartbeat.registered().value())
+            .setLeader(heartbeat.leader())
+            .setLeaseMillis(heartbeat.leaseMillis())
+            .setFloor(heartbeat.floor().value())
+            .setOrdersWait(heartbeat.ordersWait());
+    heartbeat.seals().forEach(order -> message.addSeals(write(order)));
+    Id128 startId = heartbeat.startId();
+    if (startId != null) {
+      message.setStartId(ValueCodec.write(startId));
+    }
+    return message.build();
+  }
+
+  private static HeartbeatAnswer read(HeartbeatReply heartbeat) {
+    return new HeartbeatAnswer(
+        new Generation(heartbeat.getRegistered()),
+        heartbeat.hasStartId()
+            ? ValueCodec.readId("heartbeat.start_id", true, heartbeat.getStartId())
+            : null,
+        heartbeat.getLeader(),
+        FieldChecks.notNegative("heartbeat.lease_millis", heartbeat.getLeaseMillis()),
+        heartbeat.getSealsList().stream().map(MasterReplyCodec::read).toList(),
+        new ChunkId(heartbeat.getFloor()),
+        heartbeat.getOrdersWait());
+  }
+
+  private static SealOrderProto write(SealOrder order) {
+    return SealOrderProto.newBuilder()
+        .setChunk(order.chunk().value())
+        .setAt(ValueCodec.write(order.at()))
+        .build();
+  }
+
+  private static SealOrder read(SealOrderProto order) {
+    return new SealOrder(
+        new ChunkId(order.getChunk()),
+        ValueCodec.readPosition("seal_order.at", order.hasAt(), order.getAt()));
+  }
+
+  private static ServersReply write(Servers servers) {
+    ServersReply.Builder message = ServersReply.newBuilder();
+    servers.servers().forEach(server -> message.addServers(FileCodec.write(server)));
+    return message.build();
+  }
+
+  private static Servers read(ServersReply servers) {
+    return new Servers(servers.getServersList().stream().map(FileCodec::read).toList());
+  }
+
+  private static NotLeaderReply write(NotLeader notLeader) {
+    NotLeaderReply.Builder message = NotLeaderReply.newBuilder();
+    String leader = notLeader.leaderAddress();
+    if (leader != null) {
+      message.setLeaderAddress(leader);
+    }
+    return message.build();
+  }
+
+  private static NotLeader read(NotLeaderReply notLeader) {
+    return new NotLeader(
+        notLeader.hasLeaderAddress()
+            ? FieldChecks.address("leader's address", notLeader.getLeaderAddress())
+            : null);
+  }
+
+  private static FailedReply write(Failed failed) {
+    return FailedReply.newBuilder()
+        .setCode(FAILURE.write(failed.code()))
+        .setMessage(FieldChecks.clipped(failed.message()))
+        .build();
+  }
+
+  private static Failed read(FailedReply failed) {
+    return new Failed(
+        FAILURE.read(failed.getCode()),
+        FieldChecks.text(Limits.TEXT_BYTES_MAX, "failure's message", failed.getMessage()));
+  }
+}

@@ -1,0 +1,323 @@
+package io.oncefs.wire.codec;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Generation;
+import io.oncefs.common.Id128;
+import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.Limits;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.AssignDuty;
+import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.MasterRequest.CleanSeal;
+import io.oncefs.protocol.MasterRequest.ConfirmLeader;
+import io.oncefs.protocol.MasterRequest.DescribeChunk;
+import io.oncefs.protocol.MasterRequest.FetchOrders;
+import io.oncefs.protocol.MasterRequest.Heartbeat;
+import io.oncefs.protocol.MasterRequest.Identify;
+import io.oncefs.protocol.MasterRequest.ListChunks;
+import io.oncefs.protocol.MasterRequest.ListDirectory;
+import io.oncefs.protocol.MasterRequest.ListServers;
+import io.oncefs.protocol.MasterRequest.ListTrash;
+import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.MasterRequest.OpenTail;
+import io.oncefs.protocol.MasterRequest.RegisterServer;
+import io.oncefs.protocol.MasterRequest.ReportDamage;
+import io.oncefs.protocol.MasterRequest.SealChunk;
+import io.oncefs.protocol.MasterRequest.SettleOrders;
+import io.oncefs.protocol.MasterRequest.Stat;
+import io.oncefs.protocol.MasterRequest.StatFile;
+import io.oncefs.protocol.MasterRequest.SwitchBalancing;
+import io.oncefs.protocol.MasterRequest.Witnessed;
+import io.oncefs.wire.proto.AssignDutyRequest;
+import io.oncefs.wire.proto.DescribeChunkRequest;
+import io.oncefs.wire.proto.DrainServerRequest;
+import io.oncefs.wire.proto.HeartbeatRequest;
+import io.oncefs.wire.proto.IdentifyRequest;
+import io.oncefs.wire.proto.ListChunksRequest;
+import io.oncefs.wire.proto.ListDirectoryRequest;
+import io.oncefs.wire.proto.ListServersRequest;
+import io.oncefs.wire.proto.MasterCall;
+import io.oncefs.wire.proto.OpenTailRequest;
+import io.oncefs.wire.proto.PlanTailRequest;
+import io.oncefs.wire.proto.RegisterServerRequest;
+import io.oncefs.wire.proto.ReportDamageRequest;
+import io.oncefs.wire.proto.SealChunkRequest;
+import io.oncefs.wire.proto.SealReasonProto;
+import io.oncefs.wire.proto.StatFileRequest;
+import io.oncefs.wire.proto.StatRequest;
+import io.oncefs.wire.proto.SwitchBalancingRequest;
+
+/**
+ * Requests to masters, from and to messages; changes of the namespace are in {@link
+ * NamespaceChangeCodec}.
+ */
+public final class MasterRequestCodec {
+  private static final EnumMapping<MasterRequest.SealReason, SealReasonProto> REASON =
+      new EnumMapping<>(
+          "seal reason", MasterRequest.SealReason.class, SealReasonProto.class, "SEAL_REASON_");
+
+  private MasterRequestCodec() {}
+
+  public static MasterCall write(long id, MasterRequest request) {
+    MasterCall.Builder call = MasterCall.newBuilder().setId(id);
+    if (request instanceof Witnessed witnessed) {
+      write(witnessed.look(), call.setWitnessed(true));
+    } else {
+      write(request, call);
+    }
+    return call.build();
+  }
+
+  private static void write(MasterRequest request, MasterCall.Builder call) {
+    if (request instanceof Change change) {
+      NamespaceChangeCodec.write(change, call);
+    } else if (request instanceof Stat stat) {
+      call.setStat(StatRequest.newBuilder().setPath(stat.path()));
+    } else if (request instanceof StatFile stat) {
+      call.setStatFile(StatFileRequest.newBuilder().setFile(stat.file().value()));
+    } else if (request instanceof ListDirectory list) {
+      call.setListDirectory(write(list));
+    } else if (request instanceof ListChunks list) {
+      call.setListChunks(write(list));
+    } else if (request instanceof DescribeChunk describe) {
+      call.setDescribeChunk(DescribeChunkRequest.newBuilder().setChunk(describe.chunk().value()));
+    } else if (request instanceof OpenTail open) {
+      call.setOpenTail(write(open));
+    } else if (request instanceof SealChunk seal) {
+      call.setSealChunk(write(seal));
+    } else if (request instanceof ConfirmLeader confirm) {
+      call.setPlanTail(PlanTailRequest.newBuilder().setChunk(confirm.chunk().value()));
+    } else if (request instanceof RegisterServer register) {
+      call.setRegisterServer(write(register));
+    } else if (request instanceof Heartbeat heartbeat) {
+      call.setHeartbeat(write(heartbeat));
+    } else if (request instanceof FetchOrders fetch) {
+      call.setFetchOrders(ReplicaCommandCodec.write(fetch));
+    } else if (request instanceof SettleOrders settle) {
+      call.setSettleOrders(ReplicaCommandCodec.write(settle));
+    } else if (request instanceof AssignDuty assign) {
+      call.setAssignDuty(
+          AssignDutyRequest.newBuilder()
+              .setStore(ValueCodec.write(assign.store().id()))
+              .setDuty(FileCodec.DUTY.write(assign.duty()))
+              .setForMillis(assign.forMillis()));
+    } else if (request instanceof SwitchBalancing balancing) {
+      call.setSwitchBalancing(SwitchBalancingRequest.newBuilder().setOn(balancing.on()));
+    } else if (request instanceof ReportDamage report) {
+      call.setReportDamage(
+          ReportDamageRequest.newBuilder()
+              .setChunk(report.chunk().value())
+              .setStore(ValueCodec.write(report.store().id())));
+    } else if (request instanceof ListTrash list) {
+      call.setListTrash(TrashCodec.write(list));
+    } else if (request instanceof ListServers) {
+      call.setListServers(ListServersRequest.getDefaultInstance());
+    } else if (request instanceof Identify) {
+      call.setIdentify(IdentifyRequest.getDefaultInstance());
+    } else {
+      throw new InvariantBroken("no message for " + request.getClass());
+    }
+  }
+
+  public static MasterRequest read(MasterCall call) throws MalformedMessage {
+    return MalformedMessage.guard(call, MasterRequestCodec::readUnguarded);
+  }
+
+  private static MasterRequest readUnguarded(MasterCall call) {
+    MasterRequest request = readRequest(call);
+    if (!call.getWitnessed()) {
+      return request;
+    }
+    if (request instanceof Look look) {
+      return new Witnessed(look);
+    }
+    throw new IllegalArgumentException("only a read is witnessed, not " + call.getRequestCase());
+  }
+
+  private static MasterRequest readRequest(MasterCall call) {
+    return switch (call.getRequestCase()) {
+      case STAT -> new Stat(FieldChecks.path(call.getStat().getPath()));
+      case STAT_FILE -> new StatFile(new FileId(call.getStatFile().getFile()));
+      case LIST_DIRECTORY -> read(call.getListDirectory());
+      case LIST_CHUNKS -> read(call.getListChunks());
+      case DESCRIBE_CHUNK -> new DescribeChunk(new ChunkId(call.getDescribeChunk().getChunk()));
+      case OPEN_TAIL -> read(call.getOpenTail());
+      case SEAL_CHUNK -> read(call.getSealChunk());
+      case PLAN_TAIL -> new ConfirmLeader(new ChunkId(call.getPlanTail().getChunk()));
+      case REGISTER_SERVER -> read(call.getRegisterServer());
+      case HEARTBEAT -> read(call.getHeartbeat());
+      case FETCH_ORDERS -> ReplicaCommandCodec.read(call.getFetchOrders());
+      case SETTLE_ORDERS -> ReplicaCommandCodec.read(call.getSettleOrders());
+      case DRAIN_SERVER -> read(call.getDrainServer());
+      case ASSIGN_DUTY -> read(call.getAssignDuty());
+      case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
+      case REPORT_DAMAGE -> read(call.getReportDamage());
+      case LIST_TRASH -> TrashCodec.read(call.getListTrash());
+      case LIST_SERVERS -> new ListServers();
+      case IDENTIFY -> new Identify();
+      default -> NamespaceChangeCodec.read(call);
+    };
+  }
+
+  private static ListDirectoryRequest write(ListDirectory list) {
+    return ListDirectoryRequest.newBuilder()
+        .setPath(list.path())
+        .setStartAfter(list.startAfter())
+        .setMax(list.max())
+        .build();
+  }
+
+  private static ListDirectory read(ListDirectoryRequest list) {
+    return new ListDirectory(
+        FieldChecks.path(list.getPath()),
+        FieldChecks.text(Limits.NAME_BYTES_MAX, "name to start after", list.getStartAfter()),
+        FieldChecks.within(1, Limits.PAGE_MAX, "list_directory.max", list.getMax()));
+  }
+
+  private static ListChunksRequest write(ListChunks list) {
+    return ListChunksRequest.newBuilder()
+        .setFile(list.file().value())
+        .setOffset(list.offset())
+        .setMax(list.max())
+        .setDeletedToo(list.deletedToo())
+        .build();
+  }
+
+  private static ListChunks read(ListChunksRequest list) {
+    return new ListChunks(
+        new FileId(list.getFile()),
+        FieldChecks.notNegative("list_chunks.offset", list.getOffset()),
+        FieldChecks.within(1, Limits.PAGE_MAX, "list_chunks.max", list.getMax()),
+        list.getDeletedToo());
+  }
+
+  private static OpenTailRequest write(OpenTail open) {
+    OpenTailRequest.Builder message = OpenTailRequest.newBuilder().setFile(open.file().value());
+    ChunkId predecessor = open.predecessor();
+    if (predecessor != null) {
+      message.setPredecessor(predecessor.value());
+    }
+    Id128 beside = open.beside();
+    if (beside != null) {
+      message.setBeside(ValueCodec.write(beside));
+    }
+    return message.build();
+  }
+
+  private static OpenTail read(OpenTailRequest open) {
+    return new OpenTail(
+        new FileId(open.getFile()),
+        open.hasPredecessor() ? new ChunkId(open.getPredecessor()) : null,
+        open.hasBeside() ? ValueCodec.readId("open_tail.beside", true, open.getBeside()) : null);
+  }
+
+  private static SealChunkRequest write(SealChunk seal) {
+    SealChunkRequest.Builder message =
+        SealChunkRequest.newBuilder()
+            .setChunk(seal.chunk().value())
+            .setReason(REASON.write(seal.reason()))
+            .setWantTail(seal.wantTail());
+    CleanSeal clean = seal.clean();
+    if (clean != null) {
+      message.setCleanAt(ValueCodec.write(clean.at())).setBytesPerSecond(clean.bytesPerSecond());
+    }
+    return message.build();
+  }
+
+  private static SealChunk read(SealChunkRequest seal) {
+    return new SealChunk(
+        new ChunkId(seal.getChunk()),
+        REASON.read(seal.getReason()),
+        seal.hasCleanAt()
+            ? new CleanSeal(
+                ValueCodec.readPosition("seal_chunk.clean_at", true, seal.getCleanAt()),
+                FieldChecks.notNegative("seal_chunk.bytes_per_second", seal.getBytesPerSecond()))
+            : null,
+        seal.getWantTail());
+  }
+
+  private static RegisterServerRequest write(RegisterServer register) {
+    RegisterServerRequest.Builder message =
+        RegisterServerRequest.newBuilder()
+            .setCluster(ValueCodec.write(register.cluster().id()))
+            .setStore(ValueCodec.write(register.store().id()))
+            .setGeneration(register.generation().value())
+            .setHighestChunk(register.highestChunk())
+            .setAddress(register.address())
+            .setHttpAddress(register.httpAddress())
+            .setRack(register.rack());
+    Id128 startId = register.startId();
+    if (startId != null) {
+      message.setStartId(ValueCodec.write(startId));
+    }
+    return message.build();
+  }
+
+  private static RegisterServer read(RegisterServerRequest register) {
+    return new RegisterServer(
+        new ClusterId(
+            ValueCodec.readId(
+                "register_server.cluster", register.hasCluster(), register.getCluster())),
+        new StoreId(
+            ValueCodec.readId("register_server.store", register.hasStore(), register.getStore())),
+        new Generation(register.getGeneration()),
+        register.getHighestChunk(),
+        FieldChecks.address("server's address", register.getAddress()),
+        FieldChecks.address("server's http address", register.getHttpAddress()),
+        FieldChecks.text(Limits.NAME_BYTES_MAX, "rack", register.getRack()),
+        register.hasStartId()
+            ? ValueCodec.readId("register_server.start_id", true, register.getStartId())
+            : null);
+  }
+
+  private static AssignDuty read(DrainServerRequest drain) {
+    return new AssignDuty(
+        new StoreId(ValueCodec.readId("drain_server.store", drain.hasStore(), drain.getStore())),
+        drain.getDraining() ? AdminState.LEAVING : AdminState.IN_SERVICE,
+        0);
+  }
+
+  private static AssignDuty read(AssignDutyRequest assign) {
+    return new AssignDuty(
+        new StoreId(ValueCodec.readId("assign_duty.store", assign.hasStore(), assign.getStore())),
+        FileCodec.DUTY.read(assign.getDuty()),
+        FieldChecks.notNegative("assign_duty.for_millis", assign.getForMillis()));
+  }
+
+  private static ReportDamage read(ReportDamageRequest report) {
+    return new ReportDamage(
+        new ChunkId(report.getChunk()),
+        new StoreId(
+            ValueCodec.readId("report_damage.store", report.hasStore(), report.getStore())));
+  }
+
+  private static HeartbeatRequest write(Heartbeat heartbeat) {
+    HeartbeatRequest.Builder message =
+        HeartbeatRequest.newBuilder()
+            .setCluster(ValueCodec.write(heartbeat.cluster().id()))
+            .setStore(ValueCodec.write(heartbeat.store().id()))
+            .setGeneration(heartbeat.generation().value())
+            .setCapacityBytes(heartbeat.capacityBytes())
+            .setFreeBytes(heartbeat.freeBytes())
+            .setChunks(heartbeat.chunks());
+    heartbeat.sealedHere().forEach(chunk -> message.addSealedHere(chunk.value()));
+    return message.build();
+  }
+
+  private static Heartbeat read(HeartbeatRequest heartbeat) {
+    return new Heartbeat(
+        new ClusterId(
+            ValueCodec.readId("heartbeat.cluster", heartbeat.hasCluster(), heartbeat.getCluster())),
+        new StoreId(
+            ValueCodec.readId("heartbeat.store", heartbeat.hasStore(), heartbeat.getStore())),
+        new Generation(heartbeat.getGeneration()),
+        FieldChecks.notNegative("heartbeat.capacity_bytes", heartbeat.getCapacityBytes()),
+        FieldChecks.notNegative("heartbeat.free_bytes", heartbeat.getFreeBytes()),
+        FieldChecks.notNegative("heartbeat.chunks", heartbeat.getChunks()),
+        heartbeat.getSealedHereList().stream().map(ChunkId::new).toList());
+  }
+}

@@ -1,0 +1,250 @@
+package io.oncefs.wire.server;
+
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.DefaultFileRegion;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.ReadBytes;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.FileRun;
+import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.wire.BulkFrameHandler;
+import io.oncefs.wire.RawMarshaller;
+import io.oncefs.wire.codec.ChunkErrorReplies;
+import io.oncefs.wire.codec.ChunkRequestCodec;
+import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.proto.ChunkCall;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The answering end of one connection for large reads. It hands over only so many that what they
+ * ask for is bounded, until the other side has taken the answers; and reads no more calls
+ * meanwhile. Answers that lie in no file are copied to the network's memory, which is bounded over
+ * all connections.
+ */
+final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.Holder {
+  /** Bytes asked for and not taken before no further call is handed over. */
+  private static final int ANSWERING_BYTES = 8 << 20;
+
+  /** What a call costs beside the bytes it asks for: it may ask for none. */
+  private static final int OVERHEAD_BYTES = 1 << 10;
+
+  private final Channel connection;
+  private final ChunkService service;
+  private final HandlerRunner handlers;
+  private final MemoryLimiter untaken;
+
+  /** Permits to answer from a file, which stays open until the answer is sent; shared. */
+  private final Semaphore files;
+
+  private final MemoryLimiter.Movement movement = new MemoryLimiter.Movement();
+
+  /** Copied, and not taken yet. */
+  private final AtomicLong heldBytes = new AtomicLong();
+
+  /** These belong to the connection's network thread. */
+  private final Queue<ChunkCall> waiting = new ArrayDeque<>();
+
+  private long answeringBytes;
+
+  BulkServerHandler(
+      Channel connection,
+      ChunkService service,
+      HandlerRunner handlers,
+      MemoryLimiter untaken,
+      Semaphore files) {
+    super(0);
+    this.connection = connection;
+    this.service = service;
+    this.handlers = handlers;
+    this.untaken = untaken;
+    this.files = files;
+  }
+
+  @Override
+  public long heldBytes() {
+    return heldBytes.get();
+  }
+
+  @Override
+  public MemoryLimiter.Movement movement() {
+    return movement;
+  }
+
+  @Override
+  public void cutOff() {
+    close(connection);
+  }
+
+  private void hold(long more) {
+    heldBytes.addAndGet(more);
+    untaken.changed(this, more);
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    send(context, hello());
+  }
+
+  @Override
+  protected void greeted(ChannelHandlerContext context) {}
+
+  @Override
+  protected void received(ChannelHandlerContext context, byte[] message, byte[] content)
+      throws MalformedMessage {
+    waiting.add(RawMarshaller.read(ChunkCall.parser(), message));
+    handOver(context);
+  }
+
+  private void handOver(ChannelHandlerContext context) {
+    while (mayAnswer() && !waiting.isEmpty()) {
+      ChunkCall call = waiting.remove();
+      long cost = OVERHEAD_BYTES + Math.max(0L, call.getRead().getMax());
+      Answer answer = new Answer(context, call.getId(), cost);
+      answeringBytes += cost;
+      handOver(call, answer);
+    }
+    context.channel().config().setAutoRead(waiting.isEmpty());
+  }
+
+  /** While much waits to be taken each connection has one answer after the other. */
+  private boolean mayAnswer() {
+    return answeringBytes == 0 || (answeringBytes < ANSWERING_BYTES && !untaken.isScarce());
+  }
+
+  private void handOver(ChunkCall call, Answer answer) {
+    try {
+      StoreId target = ChunkRequestCodec.readTarget(call);
+      Read read = MalformedMessage.guard(ChunkRequestCodec.read(call), BulkServerHandler::onlyRead);
+      answer.mayUseFile = files.tryAcquire();
+      Runnable reading =
+          answer.mayUseFile
+              ? () -> service.read(CallContext.UNAUTHENTICATED, target, read, answer)
+              : () -> service.handle(CallContext.UNAUTHENTICATED, target, read, answer);
+      if (!handlers.run(reading)) {
+        answer.giveIfDue(ChunkErrorReplies.failed(), Unpooled.EMPTY_BUFFER, 0);
+      }
+    } catch (MalformedMessage malformed) {
+      answer.accept(ChunkErrorReplies.malformed(malformed));
+    }
+  }
+
+  private static Read onlyRead(ChunkRequest request) {
+    if (request instanceof Read read) {
+      return read;
+    }
+    throw new IllegalArgumentException("only reads are answered on this port");
+  }
+
+  /** Nobody waits for the answers any more. */
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    waiting.clear();
+  }
+
+  /** Sends the one answer of a call. */
+  private final class Answer implements ReadAnswer {
+    private final ChannelHandlerContext context;
+    private final long id;
+    private final long cost;
+    private final AtomicBoolean given = new AtomicBoolean();
+
+    /** Whether it holds a permit; belongs to the connection's network thread. */
+    private boolean mayUseFile;
+
+    Answer(ChannelHandlerContext context, long id, long cost) {
+      this.context = context;
+      this.id = id;
+      this.cost = cost;
+    }
+
+    @Override
+    public void accept(ChunkReply reply) {
+      if (reply instanceof ReadBytes read) {
+        Slice bytes = read.bytes();
+        give(
+            new ReadBytes(Slice.EMPTY, read.crc32c(), read.committedLength(), read.sealed()),
+            Unpooled.wrappedBuffer(bytes.array(), bytes.arrayOffset(), bytes.length()),
+            bytes.length());
+      } else {
+        give(reply, Unpooled.EMPTY_BUFFER, 0);
+      }
+    }
+
+    @Override
+    public void accept(ReadBytes reply, FileRun bytes) {
+      give(reply, new Region(bytes), bytes.length());
+    }
+
+    private void give(ChunkReply reply, Object content, int contentBytes) {
+      if (!giveIfDue(reply, content, contentBytes)) {
+        handlers.report("a read was answered twice; the second answer is " + reply);
+      }
+    }
+
+    /** From here on the content is released by whoever sends it, or cannot. */
+    boolean giveIfDue(ChunkReply reply, Object content, int contentBytes) {
+      if (!given.compareAndSet(false, true)) {
+        ReferenceCountUtil.release(content);
+        return false;
+      }
+      try {
+        context.executor().execute(() -> send(reply, content, contentBytes));
+      } catch (RejectedExecutionException ended) {
+        ReferenceCountUtil.release(content);
+      }
+      return true;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void send(ChunkReply reply, Object content, int contentBytes) {
+      int copied = content instanceof ByteBuf ? contentBytes : 0;
+      hold(copied);
+      context.write(beginning(ChunkErrorReplies.write(id, reply), contentBytes));
+      context
+          .writeAndFlush(content)
+          .addListener(
+              sent -> {
+                answeringBytes -= cost;
+                hold(-copied);
+                if (mayUseFile) {
+                  files.release();
+                }
+                if (sent.isSuccess()) {
+                  handOver(context);
+                } else {
+                  // Maybe in the middle of an answer: nothing that followed would be understood.
+                  close(context);
+                }
+              });
+    }
+  }
+
+  /** Sent by the kernel, from its page cache. */
+  private static final class Region extends DefaultFileRegion {
+    private final FileRun bytes;
+
+    Region(FileRun bytes) {
+      super(bytes.file(), bytes.position(), bytes.length());
+      this.bytes = bytes;
+    }
+
+    @Override
+    protected void deallocate() {
+      bytes.close();
+    }
+  }
+}

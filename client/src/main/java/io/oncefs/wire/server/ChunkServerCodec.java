@@ -1,0 +1,83 @@
+package io.oncefs.wire.server;
+
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkService;
+import io.oncefs.wire.RawMarshaller;
+import io.oncefs.wire.codec.ChunkErrorReplies;
+import io.oncefs.wire.codec.ChunkRequestCodec;
+import io.oncefs.wire.codec.DecodedSizeEstimator;
+import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.proto.ChunkAnswer;
+import io.oncefs.wire.proto.ChunkCall;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** How a chunkserver answers. */
+public record ChunkServerCodec(ChunkService service)
+    implements ServerCodec<ChunkCall, ChunkAnswer, ChunkReply> {
+  private static final DecodedSizeEstimator FOOTPRINT =
+      DecodedSizeEstimator.of(ChunkCall.getDescriptor());
+
+  @Override
+  public ChunkCall parse(byte[] bytes) throws MalformedMessage {
+    FOOTPRINT.check(bytes);
+    return RawMarshaller.read(ChunkCall.parser(), bytes);
+  }
+
+  @Override
+  public List<ChunkCall> others(ChunkCall call) {
+    return call.getOthersList();
+  }
+
+  @Override
+  public long idOf(ChunkCall call) {
+    return call.getId();
+  }
+
+  @Override
+  public long asksFor(ChunkCall call) {
+    return call.hasRead() ? Math.max(0, call.getRead().getMax()) : 0;
+  }
+
+  @Override
+  public Runnable taken(ChunkCall call, Consumer<ChunkReply> answer) throws MalformedMessage {
+    StoreId target = ChunkRequestCodec.readTarget(call);
+    ChunkRequest request = ChunkRequestCodec.read(call);
+    return () -> service.handle(CallContext.UNAUTHENTICATED, target, request, answer);
+  }
+
+  @Override
+  public ChunkReply malformed(MalformedMessage malformed) {
+    return ChunkErrorReplies.malformed(malformed);
+  }
+
+  @Override
+  public ChunkReply failed() {
+    return ChunkErrorReplies.failed();
+  }
+
+  /** What was sent and not taken may go to the server that is started next. */
+  @Override
+  public @Nullable ChunkReply finishing() {
+    return null;
+  }
+
+  @Override
+  public ChunkAnswer write(long id, ChunkReply reply) {
+    return ChunkErrorReplies.write(id, reply);
+  }
+
+  @Override
+  public ChunkAnswer together(ChunkAnswer first, List<ChunkAnswer> others) {
+    return first.toBuilder().addAllOthers(others).build();
+  }
+
+  @Override
+  public ChunkAnswer nothing() {
+    return ChunkAnswer.getDefaultInstance();
+  }
+}

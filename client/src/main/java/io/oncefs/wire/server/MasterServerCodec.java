@@ -1,0 +1,81 @@
+package io.oncefs.wire.server;
+
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterService;
+import io.oncefs.wire.RawMarshaller;
+import io.oncefs.wire.codec.DecodedSizeEstimator;
+import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.codec.MasterErrorReplies;
+import io.oncefs.wire.codec.MasterRequestCodec;
+import io.oncefs.wire.proto.MasterAnswer;
+import io.oncefs.wire.proto.MasterCall;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** How a master answers. */
+record MasterServerCodec(MasterService service)
+    implements ServerCodec<MasterCall, MasterAnswer, MasterReply> {
+  private static final DecodedSizeEstimator FOOTPRINT =
+      DecodedSizeEstimator.of(MasterCall.getDescriptor());
+
+  @Override
+  public MasterCall parse(byte[] bytes) throws MalformedMessage {
+    FOOTPRINT.check(bytes);
+    return RawMarshaller.read(MasterCall.parser(), bytes);
+  }
+
+  @Override
+  public List<MasterCall> others(MasterCall call) {
+    return call.getOthersList();
+  }
+
+  @Override
+  public long idOf(MasterCall call) {
+    return call.getId();
+  }
+
+  @Override
+  public long asksFor(MasterCall call) {
+    return 0;
+  }
+
+  @Override
+  public Runnable taken(MasterCall call, Consumer<MasterReply> answer) throws MalformedMessage {
+    MasterRequest request = MasterRequestCodec.read(call);
+    return () -> service.handle(CallContext.UNAUTHENTICATED, request, answer);
+  }
+
+  @Override
+  public MasterReply malformed(MalformedMessage malformed) {
+    return MasterErrorReplies.malformed(malformed);
+  }
+
+  @Override
+  public MasterReply failed() {
+    return MasterErrorReplies.failed();
+  }
+
+  /** It will not lead; whoever asks goes to another one at once. */
+  @Override
+  public @Nullable MasterReply finishing() {
+    return new MasterReply.NotLeader(null);
+  }
+
+  @Override
+  public MasterAnswer write(long id, MasterReply reply) {
+    return MasterErrorReplies.write(id, reply);
+  }
+
+  @Override
+  public MasterAnswer together(MasterAnswer first, List<MasterAnswer> others) {
+    return first.toBuilder().addAllOthers(others).build();
+  }
+
+  @Override
+  public MasterAnswer nothing() {
+    return MasterAnswer.getDefaultInstance();
+  }
+}

@@ -1,0 +1,32 @@
+package io.oncefs.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ExceptionMapperTest {
+  private final List<String> ended = new ArrayList<>();
+
+  @Test
+  void whatIsOpenedForAThreadThatWasInterruptedIsEnded() {
+    CompletableFuture<String> opened = new CompletableFuture<>();
+    Thread.currentThread().interrupt();
+    assertThrows(Interrupted.class, () -> ExceptionMapper.await(opened, ended::add));
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of(), ended);
+    opened.complete("a writer's session");
+    assertEquals(List.of("a writer's session"), ended);
+  }
+
+  @Test
+  void whatIsWaitedForToTheEndIsNot() throws Exception {
+    CompletableFuture<String> opened = CompletableFuture.completedFuture("a writer's session");
+    assertEquals("a writer's session", ExceptionMapper.await(opened, ended::add));
+    assertEquals(List.of(), ended);
+  }
+}

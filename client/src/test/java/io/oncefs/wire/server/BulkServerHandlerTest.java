@@ -1,0 +1,110 @@
+package io.oncefs.wire.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundBuffer;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.oncefs.common.Slice;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.ReadBytes;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.runtime.sim.FailOnFault;
+import io.oncefs.wire.BulkFrameHandler;
+import io.oncefs.wire.SampleValues;
+import io.oncefs.wire.codec.ChunkRequestCodec;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Connections for large reads whose other sides take nothing. */
+class BulkServerHandlerTest {
+  private static final int BYTES = 1 << 20;
+
+  private final Set<BulkServerHandler> connections = new HashSet<>();
+  private final MemoryLimiter untaken = new MemoryLimiter(10 * BYTES, connections);
+  private final Semaphore files = new Semaphore(100);
+  private int copiedReads;
+
+  /** Answers from memory. */
+  private final class Service implements ChunkService {
+    @Override
+    public void handle(
+        CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
+      copiedReads++;
+    }
+
+    @Override
+    public void read(CallContext caller, StoreId target, Read request, ReadAnswer answer) {
+      Slice bytes = Slice.of(new byte[request.max()]);
+      answer.accept(new ReadBytes(bytes, bytes.crc32c(), BYTES, true));
+    }
+  }
+
+  private static final class Stuck extends EmbeddedChannel {
+    @Override
+    protected void doWrite(ChannelOutboundBuffer waiting) {}
+  }
+
+  private EmbeddedChannel connect() {
+    EmbeddedChannel channel = new Stuck();
+    BulkServerHandler connection =
+        new BulkServerHandler(
+            channel, new Service(), new HandlerRunner(new FailOnFault()), untaken, files);
+    connections.add(connection);
+    channel.pipeline().addLast(connection);
+    channel.writeInbound(BulkFrameHandler.hello());
+    return channel;
+  }
+
+  private static void ask(EmbeddedChannel channel, int times) {
+    for (int id = 1; id <= times; id++) {
+      Read read = new Read(SampleValues.CHUNK, 0, BYTES, 0, 0);
+      channel.writeInbound(
+          BulkFrameHandler.beginning(ChunkRequestCodec.write(id, SampleValues.STORE, read), 0));
+    }
+  }
+
+  private static List<Boolean> areOpen(List<EmbeddedChannel> channels) {
+    return channels.stream().map(EmbeddedChannel::isOpen).toList();
+  }
+
+  /** Many read what was just appended, from the same server: none is cut off for the others. */
+  @Test
+  void whileMuchIsHeldEachHasOneAnswerAtATime() {
+    List<EmbeddedChannel> all = Stream.generate(this::connect).limit(5).toList();
+    all.forEach(each -> ask(each, 8));
+    assertEquals(Collections.nCopies(5, true), areOpen(all));
+    assertEquals(10 * BYTES, connections.stream().mapToLong(BulkServerHandler::heldBytes).sum());
+  }
+
+  @Test
+  void readsBeyondTheOpenFilesAreCopiedAndAClosedConnectionGivesItsFilesBack() {
+    files.acquireUninterruptibly(98);
+    EmbeddedChannel channel = connect();
+    ask(channel, 3);
+    assertEquals(1, copiedReads);
+    assertEquals(0, files.availablePermits());
+    channel.finishAndReleaseAll();
+    assertEquals(2, files.availablePermits());
+  }
+
+  @Test
+  void whoStandsStillLongestIsCutOffWhenAllTogetherHoldTooMuch() {
+    List<EmbeddedChannel> all = Stream.generate(this::connect).limit(7).toList();
+    ask(all.get(0), 3);
+    all.subList(1, 6).forEach(each -> ask(each, 5));
+    assertEquals(List.of(true, true, true), areOpen(all.subList(0, 3)));
+    ask(all.get(6), 1);
+    assertEquals(List.of(false, true, true), areOpen(all.subList(0, 3)));
+  }
+}

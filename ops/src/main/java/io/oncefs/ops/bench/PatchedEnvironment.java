@@ -1,0 +1,46 @@
+package io.oncefs.ops.bench;
+
+import io.oncefs.common.Checks;
+import io.oncefs.ops.cluster.JavaCommand;
+import io.oncefs.ops.cluster.ServerEnvironment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Premises whose servers run with some classes in front of all others. */
+record PatchedEnvironment(ServerEnvironment premises, Path classes) implements ServerEnvironment {
+  @Override
+  public List<String> masters() {
+    return premises.masters();
+  }
+
+  @Override
+  public List<String> chunkservers() {
+    return premises.chunkservers();
+  }
+
+  @Override
+  public void furnish(String server, Path data) throws IOException, InterruptedException {
+    premises.furnish(server, data);
+  }
+
+  @Override
+  public List<String> settings(String server) {
+    return premises.settings(server);
+  }
+
+  @Override
+  public String flags(String server) {
+    return premises.flags(server);
+  }
+
+  @Override
+  public List<String> command(String server, List<String> start) {
+    Checks.invariant(
+        JavaCommand.isInstalled(), "only the launcher puts classes in front of others");
+    List<String> patched = new ArrayList<>(List.of("env", "ONCEFS_CLASSPATH=" + classes));
+    patched.addAll(start);
+    return premises.command(server, patched);
+  }
+}

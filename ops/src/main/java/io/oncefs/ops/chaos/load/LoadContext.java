@@ -1,0 +1,101 @@
+package io.oncefs.ops.chaos.load;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.ops.chaos.load.LongestWaits.Kind;
+import io.oncefs.ops.history.Attempt;
+import io.oncefs.ops.history.NumberedRecord;
+import io.oncefs.ops.history.Observation;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.real.Threads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What every client of the load has: the cluster, the clock, where it notes what it was told. */
+final class LoadContext {
+  private final String masters;
+  private final Clock clock;
+  private final History history;
+  private final LongestWaits waits;
+  private volatile boolean stopping;
+  private volatile boolean suspended;
+
+  LoadContext(String masters, Clock clock, History history, LongestWaits waits) {
+    this.masters = masters;
+    this.clock = clock;
+    this.history = history;
+    this.waits = waits;
+  }
+
+  OnceFs connect() {
+    return OnceFs.connect(masters);
+  }
+
+  long now() {
+    return clock.nanos();
+  }
+
+  /** Notes that an append has its outcome. */
+  void append(Attempt attempt, long askedNanos, AtomicLong progress) {
+    if (attempt.outcome() != Attempt.Outcome.UNKNOWN) {
+      waits.took(Kind.APPEND, askedNanos, attempt.completed());
+      progress.accumulateAndGet(askedNanos, Math::max);
+    }
+    try {
+      history.append(attempt);
+    } catch (IOException unwritable) {
+      error("history", unwritable);
+    }
+  }
+
+  /** An append whose outcome nobody will know. */
+  void unknown(String file, NumberedRecord record, long invoked, AtomicLong progress) {
+    append(
+        new Attempt(file, record, invoked, Long.MAX_VALUE, Attempt.Outcome.UNKNOWN, -1),
+        invoked,
+        progress);
+  }
+
+  void read(Observation read, AtomicLong progress) {
+    waits.took(Kind.READ, read.invoked(), read.completed());
+    progress.accumulateAndGet(read.invoked(), Math::max);
+    try {
+      history.read(read);
+    } catch (IOException unwritable) {
+      error("history", unwritable);
+    }
+  }
+
+  void changed(long invoked, AtomicLong progress) {
+    waits.took(Kind.METADATA, invoked, now());
+    progress.accumulateAndGet(invoked, Math::max);
+  }
+
+  void error(String who, Throwable what) {
+    history.error(now(), who, what.getClass().getSimpleName() + ": " + what.getMessage());
+  }
+
+  void stop() {
+    stopping = true;
+  }
+
+  boolean isStopping() {
+    return stopping;
+  }
+
+  void suspend(boolean suspended) {
+    this.suspended = suspended;
+  }
+
+  /** Waits a little between two operations, and for as long as the load is suspended. */
+  void pause(Duration time) {
+    try {
+      do {
+        Threads.pause(time);
+      } while (suspended && !stopping);
+    } catch (InterruptedException stop) {
+      stopping = true;
+      Thread.currentThread().interrupt();
+    }
+  }
+}

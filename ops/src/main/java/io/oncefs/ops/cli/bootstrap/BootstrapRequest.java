@@ -1,0 +1,36 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.ops.config.Quorum;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The line an operator runs on every host of a quorum that is to be made.
+ *
+ * @param masters host:port of their gRPC services
+ */
+record BootstrapRequest(String name, List<String> masters) {
+  BootstrapRequest {
+    masters = List.copyOf(masters);
+  }
+
+  /** The same on two hosts if the same line was run there. */
+  String digest() {
+    String line = "oncefs/" + name + "/" + String.join(",", masters);
+    return UUID.nameUUIDFromBytes(line.getBytes(UTF_8)).toString();
+  }
+
+  List<String> here() {
+    return masters.stream().filter(Quorum::isHere).toList();
+  }
+
+  List<String> elsewhere() {
+    return masters.stream().filter(each -> !Quorum.isHere(each)).toList();
+  }
+
+  String line() {
+    return String.join(",", masters);
+  }
+}

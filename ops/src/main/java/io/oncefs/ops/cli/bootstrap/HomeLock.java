@@ -1,0 +1,41 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cluster.DeploymentHome;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One command at a time starts and ends the servers of a directory: what another one is making
+ * looks like something that was left unfinished.
+ */
+final class HomeLock {
+  private HomeLock() {}
+
+  static <T> T in(DeploymentHome home, Callable<T> work) throws Exception {
+    home.prepare();
+    try (FileChannel file =
+            FileChannel.open(home.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock lock = file.tryLock()) {
+      if (lock == null) {
+        throw taken(home, null);
+      }
+      return work.call();
+    } catch (OverlappingFileLockException ofThisProcess) {
+      throw taken(home, ofThisProcess);
+    }
+  }
+
+  private static CommandFailure taken(DeploymentHome home, @Nullable Exception cause) {
+    return new CommandFailure(
+        ExitCode.UNAVAILABLE,
+        "another command starts or ends servers in " + home.directory(),
+        "the same line again when that one has ended",
+        cause);
+  }
+}

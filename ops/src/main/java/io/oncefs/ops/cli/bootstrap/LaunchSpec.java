@@ -1,0 +1,48 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cluster.ChunkserverPorts;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.http.MasterPorts;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * How a server of this machine is started, whichever command does it.
+ *
+ * @param name of its directory
+ * @param flags for its Java VM, besides those that are always chosen
+ * @param http host:port of its admin HTTP
+ */
+record LaunchSpec(String name, String flags, List<String> arguments, String http) {
+
+  static LaunchSpec master(DeploymentHome home, Path configuration, String name, String address)
+      throws CommandFailure {
+    return new LaunchSpec(
+        name,
+        ConfigOptions.of(configuration, Section.MASTER).javaOptions("master"),
+        arguments("master", configuration, address, home.data(name)),
+        MasterPorts.http(address));
+  }
+
+  static LaunchSpec chunkserver(DeploymentHome home, String name, String address)
+      throws CommandFailure {
+    return new LaunchSpec(
+        name,
+        ConfigOptions.of(home.configuration(), Section.CHUNKSERVER).javaOptions("chunkserver"),
+        arguments("chunkserver", home.configuration(), address, home.data(name)),
+        ChunkserverPorts.http(address));
+  }
+
+  private static List<String> arguments(
+      String kind, Path configuration, String address, Path data) {
+    return List.of(
+        kind,
+        "--config",
+        configuration.toString(),
+        "-Doncefs." + kind + ".address=" + address,
+        "-Doncefs." + kind + ".dir=" + data);
+  }
+}

@@ -1,0 +1,38 @@
+package io.oncefs.ops.cli.file;
+
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/**
+ * How much of a file {@code tail} writes, in lines or bytes.
+ *
+ * @param fromStart from the one of this number on, counted from 1; else so many before the end
+ */
+record TailRange(long number, boolean fromStart) {
+
+  static TailRange last(long number) {
+    return new TailRange(number, false);
+  }
+
+  /** How many there are before it; only if it counts from the start. */
+  long before() {
+    return Math.max(0, number - 1);
+  }
+
+  @Override
+  public String toString() {
+    return (fromStart ? "+" : "") + number;
+  }
+
+  /** Understands the two notations of tail(1). */
+  static final class Converter implements ITypeConverter<TailRange> {
+    @Override
+    public TailRange convert(String text) {
+      try {
+        return new TailRange(Long.parseLong(text), text.startsWith("+"));
+      } catch (NumberFormatException noNumber) {
+        throw new TypeConversionException("'" + text + "' is not N or +N");
+      }
+    }
+  }
+}

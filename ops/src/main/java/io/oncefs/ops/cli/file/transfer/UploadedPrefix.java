@@ -1,0 +1,148 @@
+package io.oncefs.ops.cli.file.transfer;
+
+import io.oncefs.client.Appender;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.Resolution;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.text.Counted;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an earlier run of a resumable upload left in a file. The writer's last sequence says how
+ * many records that are, and where the last one is whether they are all there is; only reading them
+ * back says whose bytes they hold.
+ */
+public final class UploadedPrefix implements AutoCloseable {
+  private final String path;
+  private final String writer;
+  private final @Nullable Next next;
+  private final long records;
+  private final long length;
+  private final InputStream content;
+  private long compared;
+
+  private UploadedPrefix(
+      String path,
+      String writer,
+      @Nullable Next next,
+      long records,
+      long length,
+      InputStream content) {
+    this.path = path;
+    this.writer = writer;
+    this.next = next;
+    this.records = records;
+    this.length = length;
+    this.content = content;
+  }
+
+  /**
+   * Commands that help if the upload cannot go on.
+   *
+   * @param anew puts what is there in the trash: for what the writer itself has put there
+   * @param elsewhere leaves it alone
+   */
+  public record Next(String anew, String elsewhere) {}
+
+  /** Of a file that was just made. */
+  public static UploadedPrefix nothing(String path) {
+    return new UploadedPrefix(path, "", null, 0, 0, InputStream.nullInputStream());
+  }
+
+  /**
+   * Looks at the file.
+   *
+   * @param appender just opened, as the upload's writer: nothing of earlier runs comes in any more
+   * @throws CommandFailure if there is more in the file than their records, or something else
+   */
+  public static UploadedPrefix of(OnceFs fs, String path, Appender appender, Next next)
+      throws IOException, CommandFailure {
+    long records = appender.lastSequence();
+    long length = fs.length(path);
+    if (length != uploaded(appender, records)) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          path
+              + " has "
+              + Counted.of(length, "byte")
+              + ": not what the writer "
+              + appender.writer()
+              + " uploaded ("
+              + Counted.of(records, "record")
+              + "), or not only that",
+          next.elsewhere());
+    }
+    return new UploadedPrefix(path, appender.writer(), next, records, length, fs.open(path));
+  }
+
+  /** The bytes of so many records of an upload; -1 if others stand between them. */
+  private static long uploaded(Appender appender, long records) throws IOException {
+    if (records == 0) {
+      return 0;
+    }
+    long before = (records - 1) * Upload.RECORD_BYTES;
+    return appender.resolve(records) instanceof Resolution.Committed last && last.offset() == before
+        ? before + last.length()
+        : -1;
+  }
+
+  long records() {
+    return records;
+  }
+
+  /** The next record of the local file must be the stored one. */
+  void requireSame(byte[] local, int localLength) throws IOException, CommandFailure {
+    int expected = (int) Math.min(Upload.RECORD_BYTES, length - compared);
+    byte[] stored = content.readNBytes(expected);
+    int differs = Arrays.mismatch(stored, 0, stored.length, local, 0, localLength);
+    if (differs >= 0) {
+      boolean grown = differs == stored.length && compared + differs == length;
+      throw differs(
+          compared + differs,
+          grown ? "where it ends in the cluster: the local file has grown since" : "");
+    }
+    compared += localLength;
+  }
+
+  /** The local file has ended. */
+  void requireNoMore() throws CommandFailure {
+    if (compared < length) {
+      throw differs(
+          compared, "where it ends locally: in the cluster it has " + Counted.of(length, "byte"));
+    }
+  }
+
+  /** Another appended since the look. */
+  public CommandFailure othersAppend(long lengthNow) {
+    return new CommandFailure(
+        ExitCode.EXISTS,
+        path
+            + " has "
+            + Counted.of(lengthNow, "byte")
+            + ", not what this upload put there: others append to it",
+        next == null ? null : next.elsewhere());
+  }
+
+  private CommandFailure differs(long offset, String how) {
+    return new CommandFailure(
+        ExitCode.EXISTS,
+        String.format(
+            Locale.ROOT,
+            "%s is another file than the one the writer %s began: they differ from byte %d on%s",
+            path,
+            writer,
+            offset,
+            how.isEmpty() ? "" : ", " + how),
+        next == null ? null : next.anew());
+  }
+
+  @Override
+  public void close() throws IOException {
+    content.close();
+  }
+}

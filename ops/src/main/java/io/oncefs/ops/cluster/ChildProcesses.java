@@ -1,0 +1,45 @@
+package io.oncefs.ops.cluster;
+
+import io.oncefs.runtime.real.Threads;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Processes that do not outlive this one when it is asked to end, as {@code kill} and {@code
+ * timeout} do: nothing is closed then, and they would keep their ports and processors. Nothing can
+ * be done about {@code kill -9}.
+ */
+final class ChildProcesses {
+  static final ChildProcesses OF_THIS_PROCESS = new ChildProcesses();
+
+  static {
+    Threads.atExit("end-children", OF_THIS_PROCESS::end);
+  }
+
+  private final List<Process> started = new ArrayList<>();
+  private boolean ended;
+
+  private ChildProcesses() {}
+
+  /**
+   * Starts one.
+   *
+   * @throws IOException also if this process is ending
+   */
+  synchronized Process start(ProcessBuilder builder) throws IOException {
+    if (ended) {
+      throw new IOException("no server is started any more: this process is ending");
+    }
+    started.removeIf(each -> !each.isAlive());
+    Process child = builder.start();
+    started.add(child);
+    return child;
+  }
+
+  private synchronized void end() {
+    ended = true;
+    started.forEach(Process::destroyForcibly);
+    started.forEach(each -> each.onExit().join());
+  }
+}

@@ -1,0 +1,232 @@
+package io.oncefs.ops.cluster;
+
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.common.OperationFailed;
+import io.oncefs.client.session.common.SessionEvents;
+import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.ChunkCalls;
+import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.ReplicaLocation;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcChunkCalls;
+import io.oncefs.wire.client.GrpcMasterCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/** Asks the masters about chunks and single chunkservers about their replicas; calls wait. */
+public final class ChunkInspector implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  private final ClusterSession session;
+  private final ChunkCalls chunkCalls;
+  private final Runnable disconnect;
+
+  /**
+   * Asks through what is there.
+   *
+   * @param disconnect run once the session is closed
+   */
+  public ChunkInspector(ClusterSession session, ChunkCalls chunkCalls, Runnable disconnect) {
+    this.session = session;
+    this.chunkCalls = chunkCalls;
+    this.disconnect = disconnect;
+  }
+
+  /**
+   * Connects.
+   *
+   * @param masters host:port of each
+   */
+  public static ChunkInspector connect(List<String> masters) {
+    return connect(masters, problem -> {});
+  }
+
+  /**
+   * The same.
+   *
+   * @param stalled hears why answers of the masters take long; must not block
+   */
+  public static ChunkInspector connect(List<String> masters, Consumer<String> stalled) {
+    RealHost host = new RealHost(new HaltOnFault());
+    Network network = Network.open(host);
+    GrpcChunkCalls chunkCalls = new GrpcChunkCalls(network);
+    GrpcMasterCalls masterCalls = new GrpcMasterCalls(network);
+    SessionEvents events =
+        new SessionEvents() {
+          @Override
+          public void stalled(String problem) {
+            stalled.accept(problem);
+          }
+        };
+    ClusterSession session =
+        new ClusterSession(host, chunkCalls, masterCalls, masters, SessionSettings.DEFAULT, events);
+    return new ChunkInspector(
+        session,
+        chunkCalls,
+        () -> {
+          chunkCalls.close();
+          masterCalls.close();
+          network.close();
+        });
+  }
+
+  /** An answer that is a failure. */
+  public static final class Failed extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Failure failure;
+
+    Failed(Failure failure) {
+      super(failure.message());
+      this.failure = failure;
+    }
+
+    public Failure failure() {
+      return failure;
+    }
+  }
+
+  public FileStatus stat(String path) throws Failed, InterruptedException {
+    return ask(new MasterRequest.Stat(path), MasterReply.Status.class).status();
+  }
+
+  /** All that lies in a directory. */
+  public void forEachEntry(String path, Visitor<FileStatus> visitor)
+      throws Failed, InterruptedException {
+    String after = "";
+    boolean complete = false;
+    while (!complete) {
+      MasterReply.Page page =
+          ask(
+              new MasterRequest.ListDirectory(path, after, Limits.PAGE_MAX),
+              MasterReply.Page.class);
+      for (FileStatus each : page.entries()) {
+        visitor.visit(each);
+        after = each.path().substring(each.path().lastIndexOf('/') + 1);
+      }
+      complete = page.complete() || page.entries().isEmpty();
+    }
+  }
+
+  /** Hears of one after the other: there may be more than should be kept. */
+  public interface Visitor<T> {
+    void visit(T each) throws Failed, InterruptedException;
+  }
+
+  /** All chunks of a file, in order; also while it lies in the trash. */
+  public void forEachChunk(FileId file, Visitor<ChunkInfo> visitor)
+      throws Failed, InterruptedException {
+    forEachChunk(from -> chunks(file, from, Limits.PAGE_MAX), visitor);
+  }
+
+  /** Gives chunks of a file from the one that covers an offset on. */
+  interface ChunkPages {
+    MasterReply.Chunks from(long offset) throws Failed, InterruptedException;
+  }
+
+  /** Each page begins with the chunk that the one before ended with; ids rise along a file. */
+  static void forEachChunk(ChunkPages pages, Visitor<ChunkInfo> visitor)
+      throws Failed, InterruptedException {
+    ChunkDescription last = null;
+    boolean complete = false;
+    while (!complete) {
+      MasterReply.Chunks page = pages.from(last == null ? 0 : last.start());
+      complete = true;
+      for (ChunkInfo each : page.chunks()) {
+        if (last == null || each.description().chunk().compareTo(last.chunk()) > 0) {
+          last = each.description();
+          complete = page.complete();
+          visitor.visit(each);
+        }
+      }
+    }
+  }
+
+  /** The chunk that covers the offset, the last one if none does; empty if the file has none. */
+  public Optional<ChunkInfo> chunkAt(FileId file, long offset) throws Failed, InterruptedException {
+    return chunks(file, offset, 1).chunks().stream().findFirst();
+  }
+
+  private MasterReply.Chunks chunks(FileId file, long from, int max)
+      throws Failed, InterruptedException {
+    return ask(new MasterRequest.ListChunks(file, from, max, true), MasterReply.Chunks.class);
+  }
+
+  public ChunkInfo describe(ChunkId chunk) throws Failed, InterruptedException {
+    return ask(new MasterRequest.DescribeChunk(chunk), MasterReply.Chunk.class).chunk();
+  }
+
+  /** Has the leading master look into a replica. */
+  public void report(ChunkId chunk, StoreId store) throws Failed, InterruptedException {
+    ask(new MasterRequest.ReportDamage(chunk, store), MasterReply.Noted.class);
+  }
+
+  /** Says what a server is to do. */
+  public void assign(StoreId store, AdminState duty, Duration length)
+      throws Failed, InterruptedException {
+    ask(new MasterRequest.AssignDuty(store, duty, length.toMillis()), MasterReply.Noted.class);
+  }
+
+  /** Whether replicas are moved to other racks and emptier servers. */
+  public void switchBalancing(boolean on) throws Failed, InterruptedException {
+    ask(new MasterRequest.SwitchBalancing(on), MasterReply.Noted.class);
+  }
+
+  private <R extends MasterReply> R ask(MasterRequest request, Class<R> expected)
+      throws Failed, InterruptedException {
+    try {
+      return session.ask(request, expected).get();
+    } catch (ExecutionException failed) {
+      throw new Failed(OperationFailed.failureOf(failed));
+    }
+  }
+
+  /** What a server says of its replica; UNAVAILABLE if it does not answer. */
+  public ChunkReply ask(ReplicaLocation replica, ChunkRequest request) throws InterruptedException {
+    try {
+      return begin(replica, request).get();
+    } catch (ExecutionException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  /** The same, but does not wait for it. */
+  public CompletableFuture<ChunkReply> begin(ReplicaLocation replica, ChunkRequest request) {
+    CompletableFuture<ChunkReply> answer = new CompletableFuture<>();
+    chunkCalls.call(
+        replica.destination(),
+        request,
+        PATIENCE.toNanos(),
+        CallListener.of(
+            answer::complete,
+            (failure, detail) ->
+                answer.complete(new Refused(Refused.Code.UNAVAILABLE, 0, failure + " " + detail))));
+    return answer;
+  }
+
+  @Override
+  public void close() {
+    session.close();
+    disconnect.run();
+  }
+}

@@ -1,0 +1,124 @@
+package io.oncefs.ops.cluster;
+
+import io.oncefs.common.ClusterId;
+import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.Network;
+import io.oncefs.wire.client.GrpcMasterCalls;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/** Asks single masters and waits for the answer, without the client's retries. */
+public final class MasterProbe implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration MOMENT = Duration.ofMillis(200);
+
+  private final RealHost host = new RealHost(new HaltOnFault());
+  private final Network network = Network.open(host);
+  private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
+
+  /**
+   * What that very master answers.
+   *
+   * @param master host:port of its gRPC service
+   * @return empty if it does not answer
+   */
+  public Optional<MasterReply> ask(String master, MasterRequest request)
+      throws InterruptedException {
+    try {
+      return call(master, request).get();
+    } catch (ExecutionException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private CompletableFuture<Optional<MasterReply>> call(String master, MasterRequest request) {
+    CompletableFuture<Optional<MasterReply>> answer = new CompletableFuture<>();
+    calls.call(
+        master,
+        request,
+        PATIENCE.toNanos(),
+        CallListener.of(
+            reply -> answer.complete(Optional.of(reply)),
+            (failure, detail) -> answer.complete(Optional.empty())));
+    return answer;
+  }
+
+  /** Who answers there; empty if nobody does. */
+  public Optional<MasterReply.Identity> identify(String master) throws InterruptedException {
+    return ask(master, new MasterRequest.Identify()).flatMap(MasterProbe::identity);
+  }
+
+  /**
+   * The clusters of those that answer, by address. All are asked at once, and once one has answered
+   * the others have a moment more: a silent one holds up nobody.
+   */
+  public Map<String, ClusterId> clusters(List<String> masters) {
+    Map<String, ClusterId> heard = new ConcurrentHashMap<>();
+    CompletableFuture<Boolean> first = new CompletableFuture<>();
+    List<CompletableFuture<?>> asked = new ArrayList<>();
+    for (String each : masters) {
+      Consumer<MasterReply.Identity> note =
+          identity -> {
+            heard.put(each, identity.cluster());
+            first.complete(true);
+          };
+      asked.add(
+          call(each, new MasterRequest.Identify())
+              .thenAccept(reply -> reply.flatMap(MasterProbe::identity).ifPresent(note)));
+    }
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+    CompletableFuture.anyOf(first, all).join();
+    try (EventLoop timers = host.newLoop("master-ask")) {
+      timers.after(MOMENT.toNanos(), () -> all.complete(null));
+      all.join();
+    }
+    return new TreeMap<>(heard);
+  }
+
+  private static Optional<MasterReply.Identity> identity(MasterReply reply) {
+    return reply instanceof MasterReply.Identity it ? Optional.of(it) : Optional.empty();
+  }
+
+  /**
+   * The last chunk of a file.
+   *
+   * @param leader host:port of the leading master
+   * @throws IOException if it does not say, or there is none
+   */
+  public ChunkDescription lastChunk(String leader, String path)
+      throws IOException, InterruptedException {
+    Optional<MasterReply> stat = ask(leader, new MasterRequest.Stat(path));
+    if (stat.isPresent() && stat.get() instanceof MasterReply.Status found) {
+      Optional<MasterReply> last =
+          ask(leader, new MasterRequest.ListChunks(found.status().file(), Long.MAX_VALUE, 1));
+      if (last.isPresent()
+          && last.get() instanceof MasterReply.Chunks chunks
+          && !chunks.chunks().isEmpty()) {
+        return chunks.chunks().get(0).description();
+      }
+    }
+    throw new IOException(leader + " names no chunk of " + path + ": " + stat);
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+    network.close();
+  }
+}

@@ -1,0 +1,41 @@
+package io.oncefs.ops.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.master.tables.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The configuration file that says which cluster this is; any command takes it with --config. */
+public final class ClusterFile {
+  private ClusterFile() {}
+
+  public static void write(Path file, Quorum quorum) throws IOException {
+    String text =
+        "# Written by bootstrap-quorum. To list every key: oncefs config print\n"
+            + "oncefs.cluster = \""
+            + quorum.cluster()
+            + "\"\n"
+            + "oncefs.masters = \""
+            + quorum.line()
+            + "\"\n";
+    DurableFiles.write(file, text.getBytes(UTF_8));
+  }
+
+  /** Reads the file; empty if it is missing, or if a crash left it blank. */
+  public static Optional<Quorum> find(Path file) throws IOException {
+    boolean written =
+        Files.exists(file) && !new String(Files.readAllBytes(file), UTF_8).trim().isEmpty();
+    return written ? Optional.of(read(file)) : Optional.empty();
+  }
+
+  public static Quorum read(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      throw new NoSuchFileException(file.toString());
+    }
+    return FileConfig.quorum(file);
+  }
+}

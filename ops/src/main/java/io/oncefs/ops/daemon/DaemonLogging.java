@@ -1,0 +1,70 @@
+package io.oncefs.ops.daemon;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.core.joran.spi.JoranException;
+import java.net.URL;
+import java.nio.file.Path;
+import java.util.logging.LogManager;
+import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/** Turns the quiet logging of commands into that of servers. */
+public final class DaemonLogging {
+  private DaemonLogging() {}
+
+  /** Of a daemon: everything from INFO on to standard output. */
+  public static void toStandardOutput() {
+    configure("logback-daemon.xml");
+  }
+
+  /** Of servers in a process that talks to a person: to a file that is rolled over. */
+  public static void toFile(Path file) {
+    System.setProperty("oncefs.log.file", file.toString());
+    configure("logback-file.xml");
+  }
+
+  /** Of simulated servers, whose alarms and warnings are what faults are for: nothing. */
+  public static void silence() {
+    setLevel(Level.OFF);
+  }
+
+  /** Of simulated servers that somebody wants to understand: all that a daemon would say. */
+  public static void show() {
+    setLevel(Level.INFO);
+  }
+
+  private static void setLevel(Level level) {
+    if (LoggerFactory.getLogger("io.oncefs") instanceof Logger ours) {
+      ours.setLevel(level);
+    }
+  }
+
+  /** Sends the warnings of libraries that use {@code java.util.logging}, such as gRPC, to SLF4J. */
+  static void bridgeJavaLogging() {
+    LogManager.getLogManager().reset();
+    java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
+    SLF4JBridgeHandler.install();
+  }
+
+  private static void configure(String resource) {
+    bridgeJavaLogging();
+    URL configuration = DaemonLogging.class.getClassLoader().getResource(resource);
+    if (configuration == null) {
+      throw new IllegalStateException(resource + " is missing from this build");
+    }
+    if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
+      throw new IllegalStateException("logback is not what logs here");
+    }
+    context.reset();
+    JoranConfigurator configurator = new JoranConfigurator();
+    configurator.setContext(context);
+    try {
+      configurator.doConfigure(configuration);
+    } catch (JoranException broken) {
+      throw new IllegalStateException(resource + " is broken", broken);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.oncefs.ops.explore;
+
+import io.oncefs.chunk.core.context.CoreMeter;
+import io.oncefs.chunk.core.context.CoreSettings;
+import io.oncefs.chunk.core.context.DirectWriteSettings;
+import io.oncefs.chunk.core.context.ServerContext;
+import io.oncefs.chunk.core.context.WriterTableBudget;
+import io.oncefs.common.Generation;
+import io.oncefs.common.StoreId;
+
+/** A server as its cores see it, for one life: registered. */
+record FixedServerContext(StoreId store, Generation generation) implements ServerContext {
+  /** The next LSN is left to a writer after its second append: time does not pass. */
+  private static final CoreSettings SETTINGS =
+      CoreSettings.DEFAULT.withTurns(new DirectWriteSettings(1, 1));
+
+  @Override
+  public long floor() {
+    return 0;
+  }
+
+  @Override
+  public boolean registered() {
+    return true;
+  }
+
+  @Override
+  public CoreMeter meter() {
+    return CoreMeter.NONE;
+  }
+
+  @Override
+  public CoreSettings settings() {
+    return SETTINGS;
+  }
+
+  @Override
+  public WriterTableBudget tables() {
+    return WriterTableBudget.UNBOUNDED;
+  }
+}

@@ -1,0 +1,4 @@
+package io.oncefs.ops.http;
+
+/** One condition of being ready. */
+public record ReadinessCheck(String name, boolean holds, String detail) {}

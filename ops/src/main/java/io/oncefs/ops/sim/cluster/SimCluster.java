@@ -1,0 +1,135 @@
+package io.oncefs.ops.sim.cluster;
+
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
+import io.oncefs.common.StoreId;
+import io.oncefs.ops.check.DurabilityOracle;
+import io.oncefs.ops.check.ReplicaOracle;
+import io.oncefs.ops.sim.coverage.CoverageObserver;
+import io.oncefs.protocol.CallContext.Role;
+import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.FaultHandler;
+import io.oncefs.runtime.sim.SimHost;
+import io.oncefs.runtime.sim.SimScheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Masters, chunkservers and clients on one event queue. */
+public final class SimCluster {
+  private static final long ASK_NANOS = 1_000_000_000L;
+  static final ClusterId ID = new ClusterId(new Id128(1, 1));
+
+  public final SimScheduler scheduler;
+  public final SimNetwork network;
+  public final SimRaft raft;
+  public final ReplicaOracle oracle = new ReplicaOracle();
+  final DurabilityOracle promises = new DurabilityOracle(oracle);
+  public final List<SimMaster> masters = new ArrayList<>();
+  public final List<SimServer> servers = new ArrayList<>();
+  public final List<SimClient> clients = new ArrayList<>();
+  public final List<String> masterAddresses = new ArrayList<>();
+
+  /** Whether bytes go bad, so that servers have to look for it. */
+  final boolean disksRot;
+
+  /** Stores whose disks are gone for good. */
+  public final List<StoreId> lostStores = new ArrayList<>();
+
+  /** Until then no application appends. */
+  public long restUntilNanos;
+
+  private final boolean clocksDiffer;
+  private final FaultHandler faults;
+  private final SimProcess outsider;
+  private int stores;
+
+  public SimCluster(
+      long seed, int masterCount, int serverCount, Set<Fault> expected, FaultHandler faults) {
+    this.scheduler = new SimScheduler(seed);
+    this.raft = new SimRaft(scheduler, masterCount, oracle);
+    this.network = new SimNetwork(scheduler, raft.watch, promises);
+    this.clocksDiffer = expected.contains(Fault.CLOCK_RATES);
+    this.disksRot = expected.contains(Fault.DAMAGE_BYTE);
+    this.faults = faults;
+    this.outsider =
+        new SimProcess("outsider:1", new SimHost(scheduler, faults), Role.CLIENT, Role.ADMIN);
+    for (int i = 1; i <= masterCount; i++) {
+      masterAddresses.add("m" + i + ":1");
+    }
+    for (int i = 1; i <= masterCount; i++) {
+      masters.add(new SimMaster(this, i, clockRate(), faults));
+    }
+    for (int i = 1; i <= serverCount; i++) {
+      addServer();
+    }
+  }
+
+  /** Between half and double, when clocks differ. */
+  private double clockRate() {
+    return clocksDiffer ? Math.pow(2, scheduler.random().nextDouble() * 2 - 1) : 1;
+  }
+
+  public void start() {
+    masters.forEach(SimNode::start);
+    servers.forEach(SimNode::start);
+  }
+
+  /** One more chunkserver, not started yet. */
+  public SimServer addServer() {
+    SimServer server = new SimServer(this, freshStore(), servers.size() + 1, clockRate(), faults);
+    servers.add(server);
+    return server;
+  }
+
+  /** Whether there were more disks than there are servers. */
+  public boolean hasLostDisks() {
+    return stores > servers.size();
+  }
+
+  /** An id that no disk has had before. */
+  public StoreId freshStore() {
+    return new StoreId(new Id128(2, ++stores));
+  }
+
+  /** One more client, not started yet. */
+  public SimClient addClient(Runnable onStart) {
+    SimClient client =
+        new SimClient(
+            network, "client" + (clients.size() + 1) + ":1", faults, masterAddresses, onStart);
+    clients.add(client);
+    return client;
+  }
+
+  public int clientCount() {
+    return clients.size();
+  }
+
+  public void restartClient(int index) {
+    SimClient client = clients.get(index);
+    client.kill();
+    client.start();
+  }
+
+  /** Asks a master something, from outside the cluster. */
+  public void ask(String master, MasterRequest request, CallListener<MasterReply> listener) {
+    network.masterCalls(outsider).call(master, request, ASK_NANOS, listener);
+  }
+
+  public CoverageObserver watch() {
+    return raft.watch;
+  }
+
+  public List<SimNode> allNodes() {
+    List<SimNode> all = new ArrayList<>(masters);
+    all.addAll(servers);
+    all.addAll(clients);
+    return all;
+  }
+
+  public List<String> addresses() {
+    return allNodes().stream().map(node -> node.address).toList();
+  }
+}

@@ -1,0 +1,63 @@
+package io.oncefs.ops.sim.cluster;
+
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.CallContext.Role;
+import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.MasterService;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.sim.SimHost;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One incarnation of a process: its host, its address, and what answers there. */
+final class SimProcess {
+  private final String address;
+  private final SimHost host;
+  private final EventLoop inbox;
+  private CallContext caller;
+  private @Nullable ChunkService chunkService;
+  private @Nullable MasterService masterService;
+
+  SimProcess(String address, SimHost host, Role... roles) {
+    this.caller = new CallContext(address, Set.of(roles));
+    this.address = address;
+    this.host = host;
+    this.inbox = host.newLoop("network of " + address);
+  }
+
+  String address() {
+    return address;
+  }
+
+  /** Who it is to the servers, so that every run checks the roles that requests declare. */
+  CallContext caller() {
+    return caller;
+  }
+
+  SimHost host() {
+    return host;
+  }
+
+  /** Where messages arrive: in order, held up by a pause, dropped by death. */
+  EventLoop inbox() {
+    return inbox;
+  }
+
+  void serve(ChunkService service) {
+    chunkService = service;
+    caller = new CallContext(address, Set.of(Role.CHUNKSERVER));
+  }
+
+  void serve(MasterService service) {
+    masterService = service;
+    caller = new CallContext(address, Set.of(Role.MASTER));
+  }
+
+  @Nullable ChunkService chunkService() {
+    return chunkService;
+  }
+
+  @Nullable MasterService masterService() {
+    return masterService;
+  }
+}

@@ -1,0 +1,26 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cluster.DeploymentHome;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two commands in one directory. */
+class HomeLockTest {
+  @TempDir private Path directory;
+
+  @Test
+  void theSecondIsRefusedAndMayTryAgain() throws Exception {
+    Files.createDirectory(directory.resolve("master-9640"));
+    String[] stop = {"stop", "--dir", directory.toString()};
+    Ran early = HomeLock.in(new DeploymentHome(directory), () -> Ran.command(stop));
+    assertEquals(11, early.exit(), early.toString());
+    assertTrue(early.err().contains("next: the same line again"), early.toString());
+    assertEquals(0, Ran.command(stop).exit());
+  }
+}

@@ -1,0 +1,102 @@
+package io.oncefs.ops.cli.file.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.AppendResult;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.OutcomeUnknown;
+import io.oncefs.client.Unavailable;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ErrorReport;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Output;
+import io.oncefs.ops.cli.command.Output.Format;
+import io.oncefs.ops.cli.command.StandardOutput;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+@Timeout(60)
+class AppendReportTest {
+  private static final CompletableFuture<AppendResult> MADE =
+      CompletableFuture.completedFuture(new AppendResult(0, 1, 1, false));
+
+  /** What is said of appends without sequences that came to this. */
+  private static CommandFailure after(List<CompletableFuture<AppendResult>> outcomes) {
+    Iterator<CompletableFuture<AppendResult>> next = outcomes.iterator();
+    AppendFeed feed =
+        AppendFeed.start(() -> next.hasNext() ? new byte[1] : null, each -> next.next());
+    Output output = new Output(Format.plain, new PrintWriter(new StringWriter()));
+    AppendReport report = new AppendReport(output.rows("sequence"));
+    IOException cut = assertThrows(IOException.class, () -> report.printAll(feed));
+    return report.notRepeatable(cut, "/f");
+  }
+
+  private static CompletableFuture<AppendResult> failed(OnceFsException failure) {
+    return CompletableFuture.failedFuture(failure);
+  }
+
+  private static void assertSays(ExitCode code, String words, CommandFailure failure) {
+    assertEquals(code, failure.code());
+    assertTrue(String.valueOf(failure.getMessage()).contains(words), failure.getMessage());
+  }
+
+  @Test
+  void tryAgainIsSaidOnlyIfNothingWasAppended() {
+    CompletableFuture<AppendResult> unavailable = failed(new Unavailable("nobody there"));
+    assertEquals(ExitCode.UNAVAILABLE, after(List.of(unavailable)).code());
+    CommandFailure second = after(List.of(MADE, unavailable));
+    assertSays(ExitCode.FAILED, "made: 1; without --sequence", second);
+    assertEquals("oncefs tail /f", second.next());
+  }
+
+  @Test
+  void whatMayHaveBeenAppendedIsCounted() {
+    CompletableFuture<AppendResult> unknown = failed(new OutcomeUnknown("no answer", "w", 2));
+    assertSays(
+        ExitCode.OUTCOME_UNKNOWN, "made: 1, that may have been: 1;", after(List.of(MADE, unknown)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"No space left on device,1", "Broken pipe,141"})
+  void whenTheOutputIsLostNoMoreIsSentAndWhatWasIsCounted(String why, int exit) {
+    OutputStream broken =
+        new OutputStream() {
+          @Override
+          public void write(int each) throws IOException {
+            throw new IOException(why);
+          }
+        };
+    AtomicInteger sent = new AtomicInteger();
+    int input = 50_000;
+    AppendFeed feed =
+        AppendFeed.start(
+            () -> sent.get() < input ? new byte[1] : null,
+            each -> {
+              sent.incrementAndGet();
+              return MADE;
+            });
+    Output output = new Output(Format.plain, new StandardOutput(broken).printer());
+    AppendReport report = new AppendReport(output.rows("sequence"));
+    IOException cut = assertThrows(IOException.class, () -> report.printAll(feed));
+    assertTrue(sent.get() < input);
+
+    StringWriter err = new StringWriter();
+    CommandLine line = new CommandLine(CommandSpec.create()).setErr(new PrintWriter(err));
+    assertEquals(exit, new ErrorReport().report(report.notRepeatable(cut, "/f"), line));
+    assertTrue(err.toString().contains("made: " + sent + "; without"), err.toString());
+  }
+}

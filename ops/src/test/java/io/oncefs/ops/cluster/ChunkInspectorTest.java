@@ -1,0 +1,54 @@
+package io.oncefs.ops.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.ChunkDescription;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.MasterReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** What may be too much to keep is handed on page by page. */
+class ChunkInspectorTest {
+  private static final int PAGE = 10;
+  private static final int ALL = 95;
+
+  private int mostAhead;
+  private int given;
+
+  /** Notes how much was given that was not handed on. */
+  private void give(int count, int handedOn) {
+    given += count;
+    mostAhead = Math.max(mostAhead, given - handedOn);
+  }
+
+  private static ChunkInfo chunk(long number) {
+    return new ChunkInfo(
+        new ChunkDescription(
+            new ChunkId(number), new FileId(1), number * 100, 100, List.of(), null),
+        null);
+  }
+
+  @Test
+  void everyChunkOfAFileIsNamedOnce() throws Exception {
+    List<Long> seen = new ArrayList<>();
+    ChunkInspector.forEachChunk(
+        offset -> {
+          long covering = offset / 100;
+          List<ChunkInfo> page =
+              LongStream.range(covering, Math.min(ALL, covering + PAGE))
+                  .mapToObj(each -> chunk(each + 1))
+                  .toList();
+          give(page.size(), seen.size());
+          return new MasterReply.Chunks(page, covering + PAGE >= ALL);
+        },
+        each -> seen.add(each.description().chunk().value()));
+    assertEquals(LongStream.rangeClosed(1, ALL).boxed().toList(), seen);
+    assertTrue(mostAhead <= 2 * PAGE, () -> mostAhead + " were kept");
+  }
+}

@@ -1,0 +1,88 @@
+package io.oncefs.ops.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.oncefs.chunk.ChunkNode;
+import io.oncefs.chunk.NodeSettings;
+import io.oncefs.chunk.engine.EngineMeter;
+import io.oncefs.chunk.maintenance.ScrubSettings;
+import io.oncefs.chunk.store.ChunkScript;
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.WriteUnit;
+import io.oncefs.chunk.store.memory.MemoryDisk;
+import io.oncefs.common.Id128;
+import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.runtime.sim.FailOnFault;
+import io.oncefs.runtime.sim.SimHost;
+import io.oncefs.runtime.sim.SimScheduler;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** What a chunkserver says of damage that many readers meet. */
+class DamageLogTest {
+  private static final StoreId STORE = new StoreId(new Id128(0, 77));
+  private static final int READS = 1_000;
+
+  /** What it finds it says itself. */
+  private static final ScrubSettings NEVER = new ScrubSettings(1, 1);
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("io.oncefs.chunk");
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+  @AfterEach
+  void letGo() {
+    logger.detachAppender(log);
+  }
+
+  @Test
+  void itIsOneLineHoweverManyReadIt() throws Exception {
+    MemoryDisk disk = new MemoryDisk(SimCluster.ID, STORE);
+    ChunkStore store = disk.open();
+    ChunkScript script = new ChunkScript(4711);
+    store.commit(
+        new WriteUnit().add(script.create()).add(script.append(100)).add(script.sealAt(2)));
+    disk.damage(script.chunk(), 7);
+    SimScheduler scheduler = new SimScheduler(1);
+    SimHost host = new SimHost(scheduler, new FailOnFault());
+    ChunkNode node =
+        new ChunkNode(
+            host,
+            (to, request, timeoutNanos, listener) -> {},
+            (master, request, timeoutNanos, listener) -> {},
+            store,
+            shard -> new SimCommitter(scheduler, host, store),
+            NodeSettings.of(List.of("master:1"), "here:1").withScrub(NEVER),
+            EngineMeter.NONE,
+            why -> fail("refused: " + why));
+    node.start();
+    log.start();
+    logger.addAppender(log);
+    List<ChunkReply> answers = new ArrayList<>();
+    for (int i = 0; i < READS; i++) {
+      node.handle(
+          CallContext.UNAUTHENTICATED, STORE, new Read(script.chunk(), 0, 100, 0, 0), answers::add);
+    }
+    while (answers.size() < READS || scheduler.nowNanos() < 1_000_000_000L) {
+      assertTrue(scheduler.step());
+    }
+    answers.forEach(each -> assertInstanceOf(ChunkReply.Refused.class, each));
+    assertEquals(1, log.list.size(), () -> "lines, the first: " + log.list.get(0));
+    ILoggingEvent said = log.list.get(0);
+    assertNull(said.getThrowableProxy(), "a stack trace");
+    assertTrue(said.getFormattedMessage().contains(script.chunk().toString()), said::toString);
+    assertTrue(said.getFormattedMessage().contains(STORE.toString()), said::toString);
+  }
+}

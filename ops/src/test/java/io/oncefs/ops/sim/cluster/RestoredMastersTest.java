@@ -1,0 +1,167 @@
+package io.oncefs.ops.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.core.Appended;
+import io.oncefs.client.session.write.AppendSession;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.MasterState;
+import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.ops.sim.SimReader;
+import io.oncefs.ops.sim.Simulation;
+import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.sim.FailOnFault;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** All masters go back to a backup while chunkservers and clients run on. */
+class RestoredMastersTest {
+  private static final int CHUNK_BYTES = 64 << 10;
+  private static final int RECORD_BYTES = 10_000;
+  private static final ChunkId FIRST = new ChunkId(1);
+
+  private final SimCluster cluster = new SimCluster(1, 3, 3, Set.of(), new FailOnFault());
+  @TempDir private Path directory;
+  private SimClient client;
+  private FileId file;
+  private AppendSession writer;
+
+  @BeforeEach
+  void aFileHasOneRecord() {
+    cluster.start();
+    pass(5);
+    client = newClient();
+    FileOptions options = new FileOptions(3, 2, CHUNK_BYTES);
+    file =
+        await(
+                client
+                    .session()
+                    .change(
+                        request ->
+                            new MasterRequest.CreateFile(request, "/f", options, true, false),
+                        MasterReply.Status.class))
+            .status()
+            .file();
+    writer = await(client.session().appender(file, SimClient.TERMS));
+    await(append(writer));
+  }
+
+  @Test
+  void nothingIsAcknowledgedInATailThatIsInNoFile() {
+    backUp();
+    long end = 0;
+    while (end < CHUNK_BYTES + 3 * RECORD_BYTES) {
+      end = await(append(writer)).offset() + RECORD_BYTES;
+      // A full chunk goes on until the masters have answered.
+      pass(1);
+    }
+    restore();
+    CompletableFuture<Appended> lost = append(writer);
+    runUntil(lost::isDone);
+    assertTrue(lost.isCompletedExceptionally(), "what it follows is not in the file");
+    long length = await(SimReader.read(newClient(), file)).length;
+    assertTrue(length < end, "the file had gone on in another chunk");
+    assertEquals(
+        length, await(append(await(client.session().appender(file, SimClient.TERMS)))).offset());
+  }
+
+  @Test
+  void serversThatHaveRestartedSinceTakeNewTails() {
+    backUp();
+    for (SimServer each : cluster.servers) {
+      each.kill();
+      each.start();
+      pass(5);
+    }
+    restore();
+    assertGoesOnBehindItsRecord();
+  }
+
+  @Test
+  void anOpenChunkIsFoundOnServersThatHaveJoinedSince() {
+    backUp();
+    List<SimServer> former = List.copyOf(cluster.servers);
+    former.forEach(each -> cluster.addServer().start());
+    pass(5);
+    for (SimServer each : former) {
+      MasterRequest leave = new MasterRequest.AssignDuty(each.id(), AdminState.LEAVING, 0);
+      await(client.session().ask(leave, MasterReply.Noted.class));
+    }
+    pass(60);
+    assertTrue(former.stream().noneMatch(each -> each.isSealed(FIRST)), "it has moved");
+    restore();
+    assertGoesOnBehindItsRecord();
+  }
+
+  private void assertGoesOnBehindItsRecord() {
+    AppendSession another = await(newClient().session().appender(file, SimClient.TERMS));
+    assertEquals(RECORD_BYTES, await(append(another)).offset());
+    assertEquals(2 * RECORD_BYTES, await(SimReader.read(newClient(), file)).length);
+    cluster.masters.forEach(each -> assertEquals(List.of(), each.brokenInvariants()));
+  }
+
+  private void backUp() {
+    pass(1);
+    cluster.masters.get(0).tables().checkpoint(directory.resolve("backup"));
+  }
+
+  /**
+   * The entry that leaves ids out takes the place of all that were logged since the backup. It is
+   * over well before a tail would end for its age ({@link SimServer#TABLES}).
+   */
+  private void restore() {
+    pass(1);
+    cluster.masters.forEach(SimNode::kill);
+    pass(1);
+    AppliedPosition last = new AppliedPosition(cluster.raft.term(), cluster.raft.size() - 1);
+    for (SimMaster each : cluster.masters) {
+      TableStore tables = each.tables();
+      tables.restore(directory.resolve("backup"));
+      MasterState state = new MasterState(tables);
+      tables.apply(last, () -> state.leaveOutIds(1L << 32));
+    }
+    cluster.masters.forEach(SimNode::start);
+    pass(5);
+  }
+
+  private SimClient newClient() {
+    SimClient added = cluster.addClient(() -> {});
+    added.start();
+    return added;
+  }
+
+  private static CompletableFuture<Appended> append(AppendSession by) {
+    return by.append(Slice.of(new byte[RECORD_BYTES]));
+  }
+
+  private <T> T await(CompletableFuture<T> future) {
+    runUntil(future::isDone);
+    return future.join();
+  }
+
+  private void pass(long seconds) {
+    long end = cluster.scheduler.nowNanos() + TimeUnit.SECONDS.toNanos(seconds);
+    runUntil(() -> cluster.scheduler.nowNanos() >= end);
+  }
+
+  private void runUntil(BooleanSupplier condition) {
+    long end = cluster.scheduler.nowNanos() + Simulation.PEACE_NANOS_MAX;
+    while (!condition.getAsBoolean()) {
+      assertTrue(cluster.scheduler.nowNanos() < end && cluster.scheduler.step(), "it stands still");
+    }
+  }
+}

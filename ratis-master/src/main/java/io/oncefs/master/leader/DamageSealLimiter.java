@@ -1,0 +1,44 @@
+package io.oncefs.master.leader;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.StoreId;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * When open chunks were sealed because somebody could not read a replica. That may be a reader that
+ * is broken itself, and it would come back for each tail that follows: so a file's appenders have
+ * to wait for that once in a while and not all the time.
+ */
+final class DamageSealLimiter {
+  static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final int REMEMBERED_MAX = 1_000;
+
+  private final Map<FileId, Long> sealedNanos = new HashMap<>();
+
+  /** Replicas that could not be read, of chunks that were open then. */
+  private final Map<ChunkId, Set<StoreId>> unreadable = new HashMap<>();
+
+  /** Whether the file's tail may be sealed for this reason now; if so, none is for a minute. */
+  boolean take(FileId file, long nowNanos) {
+    sealedNanos.values().removeIf(each -> nowNanos - each >= PAUSE_NANOS);
+    return sealedNanos.putIfAbsent(file, nowNanos) == null;
+  }
+
+  /** The replica is to be looked at once the chunk is sealed. Beyond a bound the scrub finds it. */
+  void remember(ChunkId chunk, StoreId store) {
+    if (unreadable.size() < REMEMBERED_MAX || unreadable.containsKey(chunk)) {
+      unreadable.computeIfAbsent(chunk, each -> new LinkedHashSet<>()).add(store);
+    }
+  }
+
+  Set<StoreId> takeRemembered(ChunkId chunk) {
+    Set<StoreId> stores = unreadable.remove(chunk);
+    return stores == null ? Set.of() : stores;
+  }
+}

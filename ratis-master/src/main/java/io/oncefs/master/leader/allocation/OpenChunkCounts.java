@@ -1,0 +1,34 @@
+package io.oncefs.master.leader.allocation;
+
+import io.oncefs.common.StoreId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** How many open chunks each server has. Below none is a chunk that was never counted. */
+final class OpenChunkCounts {
+  private final Map<StoreId, Integer> replicas = new HashMap<>();
+  private final Map<StoreId, Integer> primaries = new HashMap<>();
+
+  /** One more chunk, on these stores, the primary first; on none if it never began. */
+  void add(List<StoreId> stores) {
+    change(stores, 1);
+  }
+
+  void remove(List<StoreId> stores) {
+    change(stores, -1);
+  }
+
+  private void change(List<StoreId> stores, int by) {
+    stores.forEach(store -> replicas.merge(store, by, Integer::sum));
+    stores.stream().limit(1).forEach(primary -> primaries.merge(primary, by, Integer::sum));
+  }
+
+  int replicas(StoreId store) {
+    return replicas.getOrDefault(store, 0);
+  }
+
+  int primaries(StoreId store) {
+    return primaries.getOrDefault(store, 0);
+  }
+}

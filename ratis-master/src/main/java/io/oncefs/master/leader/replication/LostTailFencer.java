@@ -1,0 +1,66 @@
+package io.oncefs.master.leader.replication;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.model.ServerRow;
+import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.ChunkCalls;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkReply.Refused.Code;
+import io.oncefs.protocol.ChunkReply.ReplicaState;
+import io.oncefs.protocol.ChunkReply.ReplicaSummary;
+import io.oncefs.protocol.ChunkRequest.Fence;
+import io.oncefs.protocol.Destination;
+import io.oncefs.runtime.EventLoop;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends the tails that only lost masters knew of. Appends need no master, so their writers would go
+ * on being acknowledged for what is in no file. One fenced replica ends that, and takes nothing
+ * away.
+ */
+final class LostTailFencer {
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ChunkCalls calls;
+  private final EventLoop loop;
+
+  LostTailFencer(ChunkCalls calls, EventLoop loop) {
+    this.calls = calls;
+    this.loop = loop;
+  }
+
+  /**
+   * Whether this is a replica of one. A chunk that the restored tables call planned is among them:
+   * it may have been opened since, and if it is opened only now it is sealed like any other.
+   */
+  static boolean isOfOne(ChunkIndex index, ReplicaSummary replica) {
+    return replica.state() == ReplicaState.OPEN
+        && index.isRestored(replica.chunk())
+        && index.row(replica.chunk()) == null;
+  }
+
+  /**
+   * Fences a replica.
+   *
+   * @param failed runs on the loop if it may still vote
+   */
+  void fence(ServerRow server, ChunkId chunk, Runnable failed) {
+    calls.call(
+        new Destination(server.store(), server.address()),
+        new Fence(chunk),
+        TIMEOUT_NANOS,
+        CallListener.of(
+            reply -> {
+              if (!votesNoMore(reply)) {
+                loop.execute(failed);
+              }
+            },
+            (failure, detail) -> loop.execute(failed)));
+  }
+
+  private static boolean votesNoMore(ChunkReply reply) {
+    return reply instanceof ChunkReply.Fenced
+        || (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT);
+  }
+}

@@ -1,0 +1,5 @@
+/** Linearizable reads with ReadIndex. */
+@NullMarked
+package io.oncefs.master.ratis.read;
+
+import org.jspecify.annotations.NullMarked;

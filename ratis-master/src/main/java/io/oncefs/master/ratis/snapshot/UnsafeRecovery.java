@@ -1,0 +1,128 @@
+package io.oncefs.master.ratis.snapshot;
+
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.Id128;
+import io.oncefs.master.log.CommandApplier;
+import io.oncefs.master.ratis.storage.LogRange;
+import io.oncefs.master.ratis.storage.LogRecovery;
+import io.oncefs.master.ratis.storage.MasterIdentity;
+import io.oncefs.master.ratis.storage.MasterIdentity.Origin;
+import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.ratis.storage.SnapshotFiles;
+import io.oncefs.master.ratis.storage.StorageRefused;
+import io.oncefs.master.ratis.storage.VotersFile;
+import io.oncefs.master.ratis.submit.CommandBatch;
+import io.oncefs.master.tables.AppliedPosition;
+import io.oncefs.master.tables.TableStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * What one master alone still knows, made into the beginning of a new quorum.
+ *
+ * <p>Everything in its log is applied, also what it never heard was committed: whatever it had
+ * acknowledged together with others is among that, and a command nobody was told of may take effect
+ * at any time. What only others held is gone, which is why this is never done by itself.
+ *
+ * <p>The new quorum has a group id of its own: masters of the former one, should they come back,
+ * are strangers to it.
+ */
+public final class UnsafeRecovery {
+  private final MasterStorage survivor;
+  private final TableStore tables;
+  private final CommandApplier applier;
+  private long replayed;
+  private boolean entriesMissing;
+
+  /**
+   * On a copy of what the master left behind; the copy is changed.
+   *
+   * @param tables the tables below that directory
+   */
+  public UnsafeRecovery(MasterStorage survivor, TableStore tables, CommandApplier applier) {
+    this.survivor = survivor;
+    this.tables = tables;
+    this.applier = applier;
+  }
+
+  /** Of a copy of a master's directory. */
+  public static MasterStorage remains(Path copy) throws IOException {
+    return MasterStorage.remains(copy);
+  }
+
+  /** How far the state goes, and how many entries of the log were not in the tables yet. */
+  public record Extent(AppliedPosition position, long replayed) {}
+
+  /**
+   * Brings the tables to the end of the log.
+   *
+   * @throws StorageRefused if snapshot, tables and log do not fit together: then a backup is left
+   */
+  public Extent replay() throws IOException {
+    SnapshotFiles snapshots =
+        new SnapshotFiles(survivor.raftGroup(), survivor.identity().cluster());
+    new LogRecovery(survivor, tables, snapshots).run();
+    LogRange.read(survivor.raftGroup().resolve("current"), this::apply);
+    if (entriesMissing) {
+      throw new StorageRefused(
+          StorageRefused.Reason.LOG_DAMAGED,
+          survivor.directory(),
+          "the log lacks entry " + (tables.applied().index() + 1) + " and goes on behind it",
+          null,
+          null,
+          "`oncefs metadata restore --from SOURCE --dir DIR` with another master's directory or a"
+              + " backup");
+    }
+    return new Extent(tables.applied(), replayed);
+  }
+
+  private void apply(LogEntryProto entry) {
+    AppliedPosition position = new AppliedPosition(entry.getTerm(), entry.getIndex());
+    if (!tables.applied().isBehind(position)) {
+      return;
+    }
+    if (position.index() != tables.applied().index() + 1) {
+      entriesMissing = true;
+      return;
+    }
+    replayed++;
+    tables.apply(
+        position,
+        () -> {
+          if (entry.hasStateMachineLogEntry()) {
+            CommandBatch.apply(
+                applier, position, entry.getStateMachineLogEntry().getLogData().toByteArray());
+          }
+        });
+  }
+
+  /**
+   * Makes the directory of the first master of the new quorum out of the tables as they are.
+   *
+   * @param address host:port of its log
+   * @param group a random id
+   * @param storage a random id
+   */
+  public static MasterIdentity found(
+      Path directory,
+      ClusterId cluster,
+      String address,
+      Id128 group,
+      Id128 storage,
+      TableStore tables)
+      throws IOException {
+    MasterIdentity identity =
+        new MasterIdentity(
+            cluster, MasterStorage.idOf(storage), group, storage, address, Origin.SURVIVOR);
+    AppliedPosition position = tables.applied();
+    return MasterStorage.format(
+        directory,
+        identity,
+        position.term(),
+        raft -> {
+          VotersFile.in(raft).write(identity, position);
+          SnapshotFiles.addFirst(raft, cluster, tables);
+        });
+  }
+}

@@ -1,0 +1,49 @@
+package io.oncefs.master.ratis.storage;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.common.ClusterId;
+import io.oncefs.master.ratis.membership.MasterQuorum;
+import io.oncefs.master.ratis.membership.Member;
+import io.oncefs.master.ratis.storage.StorageRefused.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Who the masters were that a cluster began with: they vote until the log says something else. What
+ * a server is started with may be another list by then, and one that counted fewer voters than the
+ * others could lead beside them.
+ */
+record InitialVotersFile(Path file) {
+  static InitialVotersFile in(Path raftGroup) {
+    return new InitialVotersFile(raftGroup.resolve("founders"));
+  }
+
+  /** Not forced: that is done with all that is made. */
+  void write(MasterQuorum quorum) throws IOException {
+    Files.writeString(file, quorum.line() + "\n");
+  }
+
+  /** Empty in a directory of an earlier version. */
+  Optional<List<Member>> read(Path directory, ClusterId cluster) throws IOException {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    List<String> addresses = List.of(Files.readString(file, UTF_8).strip().split(",", -1));
+    try {
+      return Optional.of(MasterQuorum.of(cluster, addresses).members());
+    } catch (IllegalArgumentException damaged) {
+      throw new StorageRefused(
+          Reason.VOTERS_UNKNOWN,
+          directory,
+          "who votes is not known: " + file + " is damaged",
+          null,
+          null,
+          RecoveryHints.replace(directory),
+          damaged);
+    }
+  }
+}

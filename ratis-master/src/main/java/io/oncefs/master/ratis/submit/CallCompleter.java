@@ -1,0 +1,54 @@
+package io.oncefs.master.ratis.submit;
+
+import io.oncefs.master.log.NodeId;
+import io.oncefs.master.log.NotLeader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers calls that log no command, with failures as {@link RatisFailures} has them.
+ *
+ * @param loop where that happens: see {@code LogLoops#answers}
+ */
+public record CallCompleter(NodeId self, RaftServer.Division division, Executor loop) {
+  /** Names the leader, if this node knows one. */
+  public NotLeader notLeader() {
+    return RatisFailures.notLeader(self, division.getInfo().getLeaderId());
+  }
+
+  public CompletableFuture<Void> done(CompletableFuture<RaftClientReply> replied) {
+    return of(replied.thenApply(CallCompleter::nothing));
+  }
+
+  private static @Nullable Void nothing(RaftClientReply reply) {
+    return null;
+  }
+
+  public <T extends @Nullable Object> CompletableFuture<T> of(CompletableFuture<T> replied) {
+    return on(loop, replied);
+  }
+
+  /** On the thread that completes it, which must hold no lock. */
+  public CompletableFuture<Void> atOnce(CompletableFuture<Void> replied) {
+    return on(Runnable::run, replied);
+  }
+
+  private <T extends @Nullable Object> CompletableFuture<T> on(
+      Executor executor, CompletableFuture<T> replied) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    var unused =
+        replied.whenCompleteAsync(
+            (reply, failure) -> {
+              if (failure == null) {
+                answer.complete(reply);
+              } else {
+                answer.completeExceptionally(RatisFailures.ofRefusal(self, failure));
+              }
+            },
+            executor);
+    return answer;
+  }
+}

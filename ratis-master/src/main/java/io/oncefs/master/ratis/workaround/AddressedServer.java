@@ -1,0 +1,111 @@
+package io.oncefs.master.ratis.workaround;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.AdminAsynchronousProtocol;
+import org.apache.ratis.protocol.AdminProtocol;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientProtocol;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server as its port shows it: it takes only what is meant for it.
+ *
+ * <p>Ratis looks at the group and at the sender of a request, but not at whom it is for. A master
+ * that replaces another one has its address, so votes and entries for the former would be answered
+ * by one that knows nothing of what the former had promised: a majority could be counted that never
+ * was one.
+ *
+ * <p>Clients and administrators of Ratis are turned away: whoever reaches the port could remove the
+ * group. The master asks its own server without a connection, see {@code LocalClient}.
+ */
+final class AddressedServer {
+  private static final Set<Class<?>> FOR_CLIENTS =
+      Set.of(
+          RaftClientProtocol.class,
+          RaftClientAsynchronousProtocol.class,
+          AdminProtocol.class,
+          AdminAsynchronousProtocol.class);
+
+  private AddressedServer() {}
+
+  /**
+   * Passes on what is addressed to the server.
+   *
+   * @param intake takes entries, snapshots and elections; asked for when one comes
+   * @param readIndex answers a request for a read index in its own way
+   */
+  static RaftServer of(
+      RaftServer server,
+      Supplier<RaftRpcSerializer> intake,
+      Function<ReadIndexRequestProto, CompletableFuture<ReadIndexReplyProto>> readIndex) {
+    return (RaftServer)
+        Proxy.newProxyInstance(
+            RaftServer.class.getClassLoader(),
+            new Class<?>[] {RaftServer.class},
+            (proxy, method, arguments) -> {
+              if (FOR_CLIENTS.contains(method.getDeclaringClass())) {
+                return CompletableFuture.failedFuture(
+                    new IOException("this port is for masters only: no " + method.getName()));
+              }
+              Object first = Proxies.first(arguments);
+              RaftRpcRequestProto header = header(first);
+              if (first == null || header == null) {
+                return Proxies.passOn(server, method, arguments);
+              }
+              requireOurs(server.getId(), header);
+              return first instanceof ReadIndexRequestProto asked
+                  ? readIndex.apply(asked)
+                  : take(intake.get(), first);
+            });
+  }
+
+  /** Returns what the method does by which gRPC's service hands in such a request. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  private static Object take(RaftRpcSerializer intake, Object request) throws IOException {
+    if (request instanceof AppendEntriesRequestProto append) {
+      return intake.append(append);
+    }
+    if (request instanceof RequestVoteRequestProto vote) {
+      return intake.vote(vote);
+    }
+    return request instanceof InstallSnapshotRequestProto snapshot
+        ? intake.install(snapshot)
+        : intake.stand((StartLeaderElectionRequestProto) request);
+  }
+
+  private static void requireOurs(RaftPeerId self, RaftRpcRequestProto header) throws IOException {
+    if (!header.getReplyId().equals(self.toByteString())) {
+      throw new IOException("this is " + self + ", not " + RaftPeerId.valueOf(header.getReplyId()));
+    }
+  }
+
+  private static @Nullable RaftRpcRequestProto header(@Nullable Object request) {
+    if (request instanceof AppendEntriesRequestProto append) {
+      return append.getServerRequest();
+    }
+    if (request instanceof RequestVoteRequestProto vote) {
+      return vote.getServerRequest();
+    }
+    if (request instanceof InstallSnapshotRequestProto snapshot) {
+      return snapshot.getServerRequest();
+    }
+    if (request instanceof StartLeaderElectionRequestProto election) {
+      return election.getServerRequest();
+    }
+    return request instanceof ReadIndexRequestProto read ? read.getServerRequest() : null;
+  }
+}

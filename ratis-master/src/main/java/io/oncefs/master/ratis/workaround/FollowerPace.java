@@ -1,0 +1,78 @@
+package io.oncefs.master.ratis.workaround;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Has a follower that the majority does without sent its entries in batches: a message and a sync
+ * cost it, and the leader, about the same for one entry as for ten. (Thrifty replication: Moraru,
+ * Andersen and Kaminsky, "There is more consensus in egalitarian parliaments", SOSP 2013.)
+ *
+ * <p>A follower is spare as long as entries are committed before it has them, which happens only
+ * while they follow closely on each other, and no reader waits there. Its sender then rests between
+ * two messages. When another follower fails nothing is committed without this one any more, so that
+ * costs two rests at most.
+ */
+final class FollowerPace {
+  private final Semaphore resting;
+  private final long restNanos;
+  private final Semaphore woken = new Semaphore(0);
+
+  /** Up to this entry the follower is waited for. */
+  private volatile long awaited = -1;
+
+  /** When the sender last came by; known to it alone. */
+  private long committedBefore = Long.MAX_VALUE;
+
+  private long toldAgain = -1;
+
+  /**
+   * @param resting one permit for all followers of a leader: two that are ahead of each other in
+   *     turn would both rest
+   */
+  FollowerPace(Semaphore resting, Duration rest) {
+    this.resting = resting;
+    this.restNanos = rest.toNanos();
+  }
+
+  /**
+   * For the sender, between two messages; returns at once unless the follower is spare.
+   *
+   * @param committed the leader's commit index
+   * @param held the last entry that the follower is known to have
+   */
+  void restIfSpare(long committed, long held) throws InterruptedException {
+    woken.drainPermits();
+    boolean spare = committed > Math.max(committedBefore, held) && held >= awaited;
+    committedBefore = committed;
+    if (spare && resting.tryAcquire()) {
+      try {
+        var unused = woken.tryAcquire(restNanos, TimeUnit.NANOSECONDS);
+      } finally {
+        resting.release();
+      }
+    }
+  }
+
+  /**
+   * For the sender: whether the follower is to hear the commit index once more. If it heard it
+   * before it had the entry that a reader waits for, that one would wait for the next heartbeat.
+   *
+   * @param known the follower's commit index
+   */
+  boolean isToBeToldAgain(long held, long known) {
+    long index = awaited;
+    if (index <= toldAgain || held < index) {
+      return false;
+    }
+    toldAgain = index;
+    return known < index;
+  }
+
+  /** A reader at the follower waits for this entry: no rest until it is there. On any thread. */
+  void hurry(long index) {
+    awaited = index;
+    woken.release();
+  }
+}

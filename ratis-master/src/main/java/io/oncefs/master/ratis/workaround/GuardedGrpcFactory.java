@@ -1,0 +1,122 @@
+package io.oncefs.master.ratis.workaround;
+
+import io.oncefs.master.ratis.read.CheckedReads;
+import io.oncefs.runtime.ConnectionLimit;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
+
+/**
+ * Ratis' gRPC transport with {@link CheckedReads} put in: followers get no read index without them.
+ * What a leader sends goes through an {@link GuardedLogAppender}, what a follower takes through its
+ * {@link RaftRpcSerializer}.
+ */
+public final class GuardedGrpcFactory extends GrpcFactory {
+  private static final String PARTS = "oncefs.parts";
+
+  /** Of a spare follower: what an entry may have to wait, twice, when another follower fails. */
+  private static final Duration REST = Duration.ofMillis(10);
+
+  private final Semaphore resting = new Semaphore(1);
+  private final Parts parts;
+
+  /**
+   * What the transport is given.
+   *
+   * @param intake there by the time the server starts
+   * @param beforeLeading runs before a leader sends a follower anything
+   * @param connections limits the connections to the log
+   * @param connectionEnded told of each connection to the log that ends, on a network thread
+   */
+  public record Parts(
+      CheckedReads reads,
+      Supplier<RaftRpcSerializer> intake,
+      ReceivedVotes ballots,
+      Runnable beforeLeading,
+      GuardedLogAppender.Node node,
+      PeerReconnector reconnector,
+      ConnectionLimit connections,
+      Runnable connectionEnded) {}
+
+  /** How Ratis finds the factory: by the name of this class. */
+  public static final class Type implements RpcType {
+    @Override
+    public String name() {
+      return Type.class.getName();
+    }
+
+    @Override
+    public GuardedGrpcFactory newFactory(Parameters parameters) {
+      return new GuardedGrpcFactory(parameters);
+    }
+  }
+
+  private GuardedGrpcFactory(Parameters parameters) {
+    super(parameters);
+    this.parts = parameters.getNonNull(PARTS, Parts.class);
+  }
+
+  public static Parameters parameters(Parts parts) {
+    ServerTransportFilter watch =
+        new ServerTransportFilter() {
+          @Override
+          public void transportTerminated(Attributes ended) {
+            parts.connectionEnded().run();
+          }
+        };
+    Parameters parameters = new Parameters();
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        (server, types) ->
+            RaftListener.configure(server, parts.connections()).addTransportFilter(watch));
+    parameters.put(PARTS, parts, Parts.class);
+    return parameters;
+  }
+
+  @Override
+  public GrpcServices newRaftServerRpc(RaftServer server) {
+    CheckedReads reads = parts.reads();
+    GrpcServices plain =
+        super.newRaftServerRpc(
+            AddressedServer.of(
+                server,
+                parts.intake(),
+                asked ->
+                    reads
+                        .whenProven()
+                        .thenCompose(proven -> reads.readyIndex(() -> readIndex(server, asked)))));
+    return VoteCountingTransport.around(plain, parts.ballots(), parts.reconnector());
+  }
+
+  @Override
+  public LogAppender newLogAppender(
+      RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    parts.beforeLeading().run();
+    return new GuardedLogAppender(
+        server, leader, follower, new FollowerPace(resting, REST), parts.node());
+  }
+
+  private static CompletableFuture<ReadIndexReplyProto> readIndex(
+      RaftServer server, ReadIndexRequestProto request) {
+    try {
+      return server.readIndexAsync(request);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package io.oncefs.master.ratis.workaround;
+
+import java.io.IOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a leader's log to one follower: at its {@link FollowerPace}, and a snapshot only while it
+ * answers.
+ *
+ * <p>Ratis begins a snapshot also for a follower that is down, and does not notice that the call
+ * has failed: it waits for room to send more, eight request timeouts long. A master that came back
+ * meanwhile heard nothing. So one that is silent gets heartbeats until it has answered one.
+ */
+public final class GuardedLogAppender extends GrpcLogAppender {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedLogAppender.class);
+
+  /**
+   * What a sender asks of its node.
+   *
+   * @param resign ends the leadership; is told why
+   * @param maySendSnapshot is asked again and again until it does
+   */
+  public record Node(Consumer<String> resign, BooleanSupplier maySendSnapshot) {}
+
+  private final FollowerPace pace;
+  private final Node node;
+
+  /** Known to the one thread that sends. */
+  private boolean lacksSnapshot;
+
+  GuardedLogAppender(
+      RaftServer.Division server,
+      LeaderState leader,
+      FollowerInfo follower,
+      FollowerPace pace,
+      Node node) {
+    super(server, leader, follower);
+    this.pace = pace;
+    this.node = node;
+  }
+
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    return (GrpcServicesImpl)
+        VoteCountingTransport.within(getServer().getRaftServer().getServerRpc());
+  }
+
+  /**
+   * Ratis does not get over a sender that fails. It would let in one who joins as it is, and send
+   * it nothing; and it would take a voter for one who joins. A new leadership begins anew.
+   */
+  @Override
+  public void run() throws IOException {
+    try {
+      super.run();
+    } catch (IOException | RuntimeException | Error failed) {
+      if (!isRunning()) {
+        throw failed;
+      }
+      LOG.warn("{} has failed", this, failed);
+      node.resign().accept("it can send nothing more to " + getFollowerId());
+    }
+  }
+
+  /** Asked between two messages, with no lock held; the wait it says ends with each new entry. */
+  @Override
+  public long getWaitTimeMs() {
+    try {
+      pace.restIfSpare(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
+    } catch (InterruptedException ending) {
+      Thread.currentThread().interrupt();
+    }
+    if (pace.isToBeToldAgain(getFollower().getMatchIndex(), getFollower().getCommitIndex())) {
+      super.triggerHeartbeat();
+    }
+    return super.getWaitTimeMs();
+  }
+
+  /** Ratis asks for one when it has given this follower a read index. */
+  @Override
+  public void triggerHeartbeat() {
+    super.triggerHeartbeat();
+    pace.hurry(getRaftLog().getLastCommittedIndex());
+  }
+
+  @Override
+  public @Nullable SnapshotInfo shouldInstallSnapshot() {
+    SnapshotInfo snapshot = super.shouldInstallSnapshot();
+    lacksSnapshot = snapshot != null;
+    return lacksSnapshot && !isSilent() && node.maySendSnapshot().getAsBoolean() ? snapshot : null;
+  }
+
+  @Override
+  public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+      throws RaftLogIOException {
+    return super.newAppendEntriesRequest(callId, heartbeat || lacksSnapshot);
+  }
+
+  /** Has not answered for longer than a slow one takes; to a new leader all are silent at first. */
+  private boolean isSilent() {
+    TimeDuration silence = getFollower().getLastRpcResponseTime().elapsedTime();
+    return silence.compareTo(getServer().properties().rpcSlownessTimeout()) > 0;
+  }
+}

@@ -1,0 +1,121 @@
+package io.oncefs.master.ratis.workaround;
+
+import io.oncefs.master.ratis.storage.SnapshotFiles;
+import io.oncefs.master.ratis.storage.VotersFile;
+import java.io.IOException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.IOUtils;
+
+/**
+ * Hands the parts of a leader's snapshot to Ratis in a form that it gets right (decision 35). It
+ * installs one as if the log ended before it; Raft keeps a log that has the snapshot's last entry
+ * and discards any other (Ongaro and Ousterhout, figure 13).
+ *
+ * <p>The log must stand still meanwhile: see {@link RaftRpcSerializer}.
+ */
+final class InstallSnapshotGuard {
+  private final RaftServer.Division division;
+  private final RaftServer server;
+  private final SnapshotFiles snapshots;
+
+  /** The transfer whose first part came last; Ratis would take parts of any other for its own. */
+  private String arriving = "";
+
+  InstallSnapshotGuard(RaftServer.Division division, SnapshotFiles snapshots) {
+    this.division = division;
+    this.server = division.getRaftServer();
+    this.snapshots = snapshots;
+  }
+
+  InstallSnapshotReplyProto take(InstallSnapshotRequestProto request) throws IOException {
+    if (!request.hasSnapshotChunk()
+        || request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
+      // Ratis refuses it, but would take the voters all the same.
+      return server.installSnapshot(withoutVoters(request));
+    }
+    SnapshotChunkProto part = request.getSnapshotChunk();
+    requireArriving(part);
+    TermIndex last = TermIndex.valueOf(part.getTermIndex());
+    if (division.getRaftLog().contains(last)) {
+      commit(last, request);
+    } else if (part.getDone() && !isCommitted(last)) {
+      return complete(last, request);
+    }
+    return server.installSnapshot(withoutVoters(request));
+  }
+
+  private void requireArriving(SnapshotChunkProto part) throws IOException {
+    if (part.getRequestIndex() == 0) {
+      arriving = part.getRequestId();
+      snapshots.arrivingAs(arriving);
+    } else if (!part.getRequestId().equals(arriving)) {
+      throw new IOException("another snapshot has begun to arrive since " + part.getRequestId());
+    }
+  }
+
+  /** With that committed Ratis needs no snapshot, and says so. */
+  private void commit(TermIndex last, InstallSnapshotRequestProto request) throws IOException {
+    server.appendEntries(heartbeat(request, last));
+    if (!isCommitted(last)) {
+      throw new IOException("the log has " + last + " and has not synced it yet");
+    }
+  }
+
+  private boolean isCommitted(TermIndex entry) {
+    return division.getRaftLog().getLastCommittedIndex() >= entry.getIndex();
+  }
+
+  /** Its voters count once it is there, and not before: it may never be. */
+  private InstallSnapshotReplyProto complete(TermIndex last, InstallSnapshotRequestProto request)
+      throws IOException {
+    RaftLog log = division.getRaftLog();
+    if (log.getTermIndex(last.getIndex()) != null) {
+      // The heartbeat makes this node a follower first. What is before it goes with the install.
+      server.appendEntries(heartbeat(request, last));
+      IOUtils.getFromFuture(log.truncate(last.getIndex()), () -> "truncating at " + last);
+    }
+    LogEntryProto voters = asOf(last, request.getLastRaftConfigurationLogEntryProto());
+    VotersFile.enclose(snapshots.arrivingIn(arriving), voters);
+    InstallSnapshotReplyProto reply =
+        server.installSnapshot(
+            request.toBuilder().setLastRaftConfigurationLogEntryProto(voters).build());
+    if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
+      // The log is purged: the next vote goes by the snapshot.
+      snapshots.arrived();
+    }
+    return reply;
+  }
+
+  /** Says what the sender's snapshot says too: it leads, and that entry is committed. */
+  private static AppendEntriesRequestProto heartbeat(
+      InstallSnapshotRequestProto request, TermIndex last) {
+    return AppendEntriesRequestProto.newBuilder()
+        .setServerRequest(request.getServerRequest())
+        .setLeaderTerm(request.getLeaderTerm())
+        .setPreviousLog(last.toProto())
+        .setLeaderCommit(last.getIndex())
+        // One that joins is not to take it for a sign that it is a voter by now.
+        .setInitializing(true)
+        .build();
+  }
+
+  private static InstallSnapshotRequestProto withoutVoters(InstallSnapshotRequestProto request) {
+    return request.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
+  }
+
+  /**
+   * The leader names the voters it has now. Under their own index, if that is behind the snapshot,
+   * the next entries would take them away, and those from before the snapshot would count again.
+   */
+  private static LogEntryProto asOf(TermIndex last, LogEntryProto voters) {
+    return voters.toBuilder().setIndex(Math.min(voters.getIndex(), last.getIndex())).build();
+  }
+}

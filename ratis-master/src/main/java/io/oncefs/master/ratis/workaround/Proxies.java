@@ -1,0 +1,24 @@
+package io.oncefs.master.ratis.workaround;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+
+/** For what stands in for one of Ratis' large interfaces, and minds a few of its methods. */
+final class Proxies {
+  private Proxies() {}
+
+  static @Nullable Object first(Object @Nullable [] arguments) {
+    return arguments == null || arguments.length == 0 ? null : arguments[0];
+  }
+
+  /** Returns and throws what the method does. */
+  static @Nullable Object passOn(Object to, Method method, Object @Nullable [] arguments)
+      throws Throwable {
+    try {
+      return method.invoke(to, arguments);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.oncefs.master.ratis.workaround;
+
+import io.oncefs.master.ratis.membership.VoterSet;
+import io.oncefs.runtime.EventLoop;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * Has a leader resign whose disk holds up what the others could commit without it. Ratis commits
+ * nothing that the leader has not synced, and its heartbeats keep anybody else from standing. While
+ * the others are no further, another leader would be no better.
+ */
+public final class StuckDiskMonitor {
+  /** Looks are counted, not time: a process that stood still as a whole has no stuck disk. */
+  private static final int LOOKS = 8;
+
+  private final RaftServer.Division division;
+  private final EventLoop loop;
+  private final Duration patience;
+  private final Consumer<String> resign;
+  private long synced;
+  private int looksBehind;
+
+  /**
+   * @param resign is told why
+   */
+  public StuckDiskMonitor(
+      RaftServer.Division division, EventLoop loop, Duration patience, Consumer<String> resign) {
+    this.division = division;
+    this.loop = loop;
+    this.patience = patience;
+    this.resign = resign;
+  }
+
+  public void watch() {
+    loop.after(patience.toNanos() / LOOKS, this::look);
+  }
+
+  private void look() {
+    long before = synced;
+    synced = division.getRaftLog().getFlushIndex();
+    looksBehind = synced == before && areOthersFurther() ? looksBehind + 1 : 0;
+    if (looksBehind == LOOKS) {
+      looksBehind = 0;
+      resign.accept("its disk has synced nothing for " + patience.toMillis() + " ms");
+    }
+    watch();
+  }
+
+  private boolean areOthersFurther() {
+    DivisionInfo info = division.getInfo();
+    if (!info.isLeader()) {
+      return false;
+    }
+    Set<RaftPeerId> further =
+        FollowerIndices.of(info, RoleReader.of(info)).entrySet().stream()
+            .filter(each -> each.getValue().match() > synced)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    return VoterSet.of(division.getRaftConf()).isMajority(further);
+  }
+}

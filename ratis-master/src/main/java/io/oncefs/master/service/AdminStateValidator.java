@@ -1,0 +1,144 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.StoreId;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.leader.Leader;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.policy.Liveness;
+import io.oncefs.master.policy.ReplicaCounts;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.runtime.Clock;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What speaks against what an operator wants of a server, before anything is logged. */
+final class AdminStateValidator {
+  private static final long MAINTENANCE_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
+
+  private final TableViews views;
+  private final Liveness liveness;
+  private final Leader leader;
+  private final Clock clock;
+
+  AdminStateValidator(TableViews views, Liveness liveness, Leader leader, Clock clock) {
+    this.views = views;
+    this.liveness = liveness;
+    this.leader = leader;
+    this.clock = clock;
+  }
+
+  @Nullable Failed refusal(MasterRequest.AssignDuty request) {
+    return switch (request.duty()) {
+      case IN_SERVICE, LEAVING -> null;
+      case MAINTENANCE ->
+          request.forMillis() > 0 && request.forMillis() <= MAINTENANCE_MILLIS_MAX
+              ? null
+              : new Failed(Code.INVALID, "a maintenance lasts up to 30 days");
+      case LEFT -> new Failed(Code.INVALID, "only the leader finds out that a server is empty");
+      case FORGOTTEN -> refusalToForget(request.store());
+    };
+  }
+
+  /**
+   * A server that is forgotten never comes back, and what only it has is lost. So the last look
+   * through all chunks counts only while every server it took for readable is still heard of: one
+   * that has died since may have had the other replica. And it says nothing of damage.
+   */
+  private @Nullable Failed refusalToForget(StoreId store) {
+    long now = clock.nanos();
+    if (!liveness.isExpired(store, now)) {
+      return new Failed(
+          Code.INVALID,
+          store
+              + " was heard of within its lease; stop it first, or empty it with `oncefs server"
+              + " decommission "
+              + store
+              + "`");
+    }
+    ReplicaCounts holdings = leader.holdings();
+    if (holdings == null) {
+      return new Failed(
+          Code.UNAVAILABLE,
+          "this leader has not looked through all chunks yet; try again in some seconds");
+    }
+    for (StoreId each : holdings.readable()) {
+      if (!liveness.isFresh(each, now)) {
+        return new Failed(
+            Code.UNAVAILABLE,
+            "this leader has not looked through all chunks since "
+                + each
+                + " fell silent; try again in some seconds");
+      }
+    }
+    List<ChunkId> chunks = holdings.nowhereElse(store);
+    if (!chunks.isEmpty()) {
+      return new Failed(Code.INVALID, nowhereElse(store, chunks));
+    }
+    return holdings.depending(store) == 0 ? null : refusalForDamage(store, holdings, now);
+  }
+
+  private @Nullable Failed refusalForDamage(StoreId store, ReplicaCounts holdings, long nowNanos) {
+    List<ChunkId> chunks = views.look(rows -> doubtedElsewhere(rows, store, nowNanos));
+    if (!chunks.isEmpty()) {
+      return new Failed(
+          Code.INVALID,
+          "all other replicas are said to be damaged of "
+              + named(chunks)
+              + "; start "
+              + store
+              + " again on its own directory, or delete the files that `oncefs fsck` names");
+    }
+    return holdings.readable().stream().anyMatch(leader.doubts()::mayBeUnheard)
+        ? new Failed(
+            Code.UNAVAILABLE,
+            "this leader may not have heard yet which other replicas are damaged; try again in a"
+                + " minute")
+        : null;
+  }
+
+  /** Some chunks of which it may have the only whole replica, by what is doubted now. */
+  private List<ChunkId> doubtedElsewhere(RowSource rows, StoreId store, long nowNanos) {
+    return leader
+        .doubts()
+        .chunks()
+        .filter(each -> isNeeded(rows, each, store, nowNanos))
+        .limit(ReplicaCounts.NAMED_MAX)
+        .toList();
+  }
+
+  /** Whether somebody can still read the chunk's file, and no live server is good for it. */
+  private boolean isNeeded(RowSource rows, ChunkId chunk, StoreId store, long nowNanos) {
+    ChunkIndex index = new ChunkIndex(rows);
+    ChunkRow row = index.row(chunk);
+    ChunkRow.Decision decision = row == null || row.isRemoved() ? null : row.decision();
+    return row != null
+        && decision != null
+        && (row.isValid(store) || index.isUnconfirmed(store, chunk))
+        && rows.rows(NamespaceTables.DETACHED).get(row.file()) == null
+        && decision.valid().stream()
+            .filter(each -> liveness.isLive(each, nowNanos))
+            .allMatch(each -> leader.doubts().speakAgainst(chunk, each));
+  }
+
+  private static String named(List<ChunkId> chunks) {
+    return chunks.stream().map(ChunkId::toString).collect(Collectors.joining(", "));
+  }
+
+  private static String nowhereElse(StoreId store, List<ChunkId> chunks) {
+    return "no other replica can be read of "
+        + named(chunks)
+        + "; start "
+        + store
+        + " again on its own directory, or the other servers that `oncefs chunk inspect "
+        + chunks.get(0).value()
+        + "` shows";
+  }
+}

@@ -1,0 +1,36 @@
+package io.oncefs.master.service;
+
+import io.oncefs.master.context.Proposer;
+import io.oncefs.master.log.CommandLog;
+import io.oncefs.master.log.LogException;
+import io.oncefs.runtime.EventLoop;
+import java.util.function.Consumer;
+
+/** Makes reads linearizable. */
+final class LinearizableReads {
+  private final CommandLog log;
+  private final EventLoop loop;
+
+  LinearizableReads(CommandLog log, EventLoop loop) {
+    this.log = log;
+    this.loop = loop;
+  }
+
+  /**
+   * Runs {@code fresh} on the loop once the tables hold all that was committed before this call.
+   */
+  void read(Runnable fresh, Consumer<LogException> failed) {
+    var unused =
+        log.linearize()
+            .whenComplete(
+                (done, failure) ->
+                    loop.execute(
+                        () -> {
+                          if (failure == null) {
+                            fresh.run();
+                          } else {
+                            failed.accept(Proposer.logFailure(failure));
+                          }
+                        }));
+  }
+}

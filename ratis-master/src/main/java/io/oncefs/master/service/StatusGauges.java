@@ -1,0 +1,81 @@
+package io.oncefs.master.service;
+
+import io.oncefs.master.context.MasterMetrics;
+import io.oncefs.master.seal.SealStatus;
+import io.oncefs.protocol.ServerInfo;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/** The numbers of a status as metrics. */
+final class StatusGauges {
+  private StatusGauges() {}
+
+  static void register(MasterMetrics metrics, Supplier<NodeStatus> status) {
+    gauge(metrics, status, "leader-known", each -> flag(each.log().leader() != null));
+    gauge(metrics, status, "leader-ready", each -> flag(each.log().leaderReady()));
+    gauge(metrics, status, "term", each -> each.log().term());
+    gauge(metrics, status, "apply-lag", each -> each.log().log().applyLag());
+    gauge(metrics, status, "has-room", each -> flag(each.log().hasRoom()));
+    gauge(metrics, status, "counted", each -> flag(each.counted()));
+    gauge(metrics, status, "chunks-open", each -> each.counts().openChunks());
+    gauge(metrics, status, "chunks-ever", each -> each.counts().chunksEver());
+    gauge(metrics, status, "files-ever", each -> each.counts().filesEver());
+    gauge(metrics, status, "seals-unconfirmed", each -> each.counts().unconfirmedSeals());
+    counted(metrics, status, "chunks-sealed", each -> each.repair().chunks());
+    counted(metrics, status, "chunks-under-goal", each -> each.repair().underGoal());
+    counted(metrics, status, "chunks-with-one-replica", each -> each.repair().lastCopy());
+    counted(metrics, status, "chunks-unavailable", each -> each.repair().unavailable());
+    counted(metrics, status, "chunks-sharing-rack", each -> each.repair().sharingRack());
+    counted(metrics, status, "chunks-damaged", each -> each.repair().damaged());
+    counted(metrics, status, "copies-waiting", each -> each.repair().waiting());
+    gauge(metrics, status, "trashed", each -> each.counts().trashed());
+    gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());
+    gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());
+    gauge(metrics, status, "garbage-copies", each -> each.counts().garbageCopies());
+    gauge(metrics, status, "requests-remembered", each -> each.counts().requests());
+    gauge(metrics, status, "chunkservers{state=live}", StatusGauges::live);
+    gauge(
+        metrics, status, "chunkservers{state=silent}", each -> each.servers().size() - live(each));
+    gauge(
+        metrics,
+        status,
+        "heartbeat-age-max-ms",
+        each -> each.servers().stream().mapToLong(ServerInfo::heartbeatAgeMillis).max().orElse(0));
+    gauge(metrics, status, "seals-under-way", each -> each.seals().size());
+    gauge(
+        metrics,
+        status,
+        "seal-age-max-ms",
+        each -> each.seals().stream().mapToLong(SealStatus::ageMillis).max().orElse(0));
+  }
+
+  private static long flag(boolean holds) {
+    return holds ? 1 : 0;
+  }
+
+  private static long live(NodeStatus status) {
+    return status.servers().stream().filter(ServerInfo::live).count();
+  }
+
+  private static void gauge(
+      MasterMetrics metrics,
+      Supplier<NodeStatus> status,
+      String name,
+      ToLongFunction<NodeStatus> value) {
+    metrics.gauge(name, () -> value.applyAsLong(status.get()));
+  }
+
+  /** Of what a leader counts: elsewhere a zero would say that all is well. */
+  private static void counted(
+      MasterMetrics metrics,
+      Supplier<NodeStatus> status,
+      String name,
+      ToLongFunction<NodeStatus> value) {
+    metrics.gauge(
+        name,
+        () -> {
+          NodeStatus now = status.get();
+          return now.counted() ? value.applyAsLong(now) : null;
+        });
+  }
+}

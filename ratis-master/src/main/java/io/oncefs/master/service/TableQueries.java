@@ -1,0 +1,178 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.InvariantBroken;
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.namespace.Trash;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.TrashRow;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterReply.TrashEntry;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.TrashMark;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the tables say to a reader. For any thread. */
+final class TableQueries {
+  private final long keptMillis;
+  private final ListingCache known = new ListingCache();
+
+  /**
+   * @param keptMillis how long the trash keeps what is deleted
+   */
+  TableQueries(long keptMillis) {
+    this.keptMillis = keptMillis;
+  }
+
+  MasterReply of(RowSource rows, MasterRequest.Look look) {
+    if (look instanceof MasterRequest.Stat stat) {
+      return stat(rows, stat);
+    } else if (look instanceof MasterRequest.StatFile stat) {
+      return statFile(rows, stat);
+    } else if (look instanceof MasterRequest.ListDirectory list) {
+      return listDirectory(rows, list);
+    } else if (look instanceof MasterRequest.ListChunks list) {
+      return listChunks(rows, list);
+    } else if (look instanceof MasterRequest.DescribeChunk describe) {
+      return describeChunk(rows, describe.chunk());
+    } else if (look instanceof MasterRequest.ListTrash list) {
+      return listTrash(rows, list);
+    }
+    throw new InvariantBroken("a read of no known kind: " + look);
+  }
+
+  private static MasterReply stat(RowSource rows, MasterRequest.Stat request) {
+    String problem = FilePath.problemWith(request.path());
+    if (problem != null) {
+      return new Failed(Code.INVALID, problem);
+    }
+    PathWalk walk = new FileTree(rows).walk(new FilePath(request.path()));
+    FileRow found = walk.found();
+    return found == null
+        ? ReplyFactory.failed(walk.refusal())
+        : new MasterReply.Status(FileTree.status(request.path(), found));
+  }
+
+  private static MasterReply statFile(RowSource rows, MasterRequest.StatFile request) {
+    FileTree tree = new FileTree(rows);
+    String path = tree.pathOf(request.file());
+    FileRow row = tree.row(request.file());
+    return path == null || row == null
+        ? noSuchFile(request.file())
+        : new MasterReply.Status(FileTree.status(path, row));
+  }
+
+  private MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
+    String problem = FilePath.problemWith(request.path());
+    if (problem == null && !request.startAfter().isEmpty()) {
+      problem = FilePath.problemWith("/" + request.startAfter());
+    }
+    if (problem != null) {
+      return new Failed(Code.INVALID, problem);
+    }
+    FileTree tree = new FileTree(rows);
+    PathWalk walk = tree.walk(new FilePath(request.path()));
+    FileRow directory = walk.found();
+    if (directory == null) {
+      return ReplyFactory.failed(walk.refusal());
+    }
+    if (!directory.directory()) {
+      return new Failed(Code.NOT_A_DIRECTORY, request.path() + " is a file, not a directory");
+    }
+    int max = page(request.max());
+    List<FileRow> children = known.of(tree, directory, request.startAfter(), max + 1);
+    String prefix = request.path().equals("/") ? "/" : request.path() + "/";
+    List<FileStatus> entries =
+        children.stream().limit(max).map(row -> FileTree.status(prefix + row.name(), row)).toList();
+    return new MasterReply.Page(entries, children.size() <= max);
+  }
+
+  private static MasterReply listChunks(RowSource rows, MasterRequest.ListChunks request) {
+    if (request.offset() < 0) {
+      return new Failed(Code.INVALID, "an offset is not negative: " + request.offset());
+    }
+    FileTree tree = new FileTree(rows);
+    FileRow file = tree.row(request.file());
+    if (file == null || !isThere(rows, tree.topOf(file.id()), request.deletedToo())) {
+      return noSuchFile(request.file());
+    }
+    if (file.directory()) {
+      return new Failed(Code.IS_A_DIRECTORY, request.file() + " is a directory");
+    }
+    int max = page(request.max());
+    List<ChunkInfo> chunks = new ChunkIndex(rows).list(request.file(), request.offset(), max + 1);
+    return new MasterReply.Chunks(
+        chunks.subList(0, Math.min(max, chunks.size())), chunks.size() <= max);
+  }
+
+  /** What has left the trash is cleared away from its end: nobody may take the rest for a file. */
+  private static boolean isThere(RowSource rows, @Nullable FileId top, boolean deletedToo) {
+    return FileRow.ROOT.equals(top)
+        || (deletedToo && top != null && rows.rows(NamespaceTables.DETACHED).get(top) == null);
+  }
+
+  private static MasterReply describeChunk(RowSource rows, ChunkId chunk) {
+    ChunkIndex index = new ChunkIndex(rows);
+    ChunkRow row = index.row(chunk);
+    return row == null ? noSuchChunk(chunk) : new MasterReply.Chunk(index.info(row));
+  }
+
+  private MasterReply listTrash(RowSource rows, MasterRequest.ListTrash request) {
+    TrashMark after = request.startAfter();
+    String problem = after == null ? null : FilePath.problemWith(after.path());
+    if (problem != null) {
+      return new Failed(Code.INVALID, problem);
+    }
+    long ledMillis = Counters.read(rows, Counter.LED_MILLIS);
+    TrashKey from = after == null ? null : new TrashKey(after.path(), after.order() + 1);
+    int max = page(request.max());
+    List<TrashKey> keys =
+        Scans.keys(rows.rows(NamespaceTables.TRASH_BY_PATH).scan(from, null), max + 1);
+    List<TrashEntry> entries = new ArrayList<>();
+    for (TrashKey key : keys.subList(0, Math.min(max, keys.size()))) {
+      TrashRow row = rows.rows(NamespaceTables.TRASH).get(key.number());
+      if (row != null) {
+        FileRow file = new FileTree(rows).existing(row.file());
+        entries.add(
+            new TrashEntry(
+                new TrashMark(key.path(), key.number()),
+                file.directory(),
+                file.sealedLength(),
+                row.deletedMillis(),
+                Math.max(0, Trash.dueMillis(rows, row, keptMillis) - ledMillis)));
+      }
+    }
+    return new MasterReply.Trash(
+        entries, keys.size() <= max, Counters.read(rows, Counter.NEXT_DELETION));
+  }
+
+  static Failed noSuchChunk(ChunkId chunk) {
+    return new Failed(Code.NOT_FOUND, "no such chunk: " + chunk);
+  }
+
+  private static Failed noSuchFile(@Nullable FileId file) {
+    return new Failed(Code.NOT_FOUND, "no such file: " + file + "; it was deleted");
+  }
+
+  private static int page(int max) {
+    return Math.max(1, Math.min(max, Limits.PAGE_MAX));
+  }
+}

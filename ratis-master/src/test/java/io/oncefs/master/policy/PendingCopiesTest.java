@@ -1,0 +1,115 @@
+package io.oncefs.master.policy;
+
+import static io.oncefs.master.core.Fixture.candidate;
+import static io.oncefs.master.core.Fixture.position;
+import static io.oncefs.master.core.Fixture.store;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Generation;
+import io.oncefs.common.Position;
+import io.oncefs.common.StoreId;
+import io.oncefs.master.core.Fixture;
+import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.CopyPlan;
+import io.oncefs.protocol.MasterRequest.SettledOrder;
+import io.oncefs.protocol.MasterRequest.SettledOrder.Kind;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A replica moves from the first server to the fourth. */
+class PendingCopiesTest {
+  private static final StoreId FROM = store(1);
+  private static final StoreId TO = store(4);
+  private static final ChunkId OTHER = new ChunkId(99);
+  private static final Position AT = position(2, 20);
+  private static final long LEASE = 100;
+
+  private final Fixture state = new Fixture();
+  private final Liveness liveness = new Liveness(LEASE, LEASE, 0);
+  private final PendingCopies transit = new PendingCopies();
+  private ChunkId chunk;
+  private long now;
+
+  @BeforeEach
+  void aMoveIsOrdered() {
+    IntStream.rangeClosed(1, 4).forEach(each -> state.register(each, 1));
+    chunk = state.tail(state.create("/f"), null).description().chunk();
+    state.seal(chunk, AT, 1, 2, 3);
+    beat();
+    look();
+    transit.goes(FROM, chunk, AT.length());
+    transit.comes(TO, chunk, AT.length());
+    state.apply(new Command.PlanCopies(List.of(new CopyPlan(chunk, candidate(4, 1)))));
+  }
+
+  private void beat() {
+    now++;
+    for (StoreId each : List.of(FROM, TO)) {
+      liveness.heard(new HeartbeatReport(each, new Generation(1), 100, 50, 1), now);
+    }
+  }
+
+  private void look() {
+    now++;
+    state.look(
+        rows -> {
+          transit.look(rows, liveness, now);
+          return null;
+        });
+  }
+
+  private void settle(StoreId store, Kind kind) {
+    Copy copy = new Copy(store, chunk.value());
+    var orders = kind == Kind.DROPPED ? ChunkTables.GARBAGE : ChunkTables.ARRIVING;
+    long number = state.look(rows -> rows.rows(orders).get(copy));
+    state.apply(
+        new Command.SettleOrders(store, List.of(new SettledOrder(number, chunk, kind, AT))));
+  }
+
+  private void assertMoving(long going, long coming) {
+    assertEquals(
+        List.of(going, coming), List.of(transit.goingBytes(FROM, OTHER), transit.comingBytes(TO)));
+  }
+
+  @Test
+  void aMoveCountsUntilAHeartbeatThatIsLaterThanItsEnd() {
+    beat();
+    look();
+    assertMoving(20, 20);
+    beat();
+    settle(TO, Kind.COPIED);
+    look();
+    assertMoving(20, 20);
+    beat();
+    look();
+    assertMoving(20, 0);
+    state.apply(new Command.DismissReplica(chunk, FROM, 3));
+    beat();
+    look();
+    assertMoving(20, 0);
+    settle(FROM, Kind.DROPPED);
+    look();
+    assertMoving(20, 0);
+    beat();
+    look();
+    assertMoving(0, 0);
+  }
+
+  @Test
+  void whoseReplicaGoesIsAskedWithoutThatReplica() {
+    assertEquals(0, transit.goingBytes(FROM, chunk));
+    assertMoving(20, 20);
+  }
+
+  @Test
+  void aLostServerIsPartOfNoMove() {
+    now += LEASE;
+    look();
+    assertMoving(0, 0);
+  }
+}

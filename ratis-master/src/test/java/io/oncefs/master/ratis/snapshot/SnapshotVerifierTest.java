@@ -1,0 +1,31 @@
+package io.oncefs.master.ratis.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.runtime.ManualClock;
+import io.oncefs.runtime.sim.FailOnFault;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SnapshotVerifierTest {
+  private final Queue<Runnable> checks = new ArrayDeque<>();
+  private final ManualClock clock = new ManualClock();
+  private final SnapshotVerifier tables =
+      new SnapshotVerifier(() -> {}, checks::add, clock, new FailOnFault());
+
+  @Test
+  void aSenderDoesNotWaitForTheEndOfACheckWhichIsGoodForAMinute() {
+    assertFalse(tables.areSound());
+    assertFalse(tables.areSound());
+    checks.remove().run();
+    assertTrue(checks.isEmpty());
+    assertTrue(tables.areSound());
+    clock.advance(TimeUnit.MINUTES.toNanos(1));
+    assertFalse(tables.areSound());
+    checks.remove().run();
+    assertTrue(tables.areSound());
+  }
+}

@@ -1,0 +1,180 @@
+package io.oncefs.storage.rocksdb.database;
+
+import static io.oncefs.common.Checks.invariant;
+
+import io.oncefs.common.DescriptorBudget;
+import io.oncefs.storage.rocksdb.format.ColumnFamily;
+import io.oncefs.storage.rocksdb.format.Keys;
+import java.util.List;
+import java.util.Properties;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.Cache;
+import org.rocksdb.ChecksumType;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Statistics;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBufferManager;
+
+/**
+ * The options of one database, from its share of memory.
+ *
+ * <p>RocksDB's own log holds only what a start notes down, and how far the {@code Journal} goes,
+ * which has everything else. Its recovery refuses a log with a damaged record and accepts one whose
+ * last record is torn ({@code TolerateCorruptedTailRecords}); RocksDB's default would silently drop
+ * everything behind the damage.
+ *
+ * <p>Nothing is compressed: what users append is often compressed already, and rows are compact.
+ *
+ * @param memoryBytes for payload that is kept, and for the block cache, which write buffers are
+ *     counted in
+ */
+public record DatabaseOptions(long memoryBytes) {
+  private static final long MIB = 1 << 20;
+  private static final long MEMORY_BYTES_MIN = 16 * MIB;
+
+  /** Pieces below this stay in table files, where neighbours are read together. */
+  private static final int BLOB_BYTES_MIN = 8 << 10;
+
+  /** Tables are written in pieces of this size: a commit waits behind one on the same disk. */
+  private static final long TABLE_PIECE_BYTES = 256 << 10;
+
+  private static final long WEEK_SECONDS = 7 * 24 * 3_600;
+
+  public DatabaseOptions {
+    memoryBytes = Math.max(memoryBytes, MEMORY_BYTES_MIN);
+  }
+
+  public long writeBuffersBytes() {
+    return memoryBytes / 4;
+  }
+
+  /** For where the payload of sealed chunks lies; beside RocksDB's memory, in Java's. */
+  public long keptExtentsBytes() {
+    return Math.min(16 * MIB, memoryBytes / 16);
+  }
+
+  /** For payload that is in the journal and in neither rows nor files; outside Java's heap. */
+  public long keptPayloadBytes() {
+    return Math.min(64 * MIB, memoryBytes / 4);
+  }
+
+  /** For everything of RocksDB's. */
+  long cacheBytes() {
+    return memoryBytes - keptPayloadBytes();
+  }
+
+  /** Of one file of the journal: there is memory for the payload of some. */
+  public long journalSegmentBytes() {
+    return keptPayloadBytes() / 4;
+  }
+
+  DBOptions database(
+      WriteBufferManager buffers, Statistics statistics, boolean create, boolean direct) {
+    return new DBOptions()
+        .setCreateIfMissing(create)
+        .setCreateMissingColumnFamilies(create)
+        .setErrorIfExists(create)
+        .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
+        .setWriteBufferManager(buffers)
+        .setUseDirectIoForFlushAndCompaction(direct)
+        .setWritableFileMaxBufferSize(TABLE_PIECE_BYTES)
+        .setStatistics(statistics)
+        .setMaxOpenFiles(DescriptorBudget.ofProcess().tableFiles())
+        .setMaxBackgroundJobs(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())))
+        .setBytesPerSync(MIB)
+        // Little is in either, and RocksDB would take 22 MiB of the disk for them beforehand.
+        .setMaxTotalWalSize(MIB)
+        .setManifestPreallocationSize(MIB)
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setMaxLogFileSize(MIB)
+        .setKeepLogFileNum(4)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0);
+  }
+
+  ColumnFamilyOptions of(ColumnFamily family, Cache cache) {
+    return switch (family) {
+      case META -> meta(cache);
+      case REPLICAS -> replicas(cache);
+      case BATCHES -> batches(cache);
+      case PIECES -> pieces(cache);
+      case BULK -> bulk(cache);
+    };
+  }
+
+  private ColumnFamilyOptions meta(Cache cache) {
+    return family(cache, 256 << 10);
+  }
+
+  private ColumnFamilyOptions replicas(Cache cache) {
+    return family(cache, Math.min(8 * MIB, memoryBytes / 64));
+  }
+
+  /**
+   * Open chunks grow at their ends, so every merge writes again what all of them have: there are
+   * few merges, and reads of these rows, which are rare, look into more tables.
+   */
+  private ColumnFamilyOptions batches(Cache cache) {
+    return family(cache, Math.min(32 * MIB, memoryBytes / 16))
+        .setLevel0FileNumCompactionTrigger(12)
+        .setLevel0SlowdownWritesTrigger(40)
+        .setLevel0StopWritesTrigger(60);
+  }
+
+  private ColumnFamilyOptions pieces(Cache cache) {
+    return family(cache, Math.min(32 * MIB, memoryBytes / 16))
+        .setEnableBlobFiles(true)
+        .setMinBlobSize(BLOB_BYTES_MIN)
+        .setBlobFileSize(256 * MIB)
+        .setBlobCompressionType(CompressionType.NO_COMPRESSION)
+        .setEnableBlobGarbageCollection(true)
+        .setBlobGarbageCollectionAgeCutoff(0.25)
+        .setBlobGarbageCollectionForceThreshold(0.5);
+  }
+
+  /** Rows that say where payload lies: a few hundred bytes for each mebibyte. */
+  private ColumnFamilyOptions bulk(Cache cache) {
+    return family(cache, Math.min(4 * MIB, memoryBytes / 64));
+  }
+
+  /** Tables are not compacted before {@code DiskSpace#enableCompaction}. */
+  private ColumnFamilyOptions family(Cache cache, long bufferBytes) {
+    return growingAtTheEndOfEachChunk()
+        .setDisableAutoCompactions(true)
+        .setWriteBufferSize(bufferBytes)
+        .setMaxWriteBufferNumber(4)
+        .setCompressionType(CompressionType.NO_COMPRESSION)
+        .setCompressionPerLevel(List.of())
+        .setBottommostCompressionType(CompressionType.DISABLE_COMPRESSION_OPTION)
+        .setLevelCompactionDynamicLevelBytes(true)
+        .setPeriodicCompactionSeconds(WEEK_SECONDS)
+        .setTableFormatConfig(
+            table()
+                .setBlockCache(cache)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true));
+  }
+
+  /**
+   * Each chunk's next row is looked for in memory from its last one on, not from the very first
+   * row. RocksDB's Java has no method for it.
+   */
+  private static ColumnFamilyOptions growingAtTheEndOfEachChunk() {
+    Properties options = new Properties();
+    options.setProperty(
+        "memtable_insert_with_hint_prefix_extractor", "rocksdb.FixedPrefix." + Keys.CHUNK_BYTES);
+    ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
+    invariant(family != null, "this build of RocksDB refuses %s", options);
+    return family;
+  }
+
+  private static BlockBasedTableConfig table() {
+    return new BlockBasedTableConfig()
+        .setBlockSize(16 << 10)
+        // Quick without the processor's help, which this build of RocksDB does not use for crc32c.
+        .setChecksumType(ChecksumType.kXXH3);
+  }
+}

@@ -1,0 +1,28 @@
+package io.oncefs.storage.rocksdb.disk;
+
+import java.util.List;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/**
+ * Tells a disk without room from one that is broken. A quota of a user or group is no room either,
+ * though the free space of the disk does not show it, and RocksDB has no code for it.
+ */
+public final class DiskFullErrors {
+  /** The English texts of ENOSPC, and of EDQUOT in glibc, musl and macOS. */
+  private static final List<String> SAID =
+      List.of(
+          "No space left on device",
+          "Disk quota exceeded",
+          "Quota exceeded",
+          "Disc quota exceeded");
+
+  private DiskFullErrors() {}
+
+  public static boolean isCauseOf(Exception failed) {
+    Status status = failed instanceof RocksDBException refused ? refused.getStatus() : null;
+    String message = String.valueOf(failed.getMessage());
+    return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
+        || SAID.stream().anyMatch(message::endsWith);
+  }
+}

@@ -1,0 +1,56 @@
+package io.oncefs.storage.rocksdb.disk;
+
+import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.chunk.store.StoreUnusable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The file {@code retired}: the masters refused this store because another start of it is
+ * registered. Its generation grows with each start, so after some more they would take it: the next
+ * start reads this first, and refuses.
+ */
+public final class RetiredMarker {
+  static final String FILE = "retired";
+
+  private RetiredMarker() {}
+
+  /** Leaves the note durably. It counts by being there, whatever is in it. */
+  public static void leave(Path store, String why) throws StoreFailed {
+    Path note = store.resolve(FILE);
+    try {
+      Files.writeString(note, why, StandardCharsets.UTF_8);
+      StoreProperties.sync(note);
+      StoreProperties.sync(store);
+    } catch (IOException unwritten) {
+      throw new StoreFailed(note + " cannot be written", unwritten);
+    }
+  }
+
+  public static void check(Path store, StoreProperties properties) throws StoreUnusable {
+    Path note = store.resolve(FILE);
+    if (!Files.exists(note)) {
+      return;
+    }
+    String why;
+    try {
+      why = Files.readString(note, StandardCharsets.UTF_8);
+    } catch (IOException unreadable) {
+      why = "see " + note + ", which cannot be read: " + unreadable.getMessage();
+    }
+    throw new StoreUnusable(
+        store
+            + " holds a copy of store "
+            + properties.store()
+            + ", which the masters refused ("
+            + why
+            + "). It lacks what was acknowledged since the two parted, and is not started again,"
+            + " for they might take it for the other one. Should that be the copy, end it, remove "
+            + note
+            + " and start this one. If not: "
+            + RecoveryHints.quarantine(properties.cluster(), store),
+        null);
+  }
+}

@@ -1,0 +1,89 @@
+package io.oncefs.storage.rocksdb.extent;
+
+import io.oncefs.storage.rocksdb.disk.DirectFile;
+import io.oncefs.storage.rocksdb.disk.StagingBufferPool;
+import io.oncefs.storage.rocksdb.disk.StoreProperties;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Appends to the files of chunks that become durable together: the first one that is synced takes
+ * most of the file system's work for the others with it.
+ */
+public final class ChunkFileWrites implements AutoCloseable {
+  private final Path directory;
+  private final boolean direct;
+  private final List<FileChannel> written = new ArrayList<>();
+  private final StagingBufferPool stagings;
+  private final ByteBuffer staging;
+  private boolean anyNew;
+
+  ChunkFileWrites(Path directory, boolean direct, StagingBufferPool stagings) {
+    this.stagings = stagings;
+    this.staging = stagings.take();
+    this.directory = directory;
+    this.direct = direct;
+  }
+
+  /**
+   * Writes from the next whole block of the file on.
+   *
+   * @param payloads each from 0 to its limit
+   * @return by how many bytes the file grew
+   */
+  long append(Path path, List<ByteBuffer> payloads) throws IOException {
+    if (!Files.exists(path)) {
+      Files.createFile(path);
+      anyNew = true;
+    }
+    long begin = ChunkFiles.wholeBlocks(Files.size(path));
+    FileChannel file = DirectFile.open(path, direct);
+    written.add(file);
+    long at = begin;
+    ByteBuffer out = staging.clear();
+    for (ByteBuffer payload : payloads) {
+      for (int done = 0; done < payload.limit(); ) {
+        int part = Math.min(out.remaining(), payload.limit() - done);
+        out.put(payload.slice(done, part));
+        done += part;
+        if (!out.hasRemaining()) {
+          at += writeAll(file, out.flip(), at);
+          out.clear();
+        }
+      }
+    }
+    at += writeAll(file, DirectFile.padded(out).flip(), at);
+    return at - begin;
+  }
+
+  private static int writeAll(FileChannel file, ByteBuffer from, long at) throws IOException {
+    int written = 0;
+    while (from.hasRemaining()) {
+      written += file.write(from, at + written);
+    }
+    return written;
+  }
+
+  /** Returns when all is durable. */
+  public void sync() throws IOException {
+    for (FileChannel each : written) {
+      each.force(false);
+    }
+    if (anyNew) {
+      StoreProperties.sync(directory);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    stagings.giveBack(staging);
+    for (FileChannel each : written) {
+      each.close();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.oncefs.storage.rocksdb.extent;
+
+/**
+ * The crc32c of bytes that follow each other, from those of their parts, without the bytes. To
+ * append zeros to what a crc is of is linear in its bits, so it is a matrix over GF(2); Mark
+ * Adler's {@code crc32_combine} in zlib does the same.
+ */
+final class CrcCombiner {
+  /** Castagnoli's polynomial, lowest bit first. */
+  private static final int POLYNOMIAL = 0x82F63B78;
+
+  /** Lengths are below 2 to the power of this. */
+  private static final int POWERS = 31;
+
+  /** What 2 to the power of {@code i} zero bytes make of each bit. */
+  private static final int[][] ZEROS = new int[POWERS][];
+
+  static {
+    int[] bit = new int[Integer.SIZE];
+    bit[0] = POLYNOMIAL;
+    for (int i = 1; i < Integer.SIZE; i++) {
+      bit[i] = 1 << (i - 1);
+    }
+    int[] eightBits = twice(twice(twice(bit)));
+    for (int i = 0; i < POWERS; i++) {
+      ZEROS[i] = i == 0 ? eightBits : twice(ZEROS[i - 1]);
+    }
+  }
+
+  private CrcCombiner() {}
+
+  /** Of both parts together. */
+  static int joined(int first, int second, int secondLength) {
+    return before(first, secondLength) ^ second;
+  }
+
+  /** Of the second part, when that of both together is known. */
+  static int second(int first, int joined, int secondLength) {
+    return before(first, secondLength) ^ joined;
+  }
+
+  /** What a part has to do with the crc of all if so many bytes follow it. */
+  private static int before(int crc, int length) {
+    int moved = crc;
+    for (int i = 0; length >> i != 0; i++) {
+      if ((length >> i & 1) != 0) {
+        moved = times(ZEROS[i], moved);
+      }
+    }
+    return moved;
+  }
+
+  private static int[] twice(int[] matrix) {
+    int[] square = new int[Integer.SIZE];
+    for (int i = 0; i < Integer.SIZE; i++) {
+      square[i] = times(matrix, matrix[i]);
+    }
+    return square;
+  }
+
+  private static int times(int[] matrix, int vector) {
+    int sum = 0;
+    for (int rest = vector; rest != 0; rest &= rest - 1) {
+      sum ^= matrix[Integer.numberOfTrailingZeros(rest)];
+    }
+    return sum;
+  }
+}

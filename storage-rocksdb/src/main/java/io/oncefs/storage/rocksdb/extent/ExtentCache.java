@@ -1,0 +1,96 @@
+package io.oncefs.storage.rocksdb.extent;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.oncefs.chunk.store.ReadFailed;
+import io.oncefs.chunk.store.StoreDamaged;
+import io.oncefs.chunk.store.StoredReplica;
+import io.oncefs.chunk.store.StoredReplica.Phase;
+import io.oncefs.common.ChunkId;
+import io.oncefs.storage.rocksdb.database.ReplicaStates;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+
+/**
+ * The extents of sealed chunks that small reads asked for last: such a read is found in memory, not
+ * by a search through rows. All rows of a chunk are read when it is asked for a second time among
+ * some hundred others: where far more chunks are read than fit, most reads search for their own row
+ * only. Rows of a sealed chunk change only when batches of it are erased, or gathered; whoever does
+ * that says so ({@link #changed}) when it is durable. For any thread.
+ */
+public final class ExtentCache {
+  private static final int MISSED_MAX = 512;
+
+  private final ReplicaStates states;
+  private final Rows rows;
+  private final Cache<ChunkId, ChunkExtents> chunks;
+
+  /** Chunks that were asked for and are not here; some of those asked for last. */
+  private final Set<ChunkId> missed = ConcurrentHashMap.newKeySet();
+
+  /** Guarded by this: extents looked up before a change are not kept after it. */
+  private long changes;
+
+  /**
+   * @param bytes of memory, at most
+   */
+  public ExtentCache(ReplicaStates states, Rows rows, long bytes) {
+    this.states = states;
+    this.rows = rows;
+    this.chunks =
+        Caffeine.newBuilder()
+            .maximumWeight(bytes)
+            .weigher((ChunkId chunk, ChunkExtents extents) -> extents.weight())
+            .executor(Runnable::run)
+            .build();
+  }
+
+  /** All extents of the chunk; null if it may still grow, is new here, or has too many. */
+  @Nullable ChunkExtents of(ChunkId chunk) throws ReadFailed, StoreDamaged, RocksDBException {
+    ChunkExtents kept = chunks.getIfPresent(chunk);
+    if (kept == null) {
+      long seen = changes();
+      StoredReplica replica = states.replica(chunk);
+      if (replica == null || replica.phase() != Phase.SEALED) {
+        return null;
+      }
+      if (!missed.remove(chunk)) {
+        noteMiss(chunk);
+        return null;
+      }
+      kept = rows.all(chunk);
+      keep(chunk, kept, seen);
+    }
+    return kept.areComplete() ? kept : null;
+  }
+
+  private void noteMiss(ChunkId chunk) {
+    if (missed.size() >= MISSED_MAX) {
+      missed.clear();
+    }
+    missed.add(chunk);
+  }
+
+  private synchronized long changes() {
+    return changes;
+  }
+
+  private synchronized void keep(ChunkId chunk, ChunkExtents extents, long seen) {
+    if (changes == seen) {
+      chunks.put(chunk, extents);
+    }
+  }
+
+  /** The chunk has other rows now, durably. */
+  public synchronized void changed(ChunkId chunk) {
+    changes++;
+    chunks.invalidate(chunk);
+  }
+
+  /** Where extents are looked up. */
+  public interface Rows {
+    ChunkExtents all(ChunkId chunk) throws RocksDBException;
+  }
+}

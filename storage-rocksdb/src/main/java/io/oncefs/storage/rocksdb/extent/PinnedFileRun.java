@@ -1,0 +1,26 @@
+package io.oncefs.storage.rocksdb.extent;
+
+import io.oncefs.protocol.FileRun;
+import io.oncefs.storage.rocksdb.disk.OpenFileCache;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+
+/** A part of a chunk's file, which stays open until it is given back, whatever becomes of it. */
+record PinnedFileRun(
+    ChunkFiles files, OpenFileCache.Entry entry, long position, int length, int crc32c)
+    implements FileRun {
+  @Override
+  public FileChannel file() {
+    return entry.file();
+  }
+
+  @Override
+  public void close() {
+    try {
+      files.giveBack(entry);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

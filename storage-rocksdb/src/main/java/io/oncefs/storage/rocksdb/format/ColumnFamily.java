@@ -1,0 +1,23 @@
+package io.oncefs.storage.rocksdb.format;
+
+import java.nio.charset.StandardCharsets;
+
+/** The column families of a store's database; {@link Keys} says what is in each. */
+public enum ColumnFamily {
+  META("default"),
+  REPLICAS("replicas"),
+  BATCHES("batches"),
+  PIECES("bytes"),
+  BULK("bulk");
+
+  private final String stored;
+
+  ColumnFamily(String stored) {
+    this.stored = stored;
+  }
+
+  /** What RocksDB calls it. */
+  public byte[] storedName() {
+    return stored.getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,63 @@
+package io.oncefs.storage.rocksdb.format;
+
+import io.oncefs.common.ChunkId;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * Payload as it is stored: cut into pieces, so that a small read of a large record need not fetch
+ * and check megabytes. 16 KiB: a random read of 4 KiB takes a quarter of the time it takes with 64
+ * KiB, and a long one no more.
+ *
+ * <pre>
+ * piece = 1*16384octet crc     crc: 4 octets, crc32c of the key and the bytes
+ * </pre>
+ *
+ * <p>RocksDB keeps checksums of its own; this one holds from the caller's array to the caller's
+ * array, and for the right place.
+ */
+public final class Pieces {
+  public static final int BYTES_MAX = 16 << 10;
+  public static final int CRC_BYTES = 4;
+  static final int STORED_BYTES_MAX = BYTES_MAX + CRC_BYTES;
+
+  private Pieces() {}
+
+  /** Of a piece that begins at this offset of the chunk. Leaves its key in the scratch. */
+  public static int crc(
+      ChunkId chunk, long offset, byte[] bytes, int at, int count, Scratch scratch) {
+    return crc(chunk, offset, ByteBuffer.wrap(bytes, at, count), scratch);
+  }
+
+  /** Of the piece that is what remains of the buffer, which remains nothing then. */
+  public static int crc(ChunkId chunk, long offset, ByteBuffer bytes, Scratch scratch) {
+    beginWithKey(chunk, offset, scratch);
+    scratch.crc.update(bytes);
+    return (int) scratch.crc.getValue();
+  }
+
+  /** Of the key alone, with which the crc of each piece begins. */
+  public static int keyCrc(ChunkId chunk, long offset, Scratch scratch) {
+    beginWithKey(chunk, offset, scratch);
+    return (int) scratch.crc.getValue();
+  }
+
+  private static void beginWithKey(ChunkId chunk, long offset, Scratch scratch) {
+    ByteBuffer key = scratch.key.clear();
+    key.putLong(chunk.value()).putInt(Math.toIntExact(offset)).flip();
+    scratch.crc.reset();
+    scratch.crc.update(key);
+  }
+
+  /** Whether the {@code stored} bytes from {@code at} on are an intact piece of this key. */
+  public static boolean isIntact(byte[] key, byte[] bytes, int at, int stored, CRC32C crc) {
+    int end = at + stored - CRC_BYTES;
+    if (stored <= CRC_BYTES || stored > STORED_BYTES_MAX) {
+      return false;
+    }
+    crc.reset();
+    crc.update(key, 0, key.length);
+    crc.update(bytes, at, stored - CRC_BYTES);
+    return ByteBuffer.wrap(bytes).getInt(end) == (int) crc.getValue();
+  }
+}

@@ -1,0 +1,96 @@
+package io.oncefs.storage.rocksdb.extent;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.chunk.store.Change;
+import io.oncefs.chunk.store.ChunkScript;
+import io.oncefs.chunk.store.ChunkStore;
+import io.oncefs.chunk.store.StoreException;
+import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreSettings;
+import io.oncefs.storage.rocksdb.DirectoryImage;
+import io.oncefs.storage.rocksdb.RocksStoreProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Random;
+
+/** A store in a directory of its own, which goes on from what a killed process would leave. */
+public final class StoreToCrash implements AutoCloseable {
+  private final RocksStoreProvider provider = new RocksStoreProvider();
+  private final Path temporary;
+  private final StoreSettings settings;
+  private Path directory;
+  private ChunkStore store;
+  private int crashes;
+
+  public StoreToCrash(Path temporary) throws Exception {
+    this(temporary, StoreRig.SETTINGS);
+  }
+
+  public StoreToCrash(Path temporary, StoreSettings settings) throws Exception {
+    this.temporary = temporary;
+    this.settings = settings;
+    this.directory = temporary.resolve("store");
+    provider.format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+    store = provider.open(directory, settings);
+  }
+
+  public ChunkStore store() {
+    return store;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  public void commit(Change... changes) throws StoreException {
+    store.commit(StoreRig.unit(changes));
+  }
+
+  /** What the chunks' files hold. */
+  public long bulkBytes() throws IOException {
+    return DirectoryImage.sizes(directory).entrySet().stream()
+        .filter(each -> each.getKey().toString().endsWith(ChunkFiles.SUFFIX))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
+  public void crash() throws Exception {
+    crash(image -> {});
+  }
+
+  /** Changes what is left before the next process opens it. */
+  void crash(Damage damage) throws Exception {
+    Path image = DirectoryImage.take(directory, temporary.resolve("image-" + ++crashes));
+    damage.in(image);
+    store.close();
+    DirectoryImage.delete(directory);
+    directory = image;
+    store = provider.open(directory, settings);
+  }
+
+  interface Damage {
+    void in(Path directory) throws Exception;
+  }
+
+  public void assertReadsAnywhere(ChunkScript script) throws StoreException {
+    script.assertHeldBy(store);
+    byte[] all = script.bytes();
+    Random random = new Random(3);
+    for (int i = 0; i < 200 && all.length > 0; i++) {
+      int from = random.nextInt(all.length);
+      int limit = from + 1 + random.nextInt(Math.min(200_000, all.length - from));
+      byte[] read = store.read(script.chunk(), from, limit, 200_000).toBytes();
+      assertTrue(read.length > 0);
+      assertArrayEquals(Arrays.copyOfRange(all, from, from + read.length), read);
+    }
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

@@ -1,0 +1,196 @@
+package io.oncefs.storage.rocksdb.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.chunk.store.StoreFailed;
+import io.oncefs.chunk.store.StoreRig;
+import io.oncefs.chunk.store.StoreSettings;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Slice;
+import io.oncefs.runtime.real.SmallDisk;
+import io.oncefs.storage.rocksdb.RocksStoreProvider;
+import io.oncefs.storage.rocksdb.StoreStatistics;
+import io.oncefs.storage.rocksdb.database.Database;
+import io.oncefs.storage.rocksdb.disk.ReadErrors;
+import io.oncefs.storage.rocksdb.extent.ChunkFiles;
+import io.oncefs.storage.rocksdb.extent.ExtentRows;
+import io.oncefs.storage.rocksdb.format.ColumnFamily;
+import io.oncefs.storage.rocksdb.format.Keys;
+import io.oncefs.storage.rocksdb.format.RowBatch;
+import io.oncefs.storage.rocksdb.space.OpenedDatabase;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDBException;
+
+/** What a failure of the disk leaves behind. */
+class CommitPipelineTest {
+  /** As little memory as a store takes: a segment of its journal has room for one such batch. */
+  private static final StoreSettings SETTINGS = new StoreSettings(0, 0, 0);
+
+  private static final int BATCH_BYTES = 600 << 10;
+
+  @TempDir Path temporary;
+  private Path directory;
+
+  @BeforeEach
+  void format() throws Exception {
+    directory = temporary.resolve("store");
+    new RocksStoreProvider().format(directory, StoreRig.CLUSTER, StoreRig.STORE);
+  }
+
+  /** Others wait for their turn while one of them meets the failure. */
+  @Test
+  void nothingIsCommittedBehindAHeadThatCouldNotBeWritten() throws Exception {
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
+      for (int i = 0; i < 3; i++) {
+        put(opened, i);
+      }
+    }
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
+      put(opened, 3);
+      Thread.currentThread().interrupt();
+      assertThrows(IOException.class, () -> put(opened, 4));
+      assertTrue(Thread.interrupted());
+      assertThrows(StoreFailed.class, () -> put(opened, 5));
+    }
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
+      for (int i = 0; i < 4; i++) {
+        Database database = opened.database();
+        byte[] found = database.rocks().get(database.batches(), database.reads(), key(i));
+        assertEquals(BATCH_BYTES, found.length);
+      }
+    }
+  }
+
+  @Test
+  void nothingIsCommittedBehindABatchThatFoundNoMemory() throws Exception {
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
+      RowBatch batch = opened.database().newBatch();
+      CommitPipeline.Rest starved =
+          () -> {
+            throw new OutOfMemoryError("Cannot reserve 4096 bytes of direct buffer memory");
+          };
+      assertThrows(
+          OutOfMemoryError.class,
+          () -> opened.commits().commit(batch, Slice.of(new byte[1]), starved));
+      assertThrows(StoreFailed.class, () -> put(opened, 0));
+    }
+  }
+
+  /** Nothing else would tell them: every write comes behind their wait. */
+  @Test
+  void whoWaitsForTablesHearsThatNoneCanBeWritten() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
+      Path store = disk.path().resolve("store");
+      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
+      try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS)) {
+        CommitPipeline commits = opened.commits();
+        commits.beforeTables(() -> {});
+        for (int i = 0; i < 16; i++) {
+          logMore(opened, i);
+        }
+        disk.fill();
+        commits.writeTables(commits.current());
+        assertTimeoutPreemptively(Duration.ofSeconds(30), commits::awaitTables);
+        assertThrows(StoreFailed.class, () -> put(opened, 99));
+      }
+    }
+  }
+
+  @Test
+  void whenAReaderHasMetAStoppedRocksDbTheNextCommitFails() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(temporary, 64)) {
+      Path store = disk.path().resolve("store");
+      new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
+      try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS);
+          FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
+        opened.commits().beforeTables(() -> {});
+        for (int i = 0; i < 16; i++) {
+          logMore(opened, i);
+        }
+        disk.fill();
+        assertThrows(RocksDBException.class, () -> opened.database().writeTables(awaited));
+        put(opened, 98, 10);
+
+        RocksDBException unread = assertThrows(RocksDBException.class, opened.database()::batches);
+
+        assertFalse(ReadErrors.isDamage(unread));
+        assertThrows(RocksDBException.class, () -> put(opened, 99, 10));
+      }
+    }
+  }
+
+  /** Who watches the server asks when the disk hangs, too. */
+  @Test
+  void statisticsDoNotWaitForAWrite() throws Exception {
+    try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS);
+        ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(opened.database()))) {
+      StoreStatistics statistics = new StoreStatistics(opened.database(), opened.commits(), files);
+      CompletableFuture<Void> begun = new CompletableFuture<>();
+      CompletableFuture<Void> answered = new CompletableFuture<>();
+      CompletableFuture<Void> writing =
+          CompletableFuture.runAsync(() -> commitSlowly(opened, begun, answered));
+      begun.join();
+      try {
+        assertTimeoutPreemptively(
+            Duration.ofSeconds(30),
+            () -> assertEquals(1, statistics.read().get("journal.segments")));
+      } finally {
+        answered.complete(null);
+        writing.join();
+      }
+    }
+  }
+
+  private static void commitSlowly(
+      OpenedDatabase opened, CompletableFuture<Void> begun, CompletableFuture<Void> end) {
+    try {
+      opened
+          .commits()
+          .commit(
+              opened.database().newBatch(),
+              Slice.of(new byte[1]),
+              () -> {
+                begun.complete(null);
+                end.join();
+              });
+    } catch (RocksDBException | IOException failed) {
+      throw new AssertionError(failed);
+    }
+  }
+
+  /** A batch that takes more of the journal than of tables, as small ones do. */
+  private static void logMore(OpenedDatabase opened, int number) throws Exception {
+    RowBatch batch = opened.database().newBatch();
+    // Less than RocksDB writes to tables on its own, and more than its old log gives free.
+    batch.put(ColumnFamily.BATCHES, key(number), new byte[55_000]);
+    batch.put(ColumnFamily.PIECES, key(number), new byte[55_000]);
+    opened.commits().commit(batch, Slice.of(new byte[BATCH_BYTES]), () -> {});
+  }
+
+  private static byte[] key(int number) {
+    return Keys.place(new ChunkId(1), number);
+  }
+
+  private static void put(OpenedDatabase opened, int number)
+      throws StoreFailed, RocksDBException, IOException {
+    put(opened, number, BATCH_BYTES);
+  }
+
+  private static void put(OpenedDatabase opened, int number, int bytes)
+      throws StoreFailed, RocksDBException, IOException {
+    RowBatch batch = opened.database().newBatch();
+    batch.put(ColumnFamily.BATCHES, key(number), new byte[bytes]);
+    opened.commits().commit(batch);
+  }
+}

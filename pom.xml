@@ -18,14 +18,19 @@
     </license>
   </licenses>
 
-  <!-- Each module may use only the ones above it; the architecture test in ops keeps packages to the same rule. -->
+  <!-- Each module may use only the ones above it; the architecture test in ops/packaging holds packages to the same rule. -->
   <modules>
-    <module>client</module>
+    <module>client/protocol</module>
+    <module>client/transport</module>
+    <module>client/api</module>
     <module>client/shaded</module>
     <module>ratis-master</module>
     <module>chunkserver</module>
     <module>storage-rocksdb</module>
-    <module>ops</module>
+    <module>ops/server</module>
+    <module>ops/cli</module>
+    <module>ops/verify</module>
+    <module>ops/bench</module>
     <module>ops/packaging</module>
   </modules>
 
@@ -86,6 +91,16 @@
     <dependencies>
       <dependency>
         <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
         <artifactId>oncefs-client</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -101,7 +116,32 @@
       </dependency>
       <dependency>
         <groupId>io.oncefs</groupId>
-        <artifactId>oncefs-client</artifactId>
+        <artifactId>oncefs-storage-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-ops</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-verify</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.oncefs</groupId>
+        <artifactId>oncefs-protocol</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -113,8 +153,9 @@
       </dependency>
       <dependency>
         <groupId>io.oncefs</groupId>
-        <artifactId>oncefs-storage-rocksdb</artifactId>
+        <artifactId>oncefs-ops</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
 
       <dependency>

@@ -17,12 +17,16 @@
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
+      <artifactId>oncefs-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-inprocess</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
     </dependency>
   </dependencies>
 

@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
+      <artifactId>oncefs-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -58,7 +58,7 @@
     </dependency>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
+      <artifactId>oncefs-protocol</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -35,7 +35,7 @@
     </dependency>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
+      <artifactId>oncefs-protocol</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

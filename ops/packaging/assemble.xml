@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   Builds the directory that bin/oncefs runs from, and the release archive of it:
-    lib/     the jars; oncefs-ops.jar names the others in its Class-Path
+    lib/     the jars; oncefs-ops.jar names what it needs in its Class-Path, and oncefs-bench.jar the rest
     bin/     the launcher and the scripts
     native/  the native libraries of this platform, so that no process has to unpack them
     built    marks the time of the build
@@ -77,6 +77,7 @@
       </restrict>
     </copy>
     <move file="${dist}/lib/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
+    <move file="${dist}/lib/oncefs-bench-${project.version}.jar" tofile="${dist}/lib/oncefs-bench.jar"/>
   </target>
 
   <target name="scripts">

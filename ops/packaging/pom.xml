@@ -13,7 +13,7 @@
 
   <artifactId>oncefs-distribution</artifactId>
   <name>OnceFS distribution</name>
-  <description>Assembles the release archive, and tests the archive and the client jars as users get them.</description>
+  <description>Assembles the release archive, and tests the product as a whole.</description>
 
   <properties>
     <dist.directory>${project.basedir}/../target/dist</dist.directory>
@@ -26,8 +26,18 @@
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-bench</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.oncefs</groupId>
       <artifactId>oncefs-ops</artifactId>
-      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Only orders the build: the tests use its jar in a process of their own. -->

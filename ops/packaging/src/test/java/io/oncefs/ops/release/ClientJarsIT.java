@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 
 /** The jars that applications depend on. */
 class ClientJarsIT {
-  private static final String CLIENT = "../../client/target/oncefs-client-" + Installation.VERSION;
+  private static final String CLIENT =
+      "../../client/api/target/oncefs-client-" + Installation.VERSION;
   private static final Path SHADED =
       Path.of("../../client/shaded/target/oncefs-client-shaded-" + Installation.VERSION + ".jar");
 

@@ -1,0 +1,57 @@
+package io.oncefs.ops.compat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * A checked-in file with one line for each thing that programs may depend on. Lines are only ever
+ * added.
+ */
+record Listing(Path file) {
+  private static final String RECORD = "oncefs.record";
+
+  static Listing named(String name) {
+    return new Listing(Path.of("..", "compat", "listings", name + ".txt"));
+  }
+
+  SortedSet<String> lines() throws IOException {
+    return new TreeSet<>(Files.exists(file) ? Files.readAllLines(file) : Set.of());
+  }
+
+  /** Fails if a listed line is gone, or if a new one has not been listed. */
+  void assertMatches(Collection<String> current) throws IOException {
+    assertNothingRemoved(current);
+    assertEquals(
+        "",
+        without(current, lines()),
+        "These are new. To add them to " + file + ", run this test with -D" + RECORD + "=true.");
+  }
+
+  /** Fails if a listed line is gone. With {@code -Doncefs.record=true}, adds the new lines. */
+  void assertNothingRemoved(Collection<String> current) throws IOException {
+    SortedSet<String> listed = lines();
+    assertEquals(
+        "",
+        without(listed, current),
+        "Programs may depend on these lines of " + file + ", which were removed or changed.");
+    if (Boolean.getBoolean(RECORD)) {
+      listed.addAll(current);
+      Files.write(file, listed);
+    }
+    assertFalse(listed.isEmpty(), file + " is missing or empty");
+  }
+
+  private static String without(Collection<String> all, Collection<String> some) {
+    SortedSet<String> rest = new TreeSet<>(all);
+    rest.removeAll(Set.copyOf(some));
+    return String.join("\n", rest);
+  }
+}

@@ -81,6 +81,9 @@
     <!-- Whether to skip what only a release needs: the shaded client, sources, Javadoc and the archive. -->
     <release.skip>false</release.skip>
 
+    <!-- JUnit tags that do not run. The profile "long" clears it. -->
+    <excludedGroups>long</excludedGroups>
+
     <!-- Heap of a test process; a module that starts whole clusters raises it. -->
     <test.heap>1g</test.heap>
     <!-- Most tests are over before the optimizing compiler would pay; so is Maven itself (.mvn/jvm.config). -->
@@ -566,6 +569,13 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds the tests that take minutes. -->
+      <id>long</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
     <profile>
       <!--
         For the inner loop: compile and test, skip every check that only looks at the code. It has a directory of its own, or a

@@ -2,6 +2,7 @@ package io.oncefs.ops.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.ops.cluster.Ports;
 import java.io.File;
@@ -78,6 +79,9 @@ class ClientJarsIT {
                       "127.0.0.1:" + master))
               .ok();
 
+      String daemons =
+          installed.shell("ps -ww -o args= $(cut -d' ' -f1 oncefs/local/run/*.pid)").ok();
+      assertTrue(daemons.contains("oncefs-ops.jar") && !daemons.contains("oncefs-bench"), daemons);
       boolean linux = System.getProperty("os.name").equals("Linux");
       assertEquals("own gRPC: READY\nread back: true\nnative transport: " + linux + "\n", out);
     }

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Data that earlier releases wrote opens whole. {@code ops/compat/write-fixture} wrote each
  * fixture, and says what it contains.
  */
+@Tag("long")
 class StoredDataIT {
   private static final int EVENTS = 2_100;
 

@@ -7,17 +7,25 @@ import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * A thousand clusters, each from a seed of its own; {@code oncefs sim} runs as many as one likes.
- */
+/** Runs whole simulated clusters, each from its own seed. */
 class SimulationTest {
   private static final int OPERATIONS = 800;
-  private static final int SEEDS = 1_000;
 
   @Test
-  void nothingAcknowledgedIsLostOrDoubledAndRareBranchesAreReached() throws InterruptedException {
+  void nothingAcknowledgedIsLostOrDoubled() throws InterruptedException {
+    run(60, 3);
+  }
+
+  @Test
+  @Tag("long")
+  void aThousandSeedsPassAndReachEveryRareBranch() throws InterruptedException {
+    assertEquals(Set.of(), run(1_000, 20).unseen(), "rare branches that no run has come to");
+  }
+
+  private static Campaign run(int seeds, int repeated) throws InterruptedException {
     List<String> reports = new ArrayList<>();
     Campaign campaign =
         new Campaign(
@@ -25,10 +33,10 @@ class SimulationTest {
             2,
             failed -> reports.add(failed.report()),
             soFar -> {});
-    campaign.run(1, SEEDS, 20, 3);
+    campaign.run(1, seeds, repeated, 3);
     assertEquals(List.of(), reports);
     assertEquals(List.of(), campaign.unrepeated(), "runs that depend on more than their seed");
-    assertEquals(Set.of(), campaign.unseen(), "rare branches that no run has come to");
+    return campaign;
   }
 
   @Test

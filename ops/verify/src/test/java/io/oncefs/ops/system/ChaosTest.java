@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ops/chaos/run} in its short shape, with the classes of this build. */
+@Tag("long")
 class ChaosTest {
   private static final String SECONDS = "60";
   private static final long LIMIT_SECONDS = 240;

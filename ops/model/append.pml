@@ -1,4 +1,4 @@
-/* The append path as it is built: append-protocol sections 1 to 4 and 6.  One process, every action atomic, all interleavings.
+/* The append path as it is built: see ops/docs/protocol.md.  One process, every action atomic, all interleavings.
    Network abstraction (all adversarial, none queue-bounded):
    - client requests: every request ever issued may be delivered to the primary of ANY chunk, at any time, any number of times
      (= retries, duplicates, delays, stale client caches).  All seqs of incarnation 1 are issued from the start (pipelined).
@@ -18,7 +18,7 @@
    - TURN: a primary with nothing under way may leave its next LSN to a writer (Turns), and then hears nobody else.  The writer sends its next record to all
      replicas itself (Turn): own[] is on its way, and in T[] from when the primary takes it.  Each replica may take it at any time or never.  It counts as
      acknowledged as soon as all have it, even if the primary has died since.  The primary learns that from the writer's next record, or when the turn is back.
-   Where the build differs from append-protocol.md, see README.md.  Unlike the build, chunk 0 has no batch 0 here: its table is empty anyway. */
+   Unlike the build, chunk 0 has no batch 0 here: its table is empty anyway. */
 #ifndef NK
 #define NK 2
 #endif

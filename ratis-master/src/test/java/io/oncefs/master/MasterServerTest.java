@@ -71,7 +71,7 @@ class MasterServerTest {
       configs.add(config);
       servers.add(start(config));
     }
-    // The vote of one that has no entry does not count (decision 36).
+    // The vote of one that has no entry does not count.
     await()
         .atMost(PATIENCE)
         .until(() -> servers.stream().allMatch(each -> each.log().log().appliedIndex() >= 0));

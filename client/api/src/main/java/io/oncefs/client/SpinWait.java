@@ -5,7 +5,7 @@ import io.oncefs.runtime.real.Polling;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Waits for what takes one round trip and no disk, as a rule: a stat, a read (decision 34). */
+/** Waits for what takes one round trip and no disk, as a rule: a stat, a read. */
 interface SpinWait {
   /** Sleeps until the answer is there. */
   SpinWait ASLEEP = ExceptionMapper::await;

@@ -27,8 +27,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holds between the tables after every entry (append-protocol section 9, 6 and 7). It reads
- * everything: for tests, the simulator and checks on demand.
+ * What holds between the tables after every entry (see ops/docs/protocol.md). It reads everything:
+ * for tests, the simulator and checks on demand.
  */
 public final class Invariants {
   private final RowSource rows;

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where a chunk may be sealed, by append-protocol section 4.
+ * Finds out where a chunk may be sealed, as ops/docs/protocol.md describes.
  *
  * <pre>
  * COLLECTING --enough usable answers--> PROPOSED

@@ -51,7 +51,7 @@ public final class TestQuorum implements AutoCloseable {
 
   /**
    * Formats and starts so many nodes below the directory, and waits until each has an entry: the
-   * vote of one that has none does not count (decision 36).
+   * vote of one that has none does not count.
    */
   public static TestQuorum start(int size, Path directory, UnaryOperator<RatisConfig> change)
       throws IOException {

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each rule of append-protocol section 4, with replicas 1, 2 and 3 opened under generation 5. */
+/** Each rule of a seal, with replicas 1, 2 and 3 opened under generation 5. */
 class SealCoordinatorTest {
   private static final long AFTER_GRACE = SealCoordinator.GRACE_NANOS + 1;
 

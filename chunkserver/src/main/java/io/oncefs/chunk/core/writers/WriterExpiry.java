@@ -6,8 +6,8 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.WriterRow.Life;
 
 /**
- * When a random-id writer is forgotten (append-protocol.md, section 3). Longer than any copy of one
- * of its records can be under way: whoever was forgotten would be taken for a new writer. Named
+ * When a random-id writer is forgotten (see ops/docs/protocol.md). Longer than any copy of one of
+ * its records can be under way: whoever was forgotten would be taken for a new writer. Named
  * writers are never forgotten.
  *
  * @param closedNanos after it said goodbye

@@ -23,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One writer of one file: turns a sequence of appends into requests until each has its outcome
- * (append-protocol.md, sections 2 and 3). Events in, then {@link #effects}; time is an argument.
+ * One writer of one file: turns a sequence of appends into requests until each has its outcome (see
+ * ops/docs/protocol.md). Events in, then {@link #effects}; time is an argument.
  *
  * <p>What it keeps to, whatever happens:
  *

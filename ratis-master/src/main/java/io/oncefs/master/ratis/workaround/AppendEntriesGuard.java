@@ -10,9 +10,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Hands a leader's entries to Ratis in a form that it gets right (decision 35). As they come, it
- * forgets the configurations from the first of them on, whether or not the log keeps those, and
- * commits one entry too many if no previous one is named.
+ * Hands a leader's entries to Ratis in a form that it gets right. As they come, it forgets the
+ * configurations from the first of them on, whether or not the log keeps those, and commits one
+ * entry too many if no previous one is named.
  *
  * <p>For entries the log must stand still until the reply: see {@link RaftRpcSerializer}.
  */

@@ -9,7 +9,7 @@ import org.apache.ratis.server.RaftServer;
 /**
  * Ends a node that begins to lead without having been elected. Ratis counts votes and takes up the
  * lead in two steps, and does not look at the term in the second: a thread that stands still in
- * between makes its node the leader of whichever term that stands for by then (decision 36).
+ * between makes its node the leader of whichever term that stands for by then.
  */
 public record ElectionGuard(
     RaftServer.Division division, ReceivedVotes ballots, DurableVote vote, RaftFaults faults) {

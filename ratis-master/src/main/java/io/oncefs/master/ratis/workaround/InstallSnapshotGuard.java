@@ -15,9 +15,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.IOUtils;
 
 /**
- * Hands the parts of a leader's snapshot to Ratis in a form that it gets right (decision 35). It
- * installs one as if the log ended before it; Raft keeps a log that has the snapshot's last entry
- * and discards any other (Ongaro and Ousterhout, figure 13).
+ * Hands the parts of a leader's snapshot to Ratis in a form that it gets right. It installs one as
+ * if the log ended before it; Raft keeps a log that has the snapshot's last entry and discards any
+ * other (Ongaro and Ousterhout, figure 13).
  *
  * <p>The log must stand still meanwhile: see {@link RaftRpcSerializer}.
  */

@@ -19,7 +19,7 @@ import org.apache.ratis.server.RaftServer;
  * How a master takes what other masters send: one request at a time, and what it changes is on the
  * disk before it is answered and before the next is looked at. Raft is proved for such a server
  * (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", figure 2); that of
- * Ratis 3.3.0 lets requests overlap, and loses committed entries by it (decision 35).
+ * Ratis 3.3.0 lets requests overlap, and loses committed entries by it.
  *
  * <p>What stores nothing does not wait: a heartbeat that brings no later term, a pre-vote.
  */

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A question that only the primary of one open chunk can answer. If it cannot be had, the chunk is
- * sealed, whereupon the question has an answer too (append-protocol.md, section 6).
+ * sealed, whereupon the question has an answer too (see ops/docs/protocol.md).
  */
 public final class OpenChunkCall<R extends ChunkReply> {
   /** A chunk that was just opened may need this long before its primary speaks for it. */

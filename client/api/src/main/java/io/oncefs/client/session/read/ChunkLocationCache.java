@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * committed, by its own primary or by the master: that it was the tail when so much of the file had
  * been committed. A length of the file alone says nothing of a chunk that was once seen open: it
  * may have been sealed below it, and a replica that has not heard of that still holds what the seal
- * aborted (append-protocol.md, invariant 9). A file that was deleted is read on as long as it lies
- * in the trash: whoever appends to it, or waits for more, asks {@link ClientContext#lastChunk}.
- * Learns and forgets on the loop only; {@link #known} is for any thread.
+ * aborted (see ops/docs/protocol.md). A file that was deleted is read on as long as it lies in the
+ * trash: whoever appends to it, or waits for more, asks {@link ClientContext#lastChunk}. Learns and
+ * forgets on the loop only; {@link #known} is for any thread.
  */
 public final class ChunkLocationCache {
   private static final int PAGE = 64;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How long a file is: linearizable without leases (append-protocol.md, section 6). One read at the
+ * How long a file is: linearizable without leases (see ops/docs/protocol.md). One read at the
  * master made after the call began says which chunk is the tail; its primary says how much of it is
  * committed.
  */

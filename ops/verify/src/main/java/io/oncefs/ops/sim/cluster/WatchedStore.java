@@ -69,7 +69,9 @@ final class WatchedStore implements ChunkStore {
     promises.committed(store.store(), unit);
   }
 
-  /** A restart never resumes an open chunk (append-protocol.md): it does not begin one either. */
+  /**
+   * A restart never resumes an open chunk (see ops/docs/protocol.md): it does not begin one either.
+   */
   private void checkOpenedForThisStart(ChunkDescription chunk) {
     Checks.invariant(
         chunk.replicas().stream()

@@ -1,5 +1,6 @@
 /**
- * A chunkserver as a whole: the node that simulator and production run, and its production wiring.
+ * Assembles a chunkserver: the node that both production and the simulator run, and its production
+ * wiring.
  */
 @NullMarked
 package io.oncefs.chunk;

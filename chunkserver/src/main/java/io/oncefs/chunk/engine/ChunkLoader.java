@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads from the store what cores and readers need to begin with a chunk. */
+/** Loads from the store what a core or a reader needs to start on a chunk. */
 public final class ChunkLoader {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkLoader.class);
 

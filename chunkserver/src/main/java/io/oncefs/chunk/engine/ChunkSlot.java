@@ -2,7 +2,7 @@ package io.oncefs.chunk.engine;
 
 import io.oncefs.chunk.core.ChunkCore;
 
-/** A core in the hands of its shard. */
+/** A shard's entry for one chunk's core. */
 final class ChunkSlot {
   private final ChunkCore core;
 

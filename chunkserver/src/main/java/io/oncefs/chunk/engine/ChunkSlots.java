@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cores that one shard has in hand: looked up when something comes for their chunk, let go of
- * when the store alone says all there is to say.
+ * Holds the cores of one shard. A core is loaded when an event arrives for its chunk, and dropped
+ * when the store holds all of its state.
  */
 final class ChunkSlots {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkSlots.class);

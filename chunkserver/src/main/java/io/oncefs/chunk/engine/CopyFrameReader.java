@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the batches of a replica as they were stored, some at a time. */
+/** Reads a replica's batches for re-replication, a few at a time. */
 final class CopyFrameReader {
   /** Batches and records of one frame; a frame ends behind the batch that reaches either. */
   private static final int BATCHES_MAX = 1_024;

@@ -16,8 +16,8 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.RecordKind;
 
 /**
- * Reads all of a replica, a piece at a time, and works out its digest anew: from batch 0 over every
- * record, each with its bytes.
+ * Reads a whole replica in pieces, and recomputes its digest from batch 0 and every record with its
+ * bytes.
  */
 public final class DigestVerifier {
   private final ChunkStore store;

@@ -11,7 +11,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.util.function.Consumer;
 
-/** Where a shard's effects go that are not its own business. Nothing here blocks. */
+/** Carries out the effects that leave a shard. No method blocks. */
 public interface EffectSink {
   /** Asks a chunkserver; it may be this one. */
   void send(

@@ -2,5 +2,5 @@ package io.oncefs.chunk.engine;
 
 import io.oncefs.chunk.core.effect.Effect;
 
-/** An effect of a core that is not for the disk or the core itself. */
+/** A core's effect that is neither a write nor an event for the core itself. */
 record PendingEffect(ChunkSlot cell, Effect effect) {}

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A unit, and what goes with it.
+ * The next group commit of a shard.
  *
  * @param cells that had something to do with it
  * @param stirred those of them that heard something since the last end of a drain

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves what only reads: bytes, recorded results, writer tables of sealed chunks. On loops of its
- * own, so that appends do not wait for it; but for small reads while they are quick ({@link
- * InlineReadPolicy}). What may be served is what the shards have published.
+ * Serves reads of bytes, idempotency records and the writer tables of sealed chunks. It has its own
+ * event loops, so that reads do not delay appends; small reads may run inline ({@link
+ * InlineReadPolicy}). It serves only what the shards have published.
  */
 final class ReadExecutor {
   private static final int VERIFIED_AT_ONCE = 1 << 20;

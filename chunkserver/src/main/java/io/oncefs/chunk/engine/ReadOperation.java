@@ -12,9 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read from question to answer. It runs on one loop only: when it was asked, whenever the chunk
- * has news while it is held back, and when it has been held back for as long as it may be. Before
- * that it may be tried once on the thread that brings it.
+ * One read, from request to reply. After an optional inline attempt, it runs on one event loop: at
+ * the start, whenever the chunk changes during a long poll, and when the poll expires.
  */
 final class ReadOperation implements Runnable {
   private static final int WAIT_MILLIS_MAX = 60_000;

@@ -9,9 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What shards publish and readers read: an immutable view per replica. Sealed ones never change, so
- * they are only kept because looking them up costs a read of the store, and not more of them than
- * {@link #SEALED_MAX}.
+ * Holds an immutable view of each replica, which shards publish and readers use. Views of sealed
+ * replicas are only a cache, of at most {@link #SEALED_MAX} entries.
  */
 final class ReplicaViews {
   private static final int SEALED_MAX = 65_536;

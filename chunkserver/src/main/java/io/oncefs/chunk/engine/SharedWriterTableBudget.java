@@ -4,7 +4,7 @@ import io.oncefs.chunk.core.context.WriterTableBudget;
 import io.oncefs.chunk.core.context.WriterTableLimits;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The budget that all cores of a server share, whichever shard they belong to. */
+/** The writer table budget that all shards of a server share. */
 public final class SharedWriterTableBudget implements WriterTableBudget {
   private final WriterTableLimits limits;
   private final AtomicLong used = new AtomicLong();

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts writer tables of sealed chunks together. A large one may take longer than anybody waits: who
- * asks hears in time that it is in hand, and finds it made when it asks again, so that what was
- * done once need not be done again for the next. From any thread.
+ * Computes the writer tables of sealed chunks. A large one may take longer than a request's
+ * timeout. The caller is then told that it is in progress, and the result is kept for the next
+ * request. Thread-safe.
  */
 final class WriterTableLoader {
   /** Well within the time that whoever asks waits for an answer. */

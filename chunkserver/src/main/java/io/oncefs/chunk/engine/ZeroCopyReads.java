@@ -9,7 +9,7 @@ import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.FileRun;
 import io.oncefs.protocol.ReadAnswer;
 
-/** Answers reads with committed bytes where they lie. */
+/** Answers reads with references to committed bytes in chunk files. */
 final class ZeroCopyReads {
   private ZeroCopyReads() {}
 

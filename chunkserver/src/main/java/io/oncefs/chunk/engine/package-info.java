@@ -1,6 +1,6 @@
 /**
- * Runs the cores: single-writer shards that put whole drains of events into one storage unit, and
- * readers beside them.
+ * Runs the cores on single-threaded shards, combines their writes into group commits, and serves
+ * reads.
  */
 @NullMarked
 package io.oncefs.chunk.engine;

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Which chunk ids the masters can have given by now. They count them up, so an id far beyond all
- * that this server has heard of is made up; unless it has heard of none for long, and so it asks.
- * What is made up would be stored and never forgotten: a fence, a replica. From any thread.
+ * Rejects chunk ids that the masters cannot have issued yet, because a fence or replica of a
+ * made-up id would be stored forever. Ids count up, so the bound follows the highest known id. The
+ * masters are asked about an id far beyond it. Thread-safe.
  */
 public final class ChunkIdBound {
   /** Ids that are given before this server hears of any of them. */

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One copy under way: look how far it is, fetch what follows from a valid replica, store it, and so
- * on; at the end seal it where the chunk was decided to end, which fails unless every batch before
- * was the right one. Any trouble leads to the next replica; too much of it ends the copy.
+ * Copies one sealed replica. It resumes where the local copy ends, fetches batches from a valid
+ * replica, and finally seals the copy at the logged position, which fails unless every batch was
+ * right. After a failure it tries the next source, and after too many it gives up.
  */
 final class CopyTask {
   private static final Logger LOG = LoggerFactory.getLogger(CopyTask.class);

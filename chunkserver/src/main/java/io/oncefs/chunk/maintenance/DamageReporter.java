@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the log once, and the master every minute, of replicas here that do not read well: a leader
- * knows only what it was told itself, and nobody may ever read them again. That ends when the
- * replica is gone or was read whole, but not before the second time: an open chunk the master can
- * only seal at first.
+ * Reports unreadable replicas: once to the log, and every minute to the masters, because a new
+ * leader knows only what it was told itself. Reporting stops when the replica is gone or was read
+ * intact, but not before the second report, since the first can only get an open chunk sealed.
  */
 public final class DamageReporter {
   private static final Logger LOG = LoggerFactory.getLogger(DamageReporter.class);

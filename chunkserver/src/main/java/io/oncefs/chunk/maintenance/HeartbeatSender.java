@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells every master, leader or not, that this server lives, so that a new leader is warm; hears
- * what the leader wants done.
+ * Sends heartbeats to every master, so that a new leader already knows this server, and handles the
+ * leader's replies.
  *
- * <p>One whose disk hangs keeps silent: what it has is made anew elsewhere if that lasts, as if it
- * had died. It does not end itself. Many disks may hang at once, and for a while only: once a write
- * is done, its server is back, with all it has.
+ * <p>While the disk hangs it sends none, so the masters treat the server as down. The process keeps
+ * running, because many disks may hang briefly at once, and it returns with all its data when the
+ * write completes.
  */
 public final class HeartbeatSender {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;

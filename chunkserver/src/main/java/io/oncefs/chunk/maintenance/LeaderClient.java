@@ -14,11 +14,11 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Asks the master's leader, whichever node that is, and goes on asking until there is an answer
- * that asking again would not change. Every request given here may be carried out more than once.
+ * Sends requests to the leading master, and retries until the answer is final. A request may be
+ * carried out more than once.
  *
- * <p>What follows a restart, possibly a request for each of thousands of chunks, waits behind what
- * appenders wait for.
+ * <p>The requests that follow a restart, possibly thousands, queue behind those that appenders wait
+ * for.
  */
 public final class LeaderClient {
   private static final long MILLISECOND = 1_000_000;

@@ -1,8 +1,7 @@
 package io.oncefs.chunk.maintenance;
 
 /**
- * What the rest of a server does about what the masters say. Called on the control loop, maybe
- * again and again.
+ * Receives what the masters say about this server. Called on the control loop, possibly repeatedly.
  */
 public interface MembershipListener {
   /** The master has applied this start's registration. */

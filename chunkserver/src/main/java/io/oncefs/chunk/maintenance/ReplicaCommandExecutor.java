@@ -22,13 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what the master has ordered this server to drop and to copy, one round after the
- * other: ask, do, tell.
+ * Carries out the masters' copy and delete commands in rounds: fetch, execute, report.
  *
- * <p>Nothing is dropped but what the answer to this round's own question names, and the master
- * reads that answer from its log after the question was asked; it plans nothing new about such a
- * chunk until it has heard that it is gone. So no order is ever late: what is dropped is not
- * needed.
+ * <p>A replica is deleted only if this round's own fetch names it. That fetch is a linearizable
+ * read, and the masters plan nothing else for the replica until they have the report. So a delayed
+ * command can never delete a replica that is needed.
  */
 public final class ReplicaCommandExecutor {
   private static final ChunkId FIRST = new ChunkId(1);

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Makes the copies that the master has ordered, a few at a time and no faster than allowed. What
- * there is of a copy outlives a restart: the next one goes on where it stands. On the control loop.
+ * Runs the copies that the masters have ordered, with limits on their number and bandwidth. A
+ * partial copy survives a restart and is resumed. Used on the control loop.
  */
 public final class ReplicaCopier {
   private static final long SECOND = 1_000_000_000L;

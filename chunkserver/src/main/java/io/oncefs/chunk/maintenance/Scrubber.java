@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads every replica again and again, slowly, so that damage is found while there are other
- * replicas and not when the bytes are asked for. Open ones too: the last chunk of a file stays open
- * until somebody appends, which may be never. On a loop of its own.
+ * Reads all replicas slowly and repeatedly, to find damage while other replicas are still intact.
+ * It includes open ones, which may stay open for a long time. It has its own event loop.
  */
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);

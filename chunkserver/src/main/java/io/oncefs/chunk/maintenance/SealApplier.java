@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the seals that the masters have decided. The leader names each of them in its answers
- * to heartbeats until a heartbeat has said that it is done.
+ * Applies the seals that the masters have decided. The leader repeats each one in its heartbeat
+ * replies until a heartbeat confirms it.
  */
 public final class SealApplier {
   private static final Logger LOG = LoggerFactory.getLogger(SealApplier.class);

@@ -6,8 +6,8 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 
 /**
- * Brings the space of dropped chunks back, a while after the first of them went: then it is done
- * for many at once. On a loop of its own, since it may take long.
+ * Has the store reclaim the space of deleted chunks. It waits a while after a deletion so that many
+ * are handled together, and has its own event loop because the work can be slow.
  */
 public final class SpaceReclaimer {
   private static final long DELAY_NANOS = 10_000_000_000L;

@@ -11,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens appenders, and has what they share: memory, and threads for what hangs on their futures.
- */
+/** Opens appenders, and owns what they share: the memory budget and the callback threads. */
 final class AppenderFactory implements AutoCloseable {
   /** So many appenders may have callbacks that block before those of others wait. */
   private static final int CALLBACK_THREADS_MAX = 16;

@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes the futures that an application got from one appender, in order, on threads that do
- * nothing else: what hangs on them may block without holding up the client or other appenders. What
- * a {@link Callback} asked for completes beside it as long as it runs.
+ * Completes one appender's futures in order on dedicated threads, so a callback may block without
+ * holding up the client or other appenders. Futures that a {@link Callback} started itself complete
+ * separately while it runs.
  */
 final class CallbackDispatcher {
   private final Room room;

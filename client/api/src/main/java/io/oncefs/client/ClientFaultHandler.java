@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A defect in the client ends the client, not the application's process. */
+/** Handles a defect in the client by closing the client, not the application's process. */
 final class ClientFaultHandler implements FaultHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ClientFaultHandler.class);
 

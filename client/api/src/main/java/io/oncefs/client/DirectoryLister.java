@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lists directories. The ends of files that are being appended to are asked all at once. */
+/** Lists directories. It asks for the lengths of all open files in parallel. */
 final class DirectoryLister {
   /** Enough for a chunk whose primary is silent to be sealed, if most of its replicas are there. */
   private static final long LENGTH_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -7,7 +7,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Turns failures into the exceptions of the API; made where the caller waits, for its stack trace.
+ * Converts failures to the API's exceptions. They are created on the waiting thread, so that they
+ * have its stack trace.
  */
 final class ExceptionMapper {
   private ExceptionMapper() {}

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Has the masters look up paths, and change what is at them. */
+/** Asks the masters to look up paths and to change the namespace. */
 final class NamespaceClient {
   /** What a look at a path fails with that leads nowhere: a file may lie across it. */
   private static final Set<Failure.Kind> NOTHING_THERE =

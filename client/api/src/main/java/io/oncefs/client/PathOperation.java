@@ -3,9 +3,9 @@ package io.oncefs.client;
 import io.oncefs.protocol.FileStatus;
 
 /**
- * What is done with whatever a path leads to. It is done by id, and the file may be replaced
- * between the look and that; so when there is no such id any more the path is looked up again. Only
- * what the path itself says is "not found" to the caller: it may always have led to a file.
+ * Runs an operation on the file at a path. The operation uses the file's id, and the file may be
+ * replaced after the lookup, so an unknown id causes another lookup. Only a failed lookup is
+ * reported as "not found".
  */
 final class PathOperation {
   /** Each time the file was replaced within one round trip. */

@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands on what the sessions say. A listener that throws costs nobody an outcome. */
+/**
+ * Forwards session events to the application's listener. An exception from the listener affects no
+ * operation.
+ */
 final class SessionEventAdapter implements SessionEvents {
   private static final Logger LOG = LoggerFactory.getLogger(SessionEventAdapter.class);
 

@@ -8,17 +8,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The appenders behind {@link OnceFs#append}: one random-id writer per path, closed when it has not
- * been used for a while. For any thread.
+ * Caches the appenders behind {@link OnceFs#append}: one anonymous writer per path, closed when it
+ * is idle. Thread-safe.
  *
- * <p>If the file was deleted, or its writer has ended, an append that
+ * <p>If the file was deleted or the writer has ended, an append that
  *
  * <ul>
- *   <li>is on record has succeeded, also if the record lies in the trash by now;
- *   <li>certainly was not written is made once more, by a new writer, to what the path leads to
- *       now;
- *   <li>may have been written fails with {@link OutcomeUnknown}: made again it could be there
- *       twice, as soon as the deleted file is taken back.
+ *   <li>is recorded has succeeded, even if the file is now in the trash;
+ *   <li>was certainly not written is repeated by a new writer, on the file now at the path;
+ *   <li>may have been written fails with {@link OutcomeUnknown}, because a repeat could duplicate
+ *       it once the file is undeleted.
  * </ul>
  */
 final class SharedAppenderCache {

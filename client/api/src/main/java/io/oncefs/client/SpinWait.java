@@ -5,7 +5,10 @@ import io.oncefs.runtime.real.Polling;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Waits for what takes one round trip and no disk, as a rule: a stat, a read. */
+/**
+ * Polls briefly for a result that usually takes one round trip and no disk access, such as a stat
+ * or a small read.
+ */
 interface SpinWait {
   /** Sleeps until the answer is there. */
   SpinWait ASLEEP = ExceptionMapper::await;

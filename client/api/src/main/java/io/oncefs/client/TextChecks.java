@@ -2,7 +2,7 @@ package io.oncefs.client;
 
 import java.util.Objects;
 
-/** Refuses text that would arrive as another one. Every other rule of paths is the masters'. */
+/** Rejects text that UTF-8 cannot encode unchanged. The masters check all other rules for paths. */
 final class TextChecks {
   private TextChecks() {}
 

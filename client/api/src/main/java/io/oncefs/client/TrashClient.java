@@ -7,7 +7,7 @@ import io.oncefs.protocol.MasterRequest.Expunge;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What was deleted and can be taken back, page by page: there may be more than can be kept. */
+/** Lists and empties the trash one page at a time, because it may not fit in memory. */
 final class TrashClient {
   private final ClusterSession session;
 

@@ -9,8 +9,8 @@ import io.oncefs.protocol.MasterRequest.TrashMark;
 import java.util.List;
 
 /**
- * Goes through what was deleted at a path or below it, without what is deleted meanwhile. The
- * masters list deletions by path, so what begins alike lies together.
+ * Pages through the deletions at or below a path, and skips those made meanwhile. The masters sort
+ * deletions by path, so a subtree is contiguous.
  */
 final class TrashPager {
   private final ClusterSession session;

@@ -1,6 +1,6 @@
 /**
- * Value records every other package speaks in: identifiers, positions, digests, byte slices,
- * limits. JDK only.
+ * Value types and limits that all other packages use: ids, positions, digests, byte slices and
+ * addresses.
  */
 @NullMarked
 package io.oncefs.common;

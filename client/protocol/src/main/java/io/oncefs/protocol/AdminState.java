@@ -1,6 +1,8 @@
 package io.oncefs.protocol;
 
-/** What an operator wants of a chunkserver. */
+/**
+ * The state that an operator has given a chunkserver. JSON and the wire protocol call it "duty".
+ */
 public enum AdminState {
   /** It takes new replicas and keeps those it has. */
   IN_SERVICE,

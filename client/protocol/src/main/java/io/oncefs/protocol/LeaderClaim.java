@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What a master says in place of a proof that it leads: it did so in this term, and had applied all
- * that it knew to be committed, at some instant after it was asked. Whoever asked makes the proof
- * (Raft, section 8): a later leader has had the votes of a majority, and a voter raises its term
- * before it votes.
+ * A master's unconfirmed claim that it led in this term, with all committed entries applied, at
+ * some instant after it was asked. The caller confirms it by asking other voters for their terms
+ * (Raft, section 8). That works because a later leader needs a majority, and a voter raises its
+ * term before it votes.
  *
  * @param others the node ids of all voters but the one that says so, which is a voter too
  */

@@ -1,6 +1,6 @@
 /**
- * The messages processes exchange, as plain values, and the seams that carry them; wire converts
- * them to Protobuf.
+ * The messages between processes as plain records, and the interfaces that carry them. {@code
+ * wire.codec} converts them to Protobuf.
  */
 @NullMarked
 package io.oncefs.protocol;

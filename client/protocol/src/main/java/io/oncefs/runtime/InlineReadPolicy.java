@@ -5,12 +5,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whether small reads may run on the thread that brings them. While the store answers from memory
- * the way to a reader and back costs more than such a read; but when it has to wait for its disk,
- * nobody else may have to wait with it. So what reads that are not quick take of such threads is at
- * most one part in {@link #PARTS} of the time, and {@link #AT_ONCE_NANOS} at a stretch, and while
- * one of them is not quick no other begins; beyond that reads go to the readers. One that was
- * merely interrupted, as happens on a busy machine, changes nothing.
+ * Decides whether a small read may run on the network thread that brings it. That is cheaper than a
+ * hand-over while the store answers from memory, but a read that waits for the disk delays
+ * everything else. So slow inline reads may take at most one part in {@link #PARTS} of the time,
+ * and {@link #AT_ONCE_NANOS} at a stretch, and no other begins while one is slow. A read that was
+ * merely preempted does not count.
  */
 public final class InlineReadPolicy {
   /** A read of more takes long in any case. */

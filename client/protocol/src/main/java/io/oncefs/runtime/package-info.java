@@ -1,4 +1,6 @@
-/** The seams to the outside world: clocks, timers, randomness, threads, fatal faults. */
+/**
+ * Interfaces to clocks, timers, randomness, threads and fatal faults, which the simulator replaces.
+ */
 @NullMarked
 package io.oncefs.runtime;
 

@@ -6,7 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 
-/** The memory that gRPC's connections send from and receive into. */
+/** Provides the network buffers of gRPC connections. */
 public final class BufferAllocator {
   private static final int PAGE_BYTES = 8 << 10;
   private static final int ARENAS = 1;

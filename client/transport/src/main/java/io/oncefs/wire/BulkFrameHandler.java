@@ -13,11 +13,12 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One end of a connection that carries large reads and nothing else, so that a server can send
- * bytes from where they lie and a client has them in an array of their own with one copy. The
- * server says hello first, the client in return; then come calls one way and answers the other, in
- * any order. So a stranger at that port hears nothing: an HTTP server would keep a thread waiting
- * for the rest.
+ * Frames one end of a large-read connection. The protocol lets a server send bytes straight from a
+ * file, and a client receive them with one copy.
+ *
+ * <p>The server sends its hello first, and the client answers. A client therefore sends nothing to
+ * another program on that port, which might keep a thread waiting. Calls and replies follow in any
+ * order.
  *
  * <pre>
  * hello   = "oncefs" %x00.01
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * content = *octet                           ; of a ReadBytesReply, whose own is empty then
  * </pre>
  *
- * <p>Example: the head of an answer with 507,904 bytes and a message of 21.
+ * <p>Example: the header of a reply with a message of 21 bytes and 507,904 bytes of content.
  *
  * <pre>
  * 00000015 0007c000

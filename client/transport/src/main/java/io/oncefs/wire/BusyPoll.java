@@ -5,7 +5,7 @@ import io.grpc.netty.shaded.io.netty.util.IntSupplier;
 import io.oncefs.runtime.real.Polling;
 import java.util.function.BooleanSupplier;
 
-/** Keeps one thread of the network awake while something is expected at once. */
+/** Keeps a network thread polling while a message is expected immediately. */
 final class BusyPoll implements SelectStrategy {
   private final Polling polling;
   private final BooleanSupplier expected;

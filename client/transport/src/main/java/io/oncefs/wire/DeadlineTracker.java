@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Looks every few milliseconds for calls that are overdue, as long as any call waits. One timer for
- * all calls: a timer for each would cost more than the call.
+ * Checks every few milliseconds for overdue calls, while any call is pending. A timer for each call
+ * would cost more than the call.
  */
 public final class DeadlineTracker {
   /** How late a timeout may be told. */

@@ -11,8 +11,8 @@ import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.MasterCall;
 
 /**
- * The two methods that the schema declares, as each end sees them: what it sends are messages, what
- * it receives are {@link RawMarshaller}.
+ * Describes the schema's two gRPC methods for each end. Messages are sent as Protobuf and received
+ * as bytes; see {@link RawMarshaller}.
  */
 public final class GrpcMethods {
   private static final RawMarshaller RAW = new RawMarshaller();

@@ -2,9 +2,7 @@ package io.oncefs.wire;
 
 import io.oncefs.runtime.FaultHandler;
 
-/**
- * Runs listeners on network threads under the rule of event loops: what throws there is a defect.
- */
+/** Runs listeners on network threads. As on an event loop, an exception is a fatal defect. */
 public final class ListenerRunner {
   private ListenerRunner() {}
 

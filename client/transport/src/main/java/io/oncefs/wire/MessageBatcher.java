@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
- * Small messages that wait for the same stream leave as one: gRPC and HTTP/2 take more of the
- * processor for each message, at both ends, than a small one does for what it says. Who would read
- * only the first of them gets each alone: both ends of a stream say in its headers what they read.
+ * Combines small messages that wait for the same stream, because gRPC's cost per message exceeds
+ * that of their contents. Each end announces in the stream's headers whether it can read combined
+ * messages.
  */
 public final class MessageBatcher {
   public static final int MESSAGES_MAX = 256;

@@ -17,10 +17,9 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * Has gRPC hand over what it receives as bytes. Reading them is ours: bytes that are no message are
- * an outcome here, where gRPC would log a stack trace for each. And they are copied once, from the
- * network's buffers into an array of their own, of which a message's byte fields are windows; gRPC
- * would copy those a second time.
+ * Makes gRPC deliver received messages as bytes. A malformed message then becomes an ordinary error
+ * instead of a logged stack trace. Payload is also copied only once, into an array that the
+ * message's byte fields share.
  */
 public final class RawMarshaller implements MethodDescriptor.Marshaller<byte[]> {
   @Override

@@ -7,9 +7,8 @@ import io.grpc.protobuf.ProtoUtils;
 import java.io.InputStream;
 
 /**
- * Writes answers, but not the empty one, which nobody is given: gRPC drops a call of which a
- * message cannot be written, with all it holds. To close the call would wait until the other side
- * has taken everything before.
+ * Serializes replies, and fails on the empty one. A server sends that to make gRPC drop a call and
+ * its buffers at once; closing the call would wait until the client had read everything.
  */
 final class ResponseMarshaller<A extends Message> implements MethodDescriptor.Marshaller<A> {
   private final A empty;

@@ -3,8 +3,8 @@ package io.oncefs.storage.rocksdb;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Lets many calls in until it is shut, and shuts only when all have left: no handle is used after
- * it is closed.
+ * Admits concurrent calls until it is closed. Closing waits for them, so that no native handle is
+ * used afterwards.
  */
 final class CloseGate {
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();

@@ -46,13 +46,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the payload of small units on from the journal and {@link WriteBuffer}, before that part of
- * the journal is overwritten: what a chunk has of it as one run of bytes to the chunk's file
- * ({@link ChunkFiles}), and what is little to rows. All of it in rows would be merged again and
- * again, each time with all that open chunks have.
+ * Flushes small payload from the {@link WriteBuffer} before its journal segment is reused. A
+ * chunk's payload goes to its file ({@link ChunkFiles}) as one run, and a small remainder goes to
+ * rows. Keeping all of it in rows would make compaction rewrite it repeatedly.
  *
- * <p>Only what is committed is gathered, and so never cut. What comes before a large unit goes to
- * the file with that unit: a run follows the last extent.
+ * <p>Only committed payload goes to a file, so a seal never cuts such a run. Payload that precedes
+ * a large append is written with that append instead.
  */
 final class PayloadFlusher {
   private static final Logger LOG = LoggerFactory.getLogger(PayloadFlusher.class);

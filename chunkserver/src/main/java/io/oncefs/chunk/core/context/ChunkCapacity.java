@@ -4,8 +4,8 @@ import io.oncefs.common.Limits;
 import io.oncefs.protocol.ChunkDescription;
 
 /**
- * How much a chunk takes. Beyond its capacity it is due to end; but only a leading master can open
- * the next one, so it goes on until one answers, up to a limit.
+ * Computes how much a chunk may hold. A chunk should end at its capacity, but only a leader can
+ * open the next one. So it keeps growing until a leader answers, up to a hard limit.
  */
 public final class ChunkCapacity {
   /** An election's worth: so many times its capacity a chunk may hold. */

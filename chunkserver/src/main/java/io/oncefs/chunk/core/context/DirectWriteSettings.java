@@ -3,7 +3,7 @@ package io.oncefs.chunk.core.context;
 import static io.oncefs.common.Checks.argument;
 
 /**
- * When the next LSN is left to a writer.
+ * Says when a lone writer is granted the next LSN for a direct write.
  *
  * @param afterAppends it has made in a row, beyond the first, with nobody else
  * @param withinNanos of the answer to the one before each of them has to come

@@ -1,13 +1,12 @@
 package io.oncefs.chunk.core.context;
 
 /**
- * What the writer tables of all chunks that a server leads may take in memory together. Each
- * primary counts its own.
+ * Limits the memory of the writer tables of all chunks that a server leads. Each primary accounts
+ * for its own.
  *
- * <p>Under pressure chunks with large tables that nobody appends to are sealed: their tables are on
- * disk, and the file goes on from there when somebody comes. Beyond the budget no large table is
- * taken in, so that the file goes on at another server; large ones that are in use are sealed, and
- * small ones that are not.
+ * <p>Under pressure, idle chunks with large tables are sealed; their tables are on disk, and the
+ * next append opens a new tail. Beyond the budget, a new large table is refused, so that the file
+ * continues on another server. Busy large tables and idle small ones are then sealed too.
  */
 public interface WriterTableBudget {
   /** Counts nothing, and has room for everything. */

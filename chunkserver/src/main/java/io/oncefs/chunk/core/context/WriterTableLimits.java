@@ -3,7 +3,7 @@ package io.oncefs.chunk.core.context;
 import static io.oncefs.common.Checks.argument;
 
 /**
- * How much memory open chunks and their writer tables may take, and for how long.
+ * The limits on the memory and lifetime of open chunks and their writer tables.
  *
  * @param bytesMax those of all chunks that a server leads together
  * @param smallBytes tables up to this size are counted, and never refused

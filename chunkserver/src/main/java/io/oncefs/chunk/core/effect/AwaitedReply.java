@@ -1,6 +1,6 @@
 package io.oncefs.chunk.core.effect;
 
-/** Which answer a core waits for. */
+/** Identifies which reply a core is waiting for. */
 public sealed interface AwaitedReply {
   /** Nobody cares. */
   record Nothing() implements AwaitedReply {

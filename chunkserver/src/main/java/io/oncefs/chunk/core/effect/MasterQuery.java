@@ -1,6 +1,6 @@
 package io.oncefs.chunk.core.effect;
 
-/** What a core asks the master. */
+/** The kinds of request that a core sends to the masters. */
 public enum MasterQuery {
   /** To seal its chunk. */
   SEAL,

@@ -3,7 +3,7 @@ package io.oncefs.chunk.core.primary;
 import io.oncefs.protocol.ChunkReply;
 
 /**
- * What admission makes of a request.
+ * The result of admitting a request.
  *
  * @param rests the LSN that must be committed before the reply may be told; {@link #NOTHING} if it
  *     shows no state

@@ -13,7 +13,10 @@ import io.oncefs.protocol.ChunkRequest.RemoveWriter;
 import io.oncefs.protocol.WriterTable;
 import org.jspecify.annotations.Nullable;
 
-/** The writer table of a chunk that is led here, and all that is decided against it. */
+/**
+ * Owns the writer table of a chunk that this server leads, and routes each writer request to the
+ * code that decides it.
+ */
 final class AppendSequencer {
   private final Pipeline pipeline;
   private final WriterState writers;

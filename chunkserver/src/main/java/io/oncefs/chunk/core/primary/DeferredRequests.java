@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Requests that came before they could be admitted. Who asks is told now and again that this server
- * is there, so that nobody gives it up; they are bounded as all that waits for a shard is.
+ * Holds requests that cannot be admitted yet. A request that waits too long is told to retry, so
+ * that its client does not take the server for dead. They count against the shard's queue limits.
  */
 final class DeferredRequests {
   private final ChunkId chunk;

@@ -14,11 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves the next LSN to a writer that appends alone, one record after the other: it sends the next
- * one to all replicas itself, and none has to go by way of this server.
+ * Grants the next LSN to a lone writer, which then sends its record to all replicas itself.
  *
- * <p>An LSN that was left to a writer holds what that writer has sent, or nothing ever: until it is
- * returned nothing else is admitted, and if it is not, the chunk is sealed.
+ * <p>A granted LSN holds that writer's record or nothing, ever. Nothing else is admitted until the
+ * grant is returned. If it is not returned, the chunk is sealed.
  */
 final class DirectWrites {
   private static final int WANTED_MAX_TIMES = 64;

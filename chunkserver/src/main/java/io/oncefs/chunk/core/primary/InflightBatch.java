@@ -8,7 +8,7 @@ import io.oncefs.protocol.PrepareContent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One batch from admission to commit, and who waits for it. */
+/** One batch between admission and commit, with the replies that wait for it. */
 final class InflightBatch {
   /** What is worth a message and a place in a table file of its own. */
   static final int LARGE_BYTES = 256 << 10;

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a primary sends to the replicas of its chunk, and when: prepares, and how far c has come.
- */
+/** Sends a primary's prepares and commit notices to the replicas. */
 final class PrepareSender {
   private static final long PREPARE_TIMEOUT_NANOS = 10_000_000_000L;
 

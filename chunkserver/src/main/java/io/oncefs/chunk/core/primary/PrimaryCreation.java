@@ -25,9 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this server is to lead a chunk that has no primary here. The master says so; where a
- * client is first, its requests wait to hear from the master what the chunk is, up to a bound. The
- * master is asked once, however long it takes to answer.
+ * Decides whether this server becomes the primary of a chunk. Normally the master says so first. If
+ * a client arrives earlier, its requests wait for a limited time while the master is asked, once.
  */
 public final class PrimaryCreation {
   private final ServerContext standing;

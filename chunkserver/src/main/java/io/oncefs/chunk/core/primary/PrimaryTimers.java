@@ -5,7 +5,9 @@ import io.oncefs.chunk.core.effect.Effects;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Which timers of a chunk's primary run, and which have run out and were not seen to yet. */
+/**
+ * Tracks which of a primary's timers are running, and which have expired but are not handled yet.
+ */
 final class PrimaryTimers {
   private final Set<ChunkTimer> running = EnumSet.noneOf(ChunkTimer.class);
   private final Set<ChunkTimer> due = EnumSet.noneOf(ChunkTimer.class);

@@ -4,10 +4,9 @@ import io.oncefs.protocol.WriterRow;
 import io.oncefs.protocol.WriterTable;
 
 /**
- * Until when batch 0 has to be committed. Most writer tables are small and get little time, so that
- * a server that cannot get on is soon replaced. A large one takes seconds to put together, to send
- * and to store, and would take them again at the next server: as long as it makes progress it is
- * waited for.
+ * Computes the deadline for committing batch 0. A small writer table gets little time, so that a
+ * stuck server is replaced soon. A large one takes seconds at any server, so its deadline is
+ * extended while there is progress.
  */
 final class StartDeadline {
   private static final long SECOND_NANOS = 1_000_000_000L;

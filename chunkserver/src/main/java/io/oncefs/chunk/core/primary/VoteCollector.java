@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the replicas of a chunk say to the prepares of its primary: a batch that all of them have
- * voted for is committed, and one that does not vote in time holds up all others.
+ * Collects the replicas' votes. It commits a batch when all have voted, and detects a replica that
+ * is overdue.
  */
 final class VoteCollector {
   /** The primary's own replica: that it is slow says nothing of the others. */

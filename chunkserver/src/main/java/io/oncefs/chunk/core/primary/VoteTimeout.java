@@ -3,9 +3,8 @@ package io.oncefs.chunk.core.primary;
 import io.oncefs.chunk.core.context.CoreSettings;
 
 /**
- * How long a replica's vote may take: a multiple of what votes have taken lately, within bounds; at
- * least what a slow disk needs for the bytes that are under way, since what votes took lately may
- * have been votes for next to nothing. Follows the slower ones quickly and the faster ones slowly.
+ * Computes how long a vote may take: a bounded multiple of recent vote latency, and at least the
+ * time that a slow disk needs for the bytes in flight. It rises quickly and falls slowly.
  */
 final class VoteTimeout {
   private static final int PATIENCE = 16;

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Looks for the writer table a new tail inherits: asks the valid replicas of its predecessor one by
- * one, this server first, and after all of them the master where they are by now. One that says
- * that it is putting the table together is asked again, and given time.
+ * Fetches the writer table that a new tail inherits. It asks the predecessor's valid replicas in
+ * turn, this server first, and then asks the master for their current locations. A replica that is
+ * still assembling the table is asked again.
  */
 final class WriterTableFetcher {
   private static final long MILLISECOND = 1_000_000;

@@ -3,7 +3,7 @@ package io.oncefs.chunk.core.primary;
 import io.oncefs.chunk.core.context.WriterTableBudget;
 import io.oncefs.chunk.core.context.WriterTableLimits;
 
-/** What one primary counts in the budget of its server: its writer table, and the chunk itself. */
+/** One primary's share of the server's memory budget, for its writer table and its chunk. */
 final class WriterTableReservation {
   /** So many times as seldom as others are chunks looked after whose tables are small change. */
   private static final int SELDOM = 6;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What one unit holds of a replica, to be asked again if the unit cannot be stored. */
+/** One replica's part of a write unit. Its requests are replayed if the unit cannot be stored. */
 final class ReplicaWrite {
   private final List<Consumer<Effects>> asked = new ArrayList<>();
   private boolean prepares;

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a replica is durable, and who waits for what is not. One unit is built while the disk may
- * have the one before.
+ * Tracks what is durable of a replica, and which replies wait for a write. One unit is built while
+ * the previous one is being written.
  */
 final class ReplicaWrites {
   /** As the last unit that is durable left it. */

@@ -5,8 +5,8 @@ import io.oncefs.chunk.core.effect.Effects;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 
 /**
- * For how long a replica that another server leads has had its batch 0: so much older are the
- * writers of whom it holds nothing. Known while this process runs, and for a while after the seal.
+ * Tracks how long ago a non-primary replica received batch 0. Writers without a record in the chunk
+ * have been idle for that much longer. It is kept in memory, until shortly after the seal.
  */
 public final class WriterAge {
   private final long retireNanos;

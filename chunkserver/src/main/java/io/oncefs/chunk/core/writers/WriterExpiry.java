@@ -6,9 +6,9 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.WriterRow.Life;
 
 /**
- * When a random-id writer is forgotten (see ops/docs/protocol.md). Longer than any copy of one of
- * its records can be under way: whoever was forgotten would be taken for a new writer. Named
- * writers are never forgotten.
+ * Says when an anonymous writer is forgotten. That must be later than any copy of its records can
+ * arrive, because a forgotten writer would be taken for a new one. Named writers are never
+ * forgotten.
  *
  * @param closedNanos after it said goodbye
  * @param idleNanos after its last record, if it did not

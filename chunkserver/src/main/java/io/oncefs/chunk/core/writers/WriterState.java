@@ -20,18 +20,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer table while it changes: the table of batch 0 with the records of later batches folded
- * in, in order. The same table and the same records give the same result wherever they are folded:
- * in the primary as it admits, at a replica that hands the table over, in a checker.
+ * The deduplication state of a file: the writer table of batch 0, with the records of later batches
+ * applied in order. The primary, the replicas and the checkers all compute the same result from the
+ * same records.
  *
- * <p>How long writers have been idle is counted on the clock of whoever folds. Rows bring their age
- * with them and take it along; what is between two folds, and what nobody measured, does not count.
- * Without a clock no time passes.
+ * <p>Each row carries its idle time, and the local clock adds to it. Time that nobody measured does
+ * not count.
  *
- * <p>All rows together keep at most {@link Limits#TABLE_RESULTS_MAX} results: with one more, those
- * with the most lose their oldest, which are found in the chunks from then on.
+ * <p>All rows together keep at most {@link Limits#TABLE_RESULTS_MAX} results. Beyond that, the
+ * largest rows lose their oldest results, which must then be looked up in the chunks.
  *
- * <p>The work per record does not depend on the number of rows, spread over many records.
+ * <p>The amortized work per record does not depend on the number of rows.
  */
 public final class WriterState {
   private static final long ENTRY_MEMORY_BYTES = 300;

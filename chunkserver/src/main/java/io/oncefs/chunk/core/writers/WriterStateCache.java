@@ -14,11 +14,11 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer tables of the replicas that were written to last, folded while their batches come. The
- * next tail waits for the table of a sealed chunk, and to fold it from the store takes the longer
- * the more records the chunk has.
+ * Caches the writer tables of recently written replicas, and updates them as batches arrive. A new
+ * tail waits for its predecessor's table, and computing that from the store takes time in
+ * proportion to the records.
  *
- * <p>A cache: it gives what the store would, or nothing. For one thread at a time.
+ * <p>It returns what the store would, or nothing. Not thread-safe.
  */
 public final class WriterStateCache {
   /** Of memory, about, beside the table and the records that wait. */

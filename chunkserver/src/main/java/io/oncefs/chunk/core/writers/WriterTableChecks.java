@@ -5,7 +5,7 @@ import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.protocol.WriterTable;
 
-/** Whether a writer table that another server sends is one that a primary can go on with. */
+/** Validates a writer table that another server has sent. */
 public final class WriterTableChecks {
   /** A century: ages are counted on in nanoseconds. */
   private static final long IDLE_MILLIS_MAX = 100L * 366 * 24 * 3_600_000;

@@ -19,9 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next LSN of the tail, while its primary leaves it to this writer: one append alone goes to
- * all replicas at once, and is committed when each has voted for it. That saves the way from the
- * primary to the others and back.
+ * Tracks the client's side of a direct write. While the primary grants this writer the next LSN, a
+ * lone append goes to all replicas at once, and commits when each has voted. That saves a round
+ * trip.
  *
  * <pre>
  * NONE      the primary places appends

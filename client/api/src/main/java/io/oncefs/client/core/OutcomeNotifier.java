@@ -6,7 +6,7 @@ import io.oncefs.client.core.WriterEffect.Succeed;
 import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import java.util.List;
 
-/** Tells each record's owner its outcome, once. */
+/** Reports each record's outcome to its owner, exactly once. */
 final class OutcomeNotifier<T> {
   private final List<WriterEffect<T>> effects;
   private long lastRecorded;

@@ -3,7 +3,7 @@ package io.oncefs.client.core;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply.Refused;
 
-/** What an answer that is no outcome says about the chunk's primary. */
+/** Classifies what a reply without an outcome says about the chunk's primary. */
 public enum RetryCause {
   /** It cannot just now, or did not hear right. */
   BUSY,

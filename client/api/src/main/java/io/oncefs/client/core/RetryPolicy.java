@@ -8,15 +8,16 @@ import org.jspecify.annotations.Nullable;
  * Decides what to do when a primary gives no outcome.
  *
  * <pre>
- * BUSY       ask it again after a pause
- * BROKEN     once: connect again at once; then have the chunk sealed, and keep knocking meanwhile
- * SILENT     have the chunk sealed, and keep knocking meanwhile
+ * BUSY       retry after a pause
+ * BROKEN     reconnect once; then have the chunk sealed, and keep retrying meanwhile
+ * SILENT     have the chunk sealed, and keep retrying meanwhile
  * RESTARTED  have the chunk sealed
- * MOVED      read the tail again; if it stays the same {@value #MOVED_MAX} times, have it sealed
- * NEGATIVE   read the tail again, then believe it
+ * MOVED      look the tail up; if it is unchanged {@value #MOVED_MAX} times, have it sealed
+ * NEGATIVE   look the tail up, then believe the refusal
  * </pre>
  *
- * Knocking goes on because masters may be without a leader while the primary is well again.
+ * <p>Retries continue during a seal, because the primary may recover while the masters have no
+ * leader.
  */
 public final class RetryPolicy {
   private static final long BACKOFF_FIRST_NANOS = 4_000_000L;

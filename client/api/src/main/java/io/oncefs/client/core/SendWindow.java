@@ -10,15 +10,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one writer that have no outcome, in order: those sent in this round, then those
- * that wait. Says what to send next; a break moves everything back to waiting and begins a new
- * round.
+ * Holds a writer's unsettled records in order, and decides what to send next. After a broken
+ * connection, all of them wait to be sent again.
  *
- * <p>A request costs far more than a record in it, so what can go together should: a lone record
- * goes at once; beside others on their way only goes what is at least as much as they are, or much
- * in itself; and after an answer to several records, whose senders are about to go on, a moment is
- * given for as many to come together again. Appends of a closed loop so meet in one request, while
- * one outstanding append never waits.
+ * <p>A request costs far more than a record, so records are batched. A lone record is sent at once.
+ * While requests are in flight, another is sent only if it is at least as large as they are, or
+ * large by itself. After a reply for several records, the window waits a moment for as many to
+ * arrive. A closed loop of appends therefore shares one request, and a single append never waits.
  */
 final class SendWindow<T> {
   /** A request is closed at so many bytes, unless one record is larger. */

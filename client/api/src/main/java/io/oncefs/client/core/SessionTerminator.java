@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a session ends: says to each record without an outcome what is known of it. Each method
- * returns why the session ended.
+ * Ends a writer session, and tells each unsettled record what is known about it. Each method
+ * returns the reason for the end.
  */
 final class SessionTerminator<T> {
   private final WriterId writer;

@@ -4,9 +4,8 @@ import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply.AppendOutcome;
 
 /**
- * Whether what travels fills the tail: what is sent behind it would meet a chunk that closes, and
- * travel a second time to the next one. Others may append to the file too, so this is only a guess
- * that saves work.
+ * Estimates whether the records in flight will fill the tail, in which case later ones would have
+ * to be sent twice. It is only a guess, because others may append too.
  */
 final class TailCapacity {
   private long limit = Long.MAX_VALUE;

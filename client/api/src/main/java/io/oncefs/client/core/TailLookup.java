@@ -2,7 +2,10 @@ package io.oncefs.client.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** The tail a session waits for: asked for once, and again when more is wanted or after a pause. */
+/**
+ * Tracks the tail lookup that a session waits for. It is repeated after a pause, or when a stricter
+ * one is needed.
+ */
 final class TailLookup {
   private @Nullable TailRequest need;
   private boolean asked;

@@ -5,7 +5,7 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which tail somebody wants.
+ * Describes which tail a caller needs.
  *
  * @param sinceNanos the master must have been asked at this instant or later
  * @param troubled a chunk whose primary does not take appends; null if none

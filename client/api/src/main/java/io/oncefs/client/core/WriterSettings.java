@@ -3,7 +3,7 @@ package io.oncefs.client.core;
 import io.oncefs.common.Checks;
 
 /**
- * How a writer session behaves.
+ * The timeouts and limits of a writer session.
  *
  * @param deliveryNanos no copy of a record is sent later than this after it was offered
  * @param silenceNanos a primary that says nothing for so long is reported

@@ -1,6 +1,6 @@
 /**
- * What the client decides, without threads or clocks: the writer session, what to do in trouble,
- * where recorded results are.
+ * The client's state machines, without threads or clocks: the writer session, its retry policy and
+ * its record index.
  */
 @NullMarked
 package io.oncefs.client.core;

@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Completes futures one after the other, in the order they come. */
+/** Completes futures one at a time, in the order in which they were added. */
 public final class CompletionQueue {
   /** Then other appenders that wait for a thread come first. */
   private static final int IN_A_ROW_MAX = 1 << 10;

@@ -1,6 +1,6 @@
 /**
- * The seams of runtime over real clocks, real randomness and real threads; the only package that
- * may touch them.
+ * Implements {@code runtime} with real clocks, randomness and threads. No other package may use
+ * those directly.
  */
 @NullMarked
 package io.oncefs.runtime.real;

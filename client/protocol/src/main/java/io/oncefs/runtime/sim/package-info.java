@@ -1,6 +1,6 @@
 /**
- * The seams of runtime from one seeded event queue: one thread, virtual time, a run repeats exactly
- * from its seed.
+ * Implements {@code runtime} on one seeded event queue with virtual time, so that a run repeats
+ * exactly.
  */
 @NullMarked
 package io.oncefs.runtime.sim;

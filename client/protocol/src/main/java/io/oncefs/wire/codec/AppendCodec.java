@@ -21,7 +21,7 @@ import io.oncefs.wire.proto.RefusedReply;
 import io.oncefs.wire.proto.ReturnTurnRequest;
 import java.util.List;
 
-/** Appends and their outcomes, from and to messages. */
+/** Converts appends and their outcomes to and from Protobuf. */
 final class AppendCodec {
   private static final EnumMapping<AppendOutcome.Kind, OutcomeKindProto> OUTCOME =
       new EnumMapping<>(

@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Payload between a {@link Slice} and Protobuf, both of which are immutable by agreement and share
- * one array: {@code RawMarshaller} has read every message into an array of its own.
+ * Converts payload between {@link Slice} and Protobuf without copying. Both are treated as
+ * immutable, and every received message has an array of its own.
  */
 final class ByteStrings {
   private ByteStrings() {}

@@ -5,7 +5,7 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.wire.proto.ChunkAnswer;
 
-/** Answers that the transport gives of its own accord. */
+/** Builds the chunkserver replies that the transport sends by itself. */
 public final class ChunkErrorReplies {
   private ChunkErrorReplies() {}
 

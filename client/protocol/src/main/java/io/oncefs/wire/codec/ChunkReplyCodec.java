@@ -37,7 +37,7 @@ import io.oncefs.wire.proto.WriterOpenedReply;
 import io.oncefs.wire.proto.WriterPageReply;
 import io.oncefs.wire.proto.WritersReply;
 
-/** Answers of chunkservers, from and to messages; the busiest kinds come first. */
+/** Converts chunkserver replies to and from Protobuf. The most frequent kinds are tested first. */
 public final class ChunkReplyCodec {
   private static final EnumMapping<ChunkReply.ReplicaState, ReplicaStateProto> STATE =
       new EnumMapping<>(

@@ -45,7 +45,7 @@ import io.oncefs.wire.proto.RemoveWriterRequest;
 import io.oncefs.wire.proto.SealedRequest;
 import io.oncefs.wire.proto.VerifyRequest;
 
-/** Requests to chunkservers, from and to messages; the busiest kinds come first. */
+/** Converts chunkserver requests to and from Protobuf. The most frequent kinds are tested first. */
 public final class ChunkRequestCodec {
   private ChunkRequestCodec() {}
 

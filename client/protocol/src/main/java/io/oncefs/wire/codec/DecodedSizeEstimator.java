@@ -11,12 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How much memory a message of one type takes once it is read, told from its bytes. Two of them can
- * be a message within it, which becomes an object: without a bound, one message that the network
- * takes could fill the memory.
+ * Estimates from its bytes how much memory a message takes once it is decoded. Two bytes can encode
+ * a nested message that becomes an object, so without a bound one message could fill the heap.
  *
- * <p>What is small takes little whatever it is, and is not looked at. In what is large, most bytes
- * are those of records, which are passed over.
+ * <p>Small messages are not inspected, and payload is skipped.
  */
 public final class DecodedSizeEstimator {
   /** More than the largest writer table takes, which is the largest message there is. */

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Checks of what came over the network. Each returns what it was given or throws {@link
- * IllegalArgumentException}, which {@link MalformedMessage#guard} turns into an outcome.
+ * Validates received fields. Each check returns its argument or throws {@link
+ * IllegalArgumentException}, which {@link MalformedMessage#guard} converts.
  */
 final class FieldChecks {
   /** Bytes of UTF-8 that one char can become at most. */

@@ -16,7 +16,7 @@ import io.oncefs.wire.proto.FileStatusProto;
 import io.oncefs.wire.proto.ServerDutyProto;
 import io.oncefs.wire.proto.ServerInfoProto;
 
-/** What masters know of files, chunks and servers, from and to messages. */
+/** Converts the masters' information on files, chunks and servers to and from Protobuf. */
 final class FileCodec {
   static final EnumMapping<AdminState, ServerDutyProto> DUTY =
       new EnumMapping<>("server duty", AdminState.class, ServerDutyProto.class, "SERVER_DUTY_");

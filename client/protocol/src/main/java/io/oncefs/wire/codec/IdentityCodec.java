@@ -7,7 +7,7 @@ import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.wire.proto.ClaimProto;
 import io.oncefs.wire.proto.IdentityReply;
 
-/** What masters say of themselves, from and to messages. */
+/** Converts a master's identity and leader claim to and from Protobuf. */
 final class IdentityCodec {
   private IdentityCodec() {}
 

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Pages of a directory, from and to messages. They travel in columns: a message for each entry
- * would be four objects more at either end.
+ * Converts directory pages to and from Protobuf. They are encoded as columns, which saves four
+ * objects per entry at each end.
  */
 final class ListingCodec {
   private ListingCodec() {}

@@ -5,7 +5,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.wire.proto.MasterAnswer;
 
-/** Answers of masters that the transport gives of its own accord. */
+/** Builds the master replies that the transport sends by itself. */
 public final class MasterErrorReplies {
   private MasterErrorReplies() {}
 

@@ -39,7 +39,7 @@ import io.oncefs.wire.proto.ServersReply;
 import io.oncefs.wire.proto.StatusReply;
 import io.oncefs.wire.proto.TailPlannedReply;
 
-/** Answers of masters, from and to messages. */
+/** Converts master replies to and from Protobuf. */
 public final class MasterReplyCodec {
   private static final EnumMapping<Failed.Code, FailureCodeProto> FAILURE =
       new EnumMapping<>("failure code", Failed.Code.class, FailureCodeProto.class, "FAILURE_CODE_");

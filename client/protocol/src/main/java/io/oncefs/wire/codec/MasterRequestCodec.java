@@ -52,8 +52,8 @@ import io.oncefs.wire.proto.StatRequest;
 import io.oncefs.wire.proto.SwitchBalancingRequest;
 
 /**
- * Requests to masters, from and to messages; changes of the namespace are in {@link
- * NamespaceChangeCodec}.
+ * Converts master requests to and from Protobuf. {@link NamespaceChangeCodec} handles namespace
+ * changes.
  */
 public final class MasterRequestCodec {
   private static final EnumMapping<MasterRequest.SealReason, SealReasonProto> REASON =

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a primary has its replicas store, from and to messages. A batch names each of its writers
- * once, since most have few writers and many records.
+ * Converts prepares to and from Protobuf. A batch names each writer once, because most batches have
+ * few writers and many records.
  */
 public final class PrepareCodec {
   private PrepareCodec() {}

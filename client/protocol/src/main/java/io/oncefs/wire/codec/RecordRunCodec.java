@@ -9,9 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Records travel in runs. Those of one writer mostly differ only in what their bytes make them:
- * then one message says all of the first, and of the others that alone. A message for each would be
- * two objects more at either end.
+ * Groups consecutive records of one writer into runs. The first record is encoded in full, and the
+ * others only by their length and checksum. That saves two objects per record at each end.
  */
 final class RecordRunCodec {
   private RecordRunCodec() {}

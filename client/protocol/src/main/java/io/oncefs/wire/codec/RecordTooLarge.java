@@ -1,6 +1,9 @@
 package io.oncefs.wire.codec;
 
-/** A record is larger than records may be, which its sender hears as such. */
+/**
+ * Thrown for a received record that exceeds the size limit, so that its sender gets a specific
+ * error.
+ */
 final class RecordTooLarge extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

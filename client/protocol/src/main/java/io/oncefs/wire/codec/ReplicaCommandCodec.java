@@ -19,7 +19,7 @@ import io.oncefs.wire.proto.SettleOrdersRequest;
 import io.oncefs.wire.proto.SettledKindProto;
 import io.oncefs.wire.proto.SettledOrderProto;
 
-/** What a chunkserver has to copy and to drop, from and to messages. */
+/** Converts a chunkserver's copy and delete commands to and from Protobuf. */
 final class ReplicaCommandCodec {
   private static final EnumMapping<SettledOrder.Kind, SettledKindProto> KIND =
       new EnumMapping<>(

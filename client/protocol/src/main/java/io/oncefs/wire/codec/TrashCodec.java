@@ -10,7 +10,7 @@ import io.oncefs.wire.proto.TrashEntryProto;
 import io.oncefs.wire.proto.TrashMarkProto;
 import io.oncefs.wire.proto.TrashReply;
 
-/** Lists of what was deleted, from and to messages. */
+/** Converts trash listings to and from Protobuf. */
 final class TrashCodec {
   private TrashCodec() {}
 

@@ -17,7 +17,7 @@ import io.oncefs.wire.proto.PositionProto;
 import io.oncefs.wire.proto.PredecessorProto;
 import io.oncefs.wire.proto.ReplicaProto;
 
-/** Identities, positions and chunk descriptions, from and to their messages. */
+/** Converts ids, positions and chunk descriptions to and from Protobuf. */
 final class ValueCodec {
   /** Replicas in one list. A chunk being repaired has more of them than its goal for a while. */
   static final int REPLICAS_MAX = 2 * Limits.REPLICATION_MAX;

@@ -16,7 +16,7 @@ import io.oncefs.wire.proto.WriterLifeProto;
 import io.oncefs.wire.proto.WriterRowProto;
 import io.oncefs.wire.proto.WriterTableProto;
 
-/** Writers and what a file remembers of them, from and to their messages. */
+/** Converts writer ids and writer tables to and from Protobuf. */
 final class WriterCodec {
   static final EnumMapping<RecordKind, RecordKindProto> KIND =
       new EnumMapping<>("record kind", RecordKind.class, RecordKindProto.class, "RECORD_KIND_");

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The connections of one client for large reads, one for each chunkserver it reads much from. They
- * are made beside the work: as long as a server has none, it is asked as for anything else.
+ * Holds a client's large-read connections, one per chunkserver. They are opened in the background,
+ * and reads use gRPC until then.
  */
 final class BulkConnectionPool {
   /** Less is not worth a connection. */

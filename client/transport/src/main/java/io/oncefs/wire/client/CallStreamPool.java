@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The streams of one client, opened on first use and anew after they have ended.
+ * Holds a client's streams. Each is opened on first use, and again after it has ended.
  *
  * @param <K> tells streams apart
  * @param <E> tells connections apart; streams may share one

@@ -13,7 +13,7 @@ import io.oncefs.wire.proto.ChunkAnswer;
 import io.oncefs.wire.proto.ChunkCall;
 import java.util.List;
 
-/** How chunkservers are asked. */
+/** Encodes calls to chunkservers and decodes their replies. */
 public final class ChunkClientCodec implements ClientCodec<ChunkCall, ChunkAnswer, ChunkReply> {
   @Override
   public MethodDescriptor<ChunkCall, byte[]> method() {

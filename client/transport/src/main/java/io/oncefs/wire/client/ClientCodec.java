@@ -6,7 +6,7 @@ import io.oncefs.wire.codec.MalformedMessage;
 import java.util.List;
 
 /**
- * One of the two services as its callers speak it.
+ * Encodes the calls of one gRPC service and decodes its replies.
  *
  * @param <M> what is sent
  * @param <A> what comes back

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The endpoints one client uses, by what tells them apart; each made on first use.
+ * Holds a client's endpoints by key, and creates each on first use.
  *
  * @param <K> has the address in it
  */

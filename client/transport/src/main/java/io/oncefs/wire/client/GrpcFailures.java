@@ -3,7 +3,7 @@ package io.oncefs.wire.client;
 import io.grpc.Status;
 import io.oncefs.protocol.CallFailure;
 
-/** What gRPC says of a call that ended badly, in the protocol's terms. */
+/** Converts the status of a failed gRPC call to a call failure. */
 final class GrpcFailures {
   private GrpcFailures() {}
 

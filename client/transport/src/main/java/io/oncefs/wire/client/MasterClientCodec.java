@@ -13,7 +13,7 @@ import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.MasterCall;
 import java.util.List;
 
-/** How masters are asked. */
+/** Encodes calls to masters and decodes their replies. */
 final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, MasterReply> {
   @Override
   public MethodDescriptor<MasterCall, byte[]> method() {

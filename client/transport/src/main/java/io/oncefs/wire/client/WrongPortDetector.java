@@ -5,8 +5,8 @@ import io.oncefs.common.HostPort;
 import java.util.Locale;
 
 /**
- * Recognizes who answers at a master's address but is none. Most often it is a master after all, at
- * another of its three ports in a row: gRPC, raft, HTTP.
+ * Recognizes when something other than a master's gRPC service answers at its address. Usually that
+ * is the master's Raft or HTTP port.
  */
 final class WrongPortDetector {
   private static final int RAFT = 1;

@@ -30,10 +30,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The answering end of one connection for large reads. It hands over only so many that what they
- * ask for is bounded, until the other side has taken the answers; and reads no more calls
- * meanwhile. Answers that lie in no file are copied to the network's memory, which is bounded over
- * all connections.
+ * Serves one large-read connection. It stops reading calls while too many reply bytes are unsent.
+ * Replies that are not in a file are copied to network buffers, which have one limit for all
+ * connections.
  */
 final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.Holder {
   /** Bytes asked for and not taken before no further call is handed over. */

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How a chunkserver answers. */
+/** Decodes calls to a chunkserver and encodes its replies. */
 public record ChunkServerCodec(ChunkService service)
     implements ServerCodec<ChunkCall, ChunkAnswer, ChunkReply> {
   private static final DecodedSizeEstimator FOOTPRINT =

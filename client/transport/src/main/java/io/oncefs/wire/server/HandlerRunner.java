@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the code that takes requests. A broken invariant stops the process, as everywhere; any other
- * exception costs the one request its answer, so that no message from outside can stop a server.
+ * Runs request handlers. A broken invariant stops the process. Any other exception fails only that
+ * request, so no message can stop a server.
  */
 final class HandlerRunner {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerRunner.class);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How a master answers. */
+/** Decodes calls to a master and encodes its replies. */
 record MasterServerCodec(MasterService service)
     implements ServerCodec<MasterCall, MasterAnswer, MasterReply> {
   private static final DecodedSizeEstimator FOOTPRINT =

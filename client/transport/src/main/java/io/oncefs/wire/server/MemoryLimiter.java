@@ -5,10 +5,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory that the callers of one server make it hold, over all of them: a bound for each alone
- * would hold for as many as somebody opens. When it is too much, of those that hold much the one
- * that has stood still the longest is cut off, and that memory is free: who takes what it asked
- * for, or sends on, keeps its place.
+ * Limits the memory that all connections together make a server hold, since a limit per connection
+ * would not bound the total. Beyond the limit, it closes the large holder that has made no progress
+ * for the longest time.
  */
 final class MemoryLimiter {
   /** Of what the one with most holds: to cut off who has less would free little. */

@@ -6,8 +6,8 @@ import io.grpc.ServerStreamTracer;
 import java.util.function.LongConsumer;
 
 /**
- * Tells how much has come of a message that is not whole. gRPC gathers it beside the stream's flow
- * control, up to the largest message there may be, and hands over nothing before the end.
+ * Tracks how much of an incomplete message has arrived. gRPC buffers that outside the stream's flow
+ * control, up to the maximum message size, and reports nothing until the message is complete.
  */
 final class PartialFrameTracker extends ServerStreamTracer {
   /** Less is not told: most messages are whole at once. */

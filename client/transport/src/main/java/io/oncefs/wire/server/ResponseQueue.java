@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.function.BiFunction;
 
 /**
- * The answers of one stream from when they are given until its caller has taken them. Those that
- * wait leave together. Guarded by its stream.
+ * Holds a stream's replies until the client has read them, and sends waiting ones together. Guarded
+ * by its stream's lock.
  *
  * @param <A> what is sent
  */

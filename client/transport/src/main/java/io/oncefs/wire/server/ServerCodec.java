@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two services as it answers its callers.
+ * Decodes the calls of one gRPC service and encodes its replies.
  *
  * @param <C> what comes
  * @param <A> what is sent back

@@ -20,13 +20,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What it costs to append exactly once: the same appends to a cluster as it is, and to one whose
- * servers keep one idempotency record for a whole batch and hold no append against what they have
- * recorded. Those run with a mutant, compiled from a changed copy of the sources: nothing that is
- * shipped can be told to leave the records out.
+ * Measures the cost of exactly-once appends. It compares a normal cluster with one whose servers
+ * keep one idempotency record per batch and check nothing. Those run a mutant, because no shipped
+ * setting can turn the records off.
  *
- * <p>Both clusters are up at the same time and measured in turn, as figures of different hours say
- * little.
+ * <p>Both clusters run at the same time and are measured alternately, since the machine's speed
+ * drifts.
  */
 public final class ExactlyOnceCost implements AutoCloseable {
   /** The mutant without the records. */

@@ -5,7 +5,7 @@ import io.oncefs.ops.cluster.ServerProcess;
 import java.io.IOException;
 
 /**
- * What is done to a server while appends go on.
+ * A fault that a benchmark injects into a server while appends continue.
  *
  * @param what it is called in the key of the figures
  */

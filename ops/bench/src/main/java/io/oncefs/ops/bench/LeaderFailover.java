@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 
-/** {@code kill -9} of the leading master, seen by who changes the namespace. */
+/** Measures how long namespace changes stall after {@code kill -9} of the leading master. */
 final class LeaderFailover {
   private static final Duration AFTER_STRIKE = Duration.ofSeconds(4);
 

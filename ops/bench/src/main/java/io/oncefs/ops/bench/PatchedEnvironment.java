@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Premises whose servers run with some classes in front of all others. */
+/** A server environment that puts extra classes first on the class path. */
 record PatchedEnvironment(ServerEnvironment premises, Path classes) implements ServerEnvironment {
   @Override
   public List<String> masters() {

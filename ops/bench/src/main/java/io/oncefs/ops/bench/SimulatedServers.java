@@ -32,11 +32,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Many chunkservers in this process, as masters see them: each listens at an address of its own,
- * reports to every master once a second, and says which replicas it has. They hold nothing, and do
- * nothing that they are told.
+ * Simulates many chunkservers for real masters. Each has its own address, sends heartbeats to every
+ * master, and lists its replicas. They store nothing and ignore commands.
  *
- * <p>Their reports share one connection to each master, where real ones would have one each.
+ * <p>Unlike real servers, they share one connection to each master.
  */
 public final class SimulatedServers implements AutoCloseable {
   private static final String HOST = "127.0.0.1";

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongConsumer;
 
 /**
- * The records of one size that were asked for and that a reader has not seen yet, in order, with
- * when that was. One thread asks, one sees.
+ * Tracks when each record was appended until a tailer has read it. One thread appends and one
+ * reads.
  */
 final class UnreadRecords {
   private final AtomicLongArray askedNanos;

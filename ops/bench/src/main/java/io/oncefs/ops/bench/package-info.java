@@ -1,7 +1,4 @@
-/**
- * Workloads that measure a cluster, and the one that holds it to its promise while servers are
- * killed.
- */
+/** The benchmark workloads, and a check of exactly-once appends while servers are killed. */
 @NullMarked
 package io.oncefs.ops.bench;
 

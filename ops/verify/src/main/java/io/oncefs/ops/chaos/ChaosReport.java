@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Findings for people ({@code report.md}) and for programs ({@code faults.jsonl}). */
+/** Writes the result of a chaos run as {@code report.md} and {@code faults.jsonl}. */
 public final class ChaosReport {
   private ChaosReport() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run came to.
+ * The result of a chaos run.
  *
  * @param skipped faults that were not tried, and why
  * @param acknowledged appends

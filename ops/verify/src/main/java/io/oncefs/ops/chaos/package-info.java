@@ -1,6 +1,5 @@
 /**
- * Holds a cluster of real processes to its promise while their machines, disks and network are made
- * to fail; the line, the verdict and the report of {@code ops/chaos/run}.
+ * Runs a cluster of real processes under load, injects faults, and checks and reports the result.
  */
 @NullMarked
 package io.oncefs.ops.chaos;

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Holds what replicas say against what they have stored: others rely on every word at once, long
- * before a lost acknowledgement would show that it was wrong.
+ * Checks each reply of a replica against what it has stored, which finds a defect long before an
+ * acknowledged append is lost.
  *
  * <ul>
  *   <li>A vote, and the position in a fence's answer, are durable when they are told.

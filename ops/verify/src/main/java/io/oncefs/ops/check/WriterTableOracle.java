@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Invariants 4, 5 and 8: a tail's writer table, by a second, naive fold over everything before its
- * chunk.
+ * Checks invariants 4, 5 and 8 by recomputing each tail's writer table naively from all earlier
+ * records.
  */
 final class WriterTableOracle {
   private WriterTableOracle() {}

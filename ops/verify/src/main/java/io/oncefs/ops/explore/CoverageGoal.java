@@ -1,6 +1,6 @@
 package io.oncefs.ops.explore;
 
-/** An interesting order: an exploration that has none of them proves nothing about it. */
+/** An interesting ordering. An exploration that never reaches it proves nothing about it. */
 public enum CoverageGoal {
   SEALED_WITHOUT_APPENDS("the chunk was sealed below every append"),
   SEALED_WITH_SOME("the chunk was sealed between the appends"),

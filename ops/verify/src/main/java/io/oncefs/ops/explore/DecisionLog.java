@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the masters have logged, and what came of it. The state of the masters follows from the
- * commands, so that what is remembered of one exploration serves all others.
+ * Records the logged commands and their results. The masters' state follows from the commands, so
+ * explorations share this cache.
  */
 final class DecisionLog implements Fingerprinted {
   private final Map<List<Command>, Logged> known;

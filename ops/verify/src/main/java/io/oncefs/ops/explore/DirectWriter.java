@@ -24,9 +24,8 @@ import io.oncefs.protocol.Destination;
 import java.util.List;
 
 /**
- * The named writer where the next LSN is left to it: the client's own core, which sends its appends
- * to all replicas itself. It stays with the first chunk; the retry in the next one comes all the
- * same, as {@link Writer} sends it.
+ * Runs the client's real writer core while it holds a direct-write grant. It uses only the first
+ * chunk; {@link Writer} sends the retry to the next one.
  */
 final class DirectWriter implements Part {
   /** The application appends. */

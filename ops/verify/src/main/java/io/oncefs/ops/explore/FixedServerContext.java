@@ -8,7 +8,7 @@ import io.oncefs.chunk.core.context.WriterTableBudget;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 
-/** A server as its cores see it, for one life: registered. */
+/** The context of a registered server that does not change during one incarnation. */
 record FixedServerContext(StoreId store, Generation generation) implements ServerContext {
   /** The next LSN is left to a writer after its second append: time does not pass. */
   private static final CoreSettings SETTINGS =

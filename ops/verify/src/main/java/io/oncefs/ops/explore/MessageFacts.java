@@ -7,7 +7,7 @@ import io.oncefs.protocol.ChunkRequest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What the world has to know of messages, by their numbers. */
+/** Stores what the explorer needs to know about each numbered message. */
 final class MessageFacts {
   /** The life of a message that is for any. */
   static final long ANY_LIFE = -1;

@@ -13,8 +13,8 @@ import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import java.util.List;
 
 /**
- * The simulator's oracle as a part of the world. It hears of an outcome the moment somebody gives
- * it: later would prove less.
+ * Adapts the simulator's oracle to the explorer. It learns each outcome as soon as it is sent,
+ * which is the strictest moment.
  */
 final class OraclePart implements Part {
   /** A unit is durable. */

@@ -1,11 +1,10 @@
 package io.oncefs.ops.explore;
 
 /**
- * What a reduced {@link World} lets happen at once, because the same comes of every order in which
- * it happens later. That is so if it may happen already, if nothing else takes the possibility
- * away, and if it and whatever may happen before it lead to the same state in either order (it is
- * then a persistent set of one; every step uses something up, so that nothing is put off for ever).
- * Only servers that cannot crash, or not any more, hear anything at once: a crash takes away.
+ * Selects steps that a reduced {@link World} takes immediately, because every later ordering leads
+ * to the same state. Such a step is enabled, cannot be disabled, and commutes with every step that
+ * could precede it: a persistent set of one. Every step uses something up, so none is postponed
+ * forever. Only servers that can no longer crash qualify.
  *
  * <ul>
  *   <li>A replica that is {@link Stage#CLOSED} refuses every prepare and every writer, fenced or
@@ -20,8 +19,8 @@ package io.oncefs.ops.explore;
  *       asked of it any more.
  * </ul>
  *
- * <p>That the ends of all orders are the same with and without this, in what is on the disks, in
- * the log, and known to the oracle, is tested in small scopes.
+ * <p>Tests in small scopes check that the final disks, log and oracle are the same with and without
+ * this reduction.
  */
 final class PartialOrderReduction {
   private PartialOrderReduction() {}

@@ -3,7 +3,7 @@ package io.oncefs.ops.explore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Small numbers for values: two with the same fingerprint have the same number. */
+/** Numbers values by their fingerprints. */
 final class ValueInterner {
   private final Fingerprint fingerprint = new Fingerprint();
   private final LongTable<Integer> numbers = new LongTable<>();

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of the protocol of which a part stands for the whole, such as the digest of a position for
- * all that lies below it. A part must be enough wherever the value comes up: what the masters have
- * logged about a chunk differs from one way through the world to another, so that its id is not.
+ * Reduces protocol values to a part that identifies them, such as the digest of a position. The
+ * part must be sufficient wherever the value occurs. A chunk's id is not, because its logged state
+ * differs between orderings.
  */
 final class ValueSummaries {
   private static final Map<Class<?>, Function<Object, Object>> ALL = new HashMap<>();

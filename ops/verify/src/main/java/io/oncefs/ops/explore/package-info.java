@@ -1,8 +1,4 @@
-/**
- * Every order of messages and crashes in a small scope, over the production cores: one file, three
- * replicas, a seal in the middle of appends, and the retry in the next chunk; and a writer that
- * sends its appends to all replicas itself.
- */
+/** Runs the production cores through every ordering of messages and crashes in a small scope. */
 @NullMarked
 package io.oncefs.ops.explore;
 

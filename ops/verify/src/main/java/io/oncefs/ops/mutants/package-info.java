@@ -1,4 +1,7 @@
-/** Seeded defects: patches of the sources that the simulator and the explorer have to notice. */
+/**
+ * Applies deliberate defects to the sources, and checks that the simulator or the explorer finds
+ * them.
+ */
 @NullMarked
 package io.oncefs.ops.mutants;
 

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The end of a run: everything comes to where it should be, and then it is held to what was said.
+ * Ends a simulation: lets the cluster settle, then checks the files against everything that clients
+ * were told.
  */
 final class FinalCheck {
   private static final long LOOK_NANOS = 1_000_000_000L;

@@ -20,7 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What has to be so once faults have stopped for a while: nothing is left to do. */
+/** Checks that no repair or clean-up is left once faults have stopped for a while. */
 final class QuiescenceCheck {
   private static final int MANY = Integer.MAX_VALUE;
 

@@ -1,7 +1,4 @@
-/**
- * The whole cluster in one thread from one seed: real cores, simulated network, log, disks and
- * faults.
- */
+/** Simulates a whole cluster on one thread from one seed, with workloads and final checks. */
 @NullMarked
 package io.oncefs.ops.sim;
 

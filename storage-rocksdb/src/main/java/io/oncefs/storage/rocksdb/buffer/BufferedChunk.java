@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * Payload of one chunk in {@link WriteBuffer}: bytes that follow each other. It also knows where
- * rows with them begin, in the journal and, of those that were {@link #spill spilled}, in RocksDB.
+ * One chunk's contiguous payload in the {@link WriteBuffer}. It also knows the row boundaries, in
+ * the journal and, for {@link #spill spilled} payload, in RocksDB.
  */
 public final class BufferedChunk {
   private static final int BLOCK_BYTES = BlockPool.BLOCK_BYTES;

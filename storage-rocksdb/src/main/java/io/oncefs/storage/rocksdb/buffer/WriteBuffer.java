@@ -8,12 +8,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of small units: durable in the {@code Journal}, here for readers, and not in RocksDB.
- * Before that part of the journal is overwritten the {@code PayloadFlusher} moves it to the chunks'
- * files, or to rows, unless a large unit has taken it along ({@code BulkPayload}).
+ * Holds the payload of small appends for readers, while it is durable only in the journal. {@code
+ * PayloadFlusher} moves it to chunk files or rows before the journal segment is reused, unless a
+ * large append has taken it along.
  *
- * <p>Payload that there is no memory for goes into rows at once, and so does what follows it, until
- * nothing of the chunk is kept any more. For any thread; of one chunk, one adds at a time.
+ * <p>When memory runs out, a chunk's further payload goes straight to rows until its buffer is
+ * empty. Thread-safe, with one writer per chunk at a time.
  */
 public final class WriteBuffer {
   private final BlockPool pool;

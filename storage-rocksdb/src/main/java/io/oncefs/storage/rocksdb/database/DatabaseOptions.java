@@ -19,14 +19,13 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The options of one database, from its share of memory.
+ * Derives the RocksDB options from the store's memory.
  *
- * <p>RocksDB's own log holds only what a start notes down, and how far the {@code Journal} goes,
- * which has everything else. Its recovery refuses a log with a damaged record and accepts one whose
- * last record is torn ({@code TolerateCorruptedTailRecords}); RocksDB's default would silently drop
- * everything behind the damage.
+ * <p>RocksDB's own log holds only start-up records and the extent of the journal. Its recovery
+ * mode, {@code TolerateCorruptedTailRecords}, accepts a torn last record and rejects other damage.
+ * The default mode would silently drop everything after the damage.
  *
- * <p>Nothing is compressed: what users append is often compressed already, and rows are compact.
+ * <p>Compression is off, because payload is often compressed already and rows are compact.
  *
  * @param memoryBytes for payload that is kept, and for the block cache, which write buffers are
  *     counted in

@@ -9,9 +9,9 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Gives RocksDB rows that the {@code Journal} has. Those of batches, which is all that a small
- * append has for it, are seldom read: they wait until somebody wants to, or there are many, since
- * one write of many takes hardly longer than a write of one.
+ * Delays the RocksDB writes of batch rows that are already in the journal. Those rows are seldom
+ * read, and one large write costs little more than a small one. They are written when enough have
+ * gathered, or before they are read.
  */
 public final class DeferredIndexWrites {
   public static final int ROWS_MAX = 64;

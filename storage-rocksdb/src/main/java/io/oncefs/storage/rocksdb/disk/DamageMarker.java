@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 
 /**
- * The file {@code damaged}: RocksDB met a block that is damaged, or that the disk does not give
- * back, while it merged tables, and takes no more writes. It would open again, take tails, meet the
- * same block and end again: so the next start reads this first, and refuses.
+ * Manages the file {@code damaged}. It is written when a compaction meets an unreadable block, and
+ * makes the next start refuse the store. Otherwise the server would restart, accept new chunks, and
+ * fail at the same block again.
  */
 public final class DamageMarker {
   static final String FILE = "damaged";

@@ -5,8 +5,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Tells a disk without room from one that is broken. A quota of a user or group is no room either,
- * though the free space of the disk does not show it, and RocksDB has no code for it.
+ * Distinguishes a full disk from a broken one. An exceeded quota counts as full, although the disk
+ * shows free space and RocksDB has no status code for it.
  */
 public final class DiskFullErrors {
   /** The English texts of ENOSPC, and of EDQUOT in glibc, musl and macOS. */

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the files that were read last open, a bounded number of them; for any thread. */
+/** Keeps a bounded number of recently read files open. Thread-safe. */
 public final class OpenFileCache implements AutoCloseable {
   private static final int IDLE_MAX = DescriptorBudget.ofProcess().cachedFiles();
 

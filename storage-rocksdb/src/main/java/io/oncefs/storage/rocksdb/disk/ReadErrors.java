@@ -10,10 +10,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Says what it means that something cannot be read. It is damage where the disk has something else
- * than was written, or does not give it back: then another replica has to take its place. All else
- * is trouble of this server, and nothing is known about the replica: too many files are open, or
- * there is no memory.
+ * Classifies read errors. Wrong or unreadable data is damage, and the replica must be replaced.
+ * Anything else, such as a lack of descriptors or memory, says nothing about the replica.
  */
 public final class ReadErrors {
   /**

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
-/** The commands that messages name. None of them deletes anything or moves a mount point. */
+/**
+ * Builds the commands that error messages suggest. None of them deletes anything or moves a mount
+ * point.
+ */
 public final class RecoveryHints {
 
   private RecoveryHints() {}

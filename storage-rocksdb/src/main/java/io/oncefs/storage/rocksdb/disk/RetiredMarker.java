@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file {@code retired}: the masters refused this store because another start of it is
- * registered. Its generation grows with each start, so after some more they would take it: the next
- * start reads this first, and refuses.
+ * Manages the file {@code retired}. It is written when the masters refuse this store in favour of a
+ * copy, and makes later starts refuse it. Otherwise its generation would grow with each start until
+ * the masters accepted it.
  */
 public final class RetiredMarker {
   static final String FILE = "retired";

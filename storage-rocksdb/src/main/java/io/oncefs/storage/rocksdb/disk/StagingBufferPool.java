@@ -5,8 +5,8 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 
 /**
- * Buffers of {@link DirectFile#newStaging}, as many as have written to files of chunks at once. The
- * first is there from the start: later, slow clients may hold all the memory that it is made of.
+ * Pools the buffers of {@link DirectFile#newStaging}. The first is allocated at start, because slow
+ * clients may hold all direct memory later.
  */
 public final class StagingBufferPool {
   private final Deque<ByteBuffer> idle = new ConcurrentLinkedDeque<>();

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which payload of a unit goes around the journal: that of chunks to which the unit appends much.
- * It is written once, to the chunk's file ({@link ChunkFiles}). A file has the order of its chunk,
- * so what is still {@link WriteBuffer kept} of earlier, small units goes along.
+ * Selects the payload of a write unit that bypasses the journal: that of chunks with a large
+ * append. It is written once, to the chunk's file ({@link ChunkFiles}). Earlier payload in the
+ * {@link WriteBuffer} goes with it, because a file is in chunk order.
  */
 public final class BulkPayload {
   /** Of one chunk in one unit. Below, the journal is faster: a file that grows costs more syncs. */

@@ -1,6 +1,6 @@
 package io.oncefs.storage.rocksdb.extent;
 
-/** Goes over extents that were kept in memory. */
+/** Iterates over cached extents. */
 final class CachedExtentCursor implements ExtentCursor {
   private final ChunkExtents extents;
   private int number = -1;

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Appends to the files of chunks that become durable together: the first one that is synced takes
- * most of the file system's work for the others with it.
+ * Appends to several chunk files and syncs them together. The first sync does most of the file
+ * system's work for the others.
  */
 public final class ChunkFileWrites implements AutoCloseable {
   private final Path directory;

@@ -23,15 +23,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The payload of large units, and what was gathered of small ones ({@code PayloadFlusher}), as it
- * is: one file of each chunk that had any, beside the database. Rows of the family "bulk" say which
- * of its bytes count ({@link Extent}). They are in the batch that makes the unit durable, and the
- * bytes are durable before it: what a unit leaves behind that did not get so far is named by no
- * row, and nobody sees it.
+ * Manages the chunk files, which hold large and flushed payload. Index rows ({@link Extent}) say
+ * which bytes of a file count. The bytes are synced before the journal record that commits those
+ * rows, so bytes of an unfinished write are never seen.
  *
- * <p>A unit begins at a whole block behind all that the file holds, so that a torn write never
- * touches what was acknowledged. Of one chunk one unit is written at a time; units of different
- * chunks, and reads of any, go on side by side.
+ * <p>Each write begins at a block boundary after the existing data, so a torn write cannot touch
+ * acknowledged bytes. A chunk has one writer at a time. Different chunks, and all reads, proceed
+ * concurrently.
  */
 public final class ChunkFiles implements AutoCloseable {
   static final String DIRECTORY = "bulk";

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** Reads the bytes of chunks, be they in memory, in rows or in the chunks' files. */
+/** Reads a chunk's bytes from the write buffer, the rows or its file. */
 public final class ChunkReader {
   private static final int IN_BULK_MAX = 65_536;
 

@@ -1,9 +1,8 @@
 package io.oncefs.storage.rocksdb.extent;
 
 /**
- * The crc32c of bytes that follow each other, from those of their parts, without the bytes. To
- * append zeros to what a crc is of is linear in its bits, so it is a matrix over GF(2); Mark
- * Adler's {@code crc32_combine} in zlib does the same.
+ * Computes the CRC32C of consecutive parts from the parts' checksums. Appending zeros is linear in
+ * a CRC's bits, so it is a matrix over GF(2), as in zlib's {@code crc32_combine}.
  */
 final class CrcCombiner {
   /** Castagnoli's polynomial, lowest bit first. */

@@ -14,11 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The extents of sealed chunks that small reads asked for last: such a read is found in memory, not
- * by a search through rows. All rows of a chunk are read when it is asked for a second time among
- * some hundred others: where far more chunks are read than fit, most reads search for their own row
- * only. Rows of a sealed chunk change only when batches of it are erased, or gathered; whoever does
- * that says so ({@link #changed}) when it is durable. For any thread.
+ * Caches the extents of sealed chunks for small reads. A chunk is loaded on its second read among
+ * the last few hundred, so a workload that does not fit keeps looking up single rows. Code that
+ * erases or flushes batches of a sealed chunk must call {@link #changed} once that is durable.
+ * Thread-safe.
  */
 public final class ExtentCache {
   private static final int MISSED_MAX = 512;

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 
-/** A part of a chunk's file, which stays open until it is given back, whatever becomes of it. */
+/**
+ * A range of a chunk file. The file stays open until the range is released, even if the chunk is
+ * deleted.
+ */
 record PinnedFileRun(
     ChunkFiles files, OpenFileCache.Entry entry, long position, int length, int crc32c)
     implements FileRun {

@@ -9,7 +9,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Goes over extents as the rows say, as of when it was made. */
+/** Iterates over the extent rows as they were when the cursor was created. */
 final class StoredExtentCursor implements ExtentCursor, AutoCloseable {
   private static final byte[] NONE = {};
 

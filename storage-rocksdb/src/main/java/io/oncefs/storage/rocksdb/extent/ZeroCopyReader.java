@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds bytes of a chunk that lie in its file one behind the other, and lends the file. What their
- * crc32c has to be follows from those of the pieces, which are stored; whoever receives the bytes
- * compares. Only a piece of which a part is wanted is read, and compared here.
+ * Finds a contiguous range of a chunk's file that can be sent without copying. Its CRC32C is
+ * derived from the stored checksums, and the receiver verifies it. Only partly requested pieces are
+ * read and verified here.
  */
 final class ZeroCopyReader {
   private final OpenFileCache.Entry file;

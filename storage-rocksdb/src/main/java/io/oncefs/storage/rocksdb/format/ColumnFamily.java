@@ -2,7 +2,7 @@ package io.oncefs.storage.rocksdb.format;
 
 import java.nio.charset.StandardCharsets;
 
-/** The column families of a store's database; {@link Keys} says what is in each. */
+/** The column families of a store's database. {@link Keys} describes their contents. */
 public enum ColumnFamily {
   META("default"),
   REPLICAS("replicas"),

@@ -3,7 +3,7 @@ package io.oncefs.storage.rocksdb.format;
 import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.WriterRow.Life;
 
-/** The enums of stored rows, by the codes that never change. */
+/** Maps the enums in stored rows to codes that never change. */
 final class EnumCodes {
   private static final RecordKind[] KINDS = RecordKind.values();
   private static final Life[] LIVES = Life.values();

@@ -3,8 +3,8 @@ package io.oncefs.storage.rocksdb.format;
 import io.oncefs.common.Slice;
 
 /**
- * Payload that is stored as one, in a row or an {@code Extent}: at least one byte, which a seal
- * keeps or drops whole.
+ * A run of at least one payload byte that is stored in one row or extent. A seal keeps or drops it
+ * as a whole.
  *
  * @param offset in its chunk
  */

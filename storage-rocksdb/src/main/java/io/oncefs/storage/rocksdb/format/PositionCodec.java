@@ -3,7 +3,7 @@ package io.oncefs.storage.rocksdb.format;
 import io.oncefs.common.Digest;
 import io.oncefs.common.Position;
 
-/** {@code position = number number 8octet}: LSN, length and digest. */
+/** Encodes a position as its LSN, length and digest: {@code position = number number 8octet}. */
 final class PositionCodec {
   private PositionCodec() {}
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Idempotency records: an ordinary append of 1 KiB by a known writer takes 13 octets.
+ * Encodes idempotency records. An ordinary append of 1 KiB by a known writer takes 13 bytes.
  *
  * <pre>
  * records  = number *record
@@ -24,7 +24,7 @@ import java.util.Map;
  * crc32c, nonce = 4 octets, 8 octets
  * </pre>
  *
- * where {@code name} is the writer of {@link WriterIdCodec}.
+ * <p>{@link WriterIdCodec} encodes {@code name}.
  */
 final class RecordsCodec {
   private static final int NONCE_FOLLOWS = 0x80;

@@ -4,7 +4,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.WriterId;
 import java.nio.charset.StandardCharsets;
 
-/** {@code writer = %x01 text / %x02 16octet}: a name, or a random id. */
+/** Encodes a writer's name or random id: {@code writer = %x01 text / %x02 16octet}. */
 final class WriterIdCodec {
   private static final int NAMED = 1;
   private static final int RANDOM = 2;

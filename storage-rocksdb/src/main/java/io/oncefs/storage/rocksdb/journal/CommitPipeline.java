@@ -15,15 +15,15 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * The one way anything new gets into a database that is open: into the journal, durably, then into
- * RocksDB, whose own log is off. From time to time it has somebody see to what only the journal
- * has, RocksDB write its tables, and lets go of the journal they make superfluous.
+ * Commits write batches: first durably to the journal, then to RocksDB, whose own log is off. It
+ * periodically flushes buffered payload and the memtables, then recycles the journal segments that
+ * they cover.
  *
- * <p>Batches enter both in the same order, one at a time: a segment counts as superfluous only if
- * all of it had been given to RocksDB when the tables were asked for.
+ * <p>Batches enter both in the same order, one at a time. A segment is recycled only if RocksDB had
+ * all of it when the flush began.
  *
- * <p>After a failure nothing is committed any more: nobody knows what the disk has of it, and what
- * came behind could not be told from damage.
+ * <p>After a failure it commits nothing more, because the disk's state is unknown and later records
+ * could not be told from damage.
  */
 public final class CommitPipeline implements AutoCloseable {
   /** Full segments from which on tables are wanted: {@code WriteBuffer} has memory for one more. */

@@ -11,9 +11,8 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
- * Whether the disk has room for a start, which writes tables of what the journal has. Where there
- * is none for all of them, each segment of the journal goes as soon as it is in tables, which take
- * no more than it did: so there has to be room for those of one.
+ * Checks that the disk has room to replay the journal into tables. If there is not enough for all
+ * segments, each is deleted as soon as it is replayed, so room for one is enough.
  */
 final class RecoverySpace {
   /** For what RocksDB notes down beside the rows. */

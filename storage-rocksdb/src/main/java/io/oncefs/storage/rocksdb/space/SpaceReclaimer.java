@@ -26,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives back the space of chunks that were cut or dropped: a range deletion hides bytes at once,
- * but their space comes back only when a compaction meets both. A mark, written with the deletion,
- * tells which chunks wait for it, also after a restart.
+ * Compacts the key ranges of cut and deleted chunks, because a range deletion frees no space by
+ * itself. A marker row, written with the deletion, records the pending work across restarts.
  */
 public final class SpaceReclaimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);

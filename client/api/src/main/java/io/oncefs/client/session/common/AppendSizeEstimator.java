@@ -1,6 +1,6 @@
 package io.oncefs.client.session.common;
 
-/** How large this client's appends are these days. Lives on the loop. */
+/** Tracks the recent average size of this client's appends. Used on the event loop. */
 public final class AppendSizeEstimator {
   /** Larger ones cost what their bytes cost, whatever else is under way. */
   private static final long SMALL_BYTES_MAX = 64 << 10;

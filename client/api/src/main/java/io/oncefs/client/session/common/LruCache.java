@@ -4,7 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Keeps the values used last, up to a number; makes what is missing. For one thread. */
+/**
+ * A bounded cache that evicts the least recently used value and creates missing ones. Not
+ * thread-safe.
+ */
 public final class LruCache<K, V> {
   private final Map<K, V> values;
   private final Function<K, V> maker;

@@ -8,9 +8,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What somebody waits for, so that nobody waits for ever once the client is closed. For any thread.
- */
+/** Tracks the futures that callers wait for, and fails them when the client closes. Thread-safe. */
 public final class PendingOperations {
   private final AtomicLong numbers = new AtomicLong();
   private final Map<Long, CompletableFuture<?>> waiting = new ConcurrentSkipListMap<>();

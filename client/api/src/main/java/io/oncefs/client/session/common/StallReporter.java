@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Says what keeps the client from something it was asked for, once that takes long. Whoever meets
- * with a problem and tries again tells it here, on the loop.
+ * Reports why an operation has been retrying for a long time. Code that retries tells it the
+ * problem, on the event loop.
  */
 public final class StallReporter {
   /** By then another master leads, and a file goes on without the server that died. */

@@ -10,8 +10,9 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The last tail that a writer sent anything to, sealed: what is neither in it nor before it never
- * comes in. Masters seal by the chunk's id, so it may be one of a file in the trash.
+ * Seals the last chunk that a writer sent anything to. A record that is not in that chunk or an
+ * earlier one can then never be stored. This works for a file in the trash too, because seals name
+ * the chunk by id.
  */
 public final class LastTailSealer {
   private LastTailSealer() {}

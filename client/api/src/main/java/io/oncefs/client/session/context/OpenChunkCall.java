@@ -16,8 +16,8 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A question that only the primary of one open chunk can answer. If it cannot be had, the chunk is
- * sealed, whereupon the question has an answer too (see ops/docs/protocol.md).
+ * Asks the primary of one open chunk a question. If the primary cannot answer, the chunk is sealed,
+ * which answers the question too.
  */
 public final class OpenChunkCall<R extends ChunkReply> {
   /** A chunk that was just opened may need this long before its primary speaks for it. */

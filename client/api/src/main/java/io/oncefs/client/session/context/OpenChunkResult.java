@@ -5,7 +5,7 @@ import io.oncefs.protocol.ChunkReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of asking about a chunk that was open.
+ * The result of an {@link OpenChunkCall}.
  *
  * @param reply the primary's; null if there is none and the chunk has been sealed instead
  * @param chunk as it is now

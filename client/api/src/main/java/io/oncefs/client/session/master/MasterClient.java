@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the masters: remembers who leads, follows hints, goes through the list while nobody is known
- * to, and repeats a request, the same to the byte and so under the same request id, until there is
- * an answer or the deadline passes. Lives on the loop, but for {@link #askAnywhere}.
+ * Sends requests to the leading master. It remembers the leader, follows hints, and tries each
+ * master while none is known. A request is repeated unchanged, with the same request id, until it
+ * is answered or its deadline passes. Used on the event loop, except for {@link #askAnywhere}.
  */
 public final class MasterClient {
   private static final long BACKOFF_FIRST_NANOS = 10_000_000L;

@@ -17,10 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a linearizable read take one round trip, not two: while the leader is asked to read, other
- * masters are asked for their terms, which the leader would do before it answers. What it read
- * counts only if they bear out its {@link LeaderClaim}; if they do not, it is asked again, and
- * proves it itself. Whoever calls sees none of this, and all else is only handed on.
+ * Makes a linearizable read in one round trip instead of two. While the leader reads, the client
+ * asks other masters for their terms, as the leader otherwise would. The result counts only if they
+ * confirm its {@link LeaderClaim}; otherwise the read is repeated in the usual way. All other
+ * requests pass through.
  */
 final class TermProbeReads implements MasterCalls {
   /** What a silent witness costs a read. */

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which masters a read asks as witnesses, if any ({@link TermProbeReads}). Only those of a client
- * that reads again and again, one at a time, have some: reads that come together share one proof at
- * the leader, and a few are not worth another connection. The same ones are asked as long as that
- * works; when it does not, the next ones, after longer and longer rests. For any thread.
+ * Chooses the masters that {@link TermProbeReads} asks for their terms. Only a client that reads
+ * repeatedly, one request at a time, asks any: concurrent reads share one check at the leader, and
+ * a few reads are not worth another connection. After a failure it tries other masters, with
+ * growing pauses. Thread-safe.
  */
 final class TermProbeSelector {
   /** So many reads in a row were alone before one has witnesses. */

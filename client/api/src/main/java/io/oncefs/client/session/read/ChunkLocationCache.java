@@ -18,15 +18,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a file's bytes are, for reading. Sealed chunks are kept: they never change, only their
- * replicas move; but masters that are restored from an earlier state may not know the last ones,
- * whose replicas answer all the same. Of the open one it is kept how much of it is known to be
- * committed, by its own primary or by the master: that it was the tail when so much of the file had
- * been committed. A length of the file alone says nothing of a chunk that was once seen open: it
- * may have been sealed below it, and a replica that has not heard of that still holds what the seal
- * aborted (see ops/docs/protocol.md). A file that was deleted is read on as long as it lies in the
- * trash: whoever appends to it, or waits for more, asks {@link ClientContext#lastChunk}. Learns and
- * forgets on the loop only; {@link #known} is for any thread.
+ * Caches the chunks of one file for reading.
+ *
+ * <p>A sealed chunk never changes, although its replicas may move and restored masters may not know
+ * it. For the open chunk, the cache keeps how much is known to be committed in that very chunk. The
+ * file's length alone does not show that: the chunk may have been sealed below it, and a replica
+ * that has not heard of the seal still holds aborted bytes.
+ *
+ * <p>A deleted file stays readable while it is in the trash; appenders and tailers use {@link
+ * ClientContext#lastChunk} instead. The cache changes only on the event loop, and {@link #known} is
+ * thread-safe.
  */
 public final class ChunkLocationCache {
   private static final int PAGE = 64;

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How long a file is: linearizable without leases (see ops/docs/protocol.md). One read at the
- * master made after the call began says which chunk is the tail; its primary says how much of it is
- * committed.
+ * Finds a file's length, linearizably and without leases. A fresh read at the masters names the
+ * tail, and the tail's primary says how much of it is committed.
  */
 public final class FileLengthLookup {
   private FileLengthLookup() {}

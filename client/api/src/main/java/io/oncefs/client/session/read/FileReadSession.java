@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads one file. May be called from any thread. Futures complete on the loop or on a thread of the
- * network: what hangs on them must not block.
+ * Reads one file. Thread-safe. Its futures complete on the event loop or a network thread, so
+ * callbacks must not block.
  */
 public final class FileReadSession {
   /**

@@ -8,13 +8,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Asks a second replica for what the first one takes unusually long to answer (Dean and Barroso,
- * The Tail at Scale, 2013): one server that pauses is then a pause of some milliseconds to readers,
- * not one until the request times out. At most one read of {@link #ONE_IN} is asked twice, beyond a
- * few in a row: when all servers are slow, more work would make them slower.
+ * Repeats an unusually slow read at a second replica (Dean and Barroso, The Tail at Scale, 2013),
+ * so a paused server delays readers by milliseconds instead of a timeout. Beyond a small burst, at
+ * most one read in {@link #ONE_IN} is repeated, because extra work would slow an overloaded cluster
+ * further.
  *
- * <p>Reads are looked at every few milliseconds, and only while there are any: a timer for each
- * would cost more than the read.
+ * <p>One periodic check covers all reads, since a timer for each would cost more than the read.
  */
 public final class HedgedReads {
   private static final long TICK_NANOS = 5_000_000L;

@@ -3,8 +3,8 @@ package io.oncefs.client.session.read;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * How long answers of one kind take these days: by powers of two, older ones counting less and
- * less. Any thread may add; one reads.
+ * Estimates recent latency with a decaying histogram of powers of two. Any thread may add samples,
+ * and one thread reads.
  */
 final class LatencyEstimator {
   private static final int POWERS = 64;

@@ -6,7 +6,7 @@ import io.oncefs.protocol.ReplicaLocation;
 import java.util.List;
 
 /**
- * What all reads of one reader share. For any thread.
+ * The state that all reads of one reader share. Thread-safe.
  *
  * @param preferred with which replica it begins where readers are to differ
  */

@@ -6,9 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * How much one reader may ask for at a time, going by the last piece that came. What comes too late
- * is asked for again and still crosses the link: who asks for too much gets nothing. For any
- * thread.
+ * Sizes a reader's requests by the speed of its last one. A late reply is requested again but still
+ * crosses the link, so requests that are too large would make no progress. Thread-safe.
  */
 final class ReadSizeEstimator {
   /** So much is taken to come in time over a link of which nothing is known. */

@@ -19,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a file as it grows: every committed byte from where it began, once and in order. What is
- * known to be committed is read ahead as any reader would; at the end the primary of the open chunk
- * is asked to answer as soon as it has committed more, so the masters are not asked for each
- * append. They are asked which chunk is the tail when a primary has nothing more to say, and beside
- * that every few seconds ({@link FollowedTail}). Masters that are restored may not know all that
- * was given; then there is no next byte, and every call fails.
+ * Follows a growing file, and delivers every committed byte once and in order.
+ *
+ * <p>Known bytes are read ahead. At the end of the file, it long-polls the primary of the open
+ * chunk. It asks the masters for the tail when that chunk ends, and every few seconds ({@link
+ * FollowedTail}). If restored masters lack bytes that were already delivered, every further call
+ * fails.
  *
  * <pre>
  * BEHIND  --all that is known was given-->  AT_END

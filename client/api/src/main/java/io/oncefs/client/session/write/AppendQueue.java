@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends on their way from any thread to the client's loop. The loop is woken when enough have
- * come together that something would be sent, not by each: to wake a thread costs more than to
- * append. Whoever leaves some here unattended has to look again, at an answer or at a time.
+ * Passes appends from any thread to the client's event loop. Waking the loop costs more than an
+ * append, so it is woken only when there is enough to send. The loop must check again at the next
+ * reply or timer if it leaves appends here.
  */
 final class AppendQueue {
   private final Queue<AppendTicket> asked = new ConcurrentLinkedQueue<>();

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /**
- * Asks one chunk for recorded results such that what is missing in the answer really is not there:
- * a sealed chunk is asked at a replica that says it knows itself sealed, an open one at its
- * primary, which then has to show that it still speaks for the chunk.
+ * Looks up idempotency records in one chunk, such that a missing record is really absent. A sealed
+ * chunk is read at a replica that knows the seal. An open one is read at its primary, which must
+ * then show that it still leads.
  */
 final class ChunkRecordLookup {
   private static final long BACKOFF_FIRST_NANOS = 10_000_000L;

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends that were asked for before, by this incarnation of the writer or an earlier one: they get
- * the outcome of the original, at any age.
+ * Finds the original outcome of a repeated append, however old it is, and whichever incarnation of
+ * the writer made it.
  */
 final class DuplicateResolver {
   private final ClientContext context;

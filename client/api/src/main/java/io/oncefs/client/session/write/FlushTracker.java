@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** Knows when everything before some point has its outcome. Lives on the loop. */
+/** Completes a flush when all earlier appends have their outcomes. Used on the event loop. */
 final class FlushTracker {
   private final EventLoop loop;
 

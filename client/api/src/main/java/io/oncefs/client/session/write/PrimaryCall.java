@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One question to whoever is primary of a file's tail, asked until it is answered or the deadline
- * passes; the same {@link RetryPolicy} as for appends. The tail is read at the master first, so
- * that negative answers count.
+ * Sends one request to the primary of a file's tail, and retries by the {@link RetryPolicy} until
+ * it is answered or the deadline passes. It looks the tail up first, so that a refusal can be
+ * believed.
  */
 final class PrimaryCall<R extends ChunkReply> {
   private final ClientContext context;

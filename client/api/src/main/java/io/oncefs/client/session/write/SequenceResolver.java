@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out about seqs for good, one at a time: each raises the epoch that the one before left. The
- * writer's own appends wait meanwhile and go on under the raised epoch. They wait longer if nobody
- * says whether it was raised: under the old one they might be fenced by their own writer.
+ * Determines the final outcome of sequence numbers, one at a time, by raising the writer's epoch.
+ * The writer's appends wait meanwhile, and continue under the new epoch. They also wait while it is
+ * unknown whether the epoch was raised, because the writer could otherwise fence itself.
  */
 final class SequenceResolver {
   private static final long AGAIN_NANOS = 100_000_000L;

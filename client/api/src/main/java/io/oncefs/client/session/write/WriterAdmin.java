@@ -11,7 +11,10 @@ import io.oncefs.protocol.WriterRow;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator asks about the writers of a file, of its tail's primary. Lives on the loop. */
+/**
+ * Lists, fences and removes the writers of a file, at the primary of its tail. Used on the event
+ * loop.
+ */
 public final class WriterAdmin {
   private final ClientContext context;
   private final FileTail tails;

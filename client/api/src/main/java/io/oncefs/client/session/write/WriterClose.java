@@ -11,9 +11,9 @@ import io.oncefs.protocol.ChunkRequest.CloseWriter;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells a file that nothing more comes of a random-id writer, which it then forgets after an hour
- * instead of a week. Others may have filled the chunk that the writer knows: the goodbye follows
- * the tail, but asks the masters for no change, and is given up after a second.
+ * Tells a file that an anonymous writer has finished, so that it is forgotten after an hour instead
+ * of a week. The request follows the tail if the chunk has ended, asks the masters for no change,
+ * and is given up after a second.
  */
 final class WriterClose {
   static final long PATIENCE_NANOS = 1_000_000_000L;

@@ -11,8 +11,8 @@ import io.oncefs.protocol.WriterRow;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes a named writer over: raises its epoch, so that every earlier incarnation is fenced. All
- * attempts of one opening carry the same nonce, so that one whose answer was lost is recognized.
+ * Opens a named writer by raising its epoch, which fences every earlier incarnation. All attempts
+ * carry the same nonce, so that one whose reply was lost is recognized.
  */
 public final class WriterOpener {
   private final ClientContext context;

@@ -1,4 +1,4 @@
-/** Draws recorded measurements as curves over the size of what was measured. */
+/** Plots benchmark results against the size of the cluster or its data. */
 @NullMarked
 package io.oncefs.ops.bench.curves;
 

@@ -17,9 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What others have reached at the same work: lines of {@code key=value} fields separated by tabs,
- * as the peers' harness writes them, or lines of JSON as {@code oncefs bench} does, such as those
- * of an earlier version.
+ * Reads results to compare with: the tab-separated {@code key=value} lines of the peers' harness,
+ * or the JSON lines of an earlier {@code oncefs bench}.
  */
 public final class Baselines {
   private static final Pattern THREADS = Pattern.compile("(\\d+) threads");

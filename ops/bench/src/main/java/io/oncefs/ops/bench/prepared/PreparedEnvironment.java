@@ -11,10 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Free ports of this machine's loopback address, where the masters begin with prepared tables and
- * have a heap of their own size.
- */
+/** A loopback environment whose masters start with prepared tables and a given heap size. */
 public final class PreparedEnvironment implements ServerEnvironment {
 
   private final Loopback ports;

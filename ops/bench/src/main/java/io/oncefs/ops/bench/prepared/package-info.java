@@ -1,4 +1,4 @@
-/** States of any size, written at once with the product's own code instead of step by step. */
+/** Writes large master and chunkserver states in bulk, with the product's own code. */
 @NullMarked
 package io.oncefs.ops.bench.prepared;
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Set;
 
 /**
- * Something that happens to a running cluster.
+ * A fault that can be injected into a running cluster.
  *
  * @param name as {@code --fault} takes it
  * @param what is done, for people

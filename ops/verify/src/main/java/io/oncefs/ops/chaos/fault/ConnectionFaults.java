@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Connections that are slow, end half, break in the middle of a message, or fall silent. */
+/** Faults that delay, half-close, reset or stall connections. */
 final class ConnectionFaults {
   private static final Duration TIME = Duration.ofSeconds(5);
   private static final Duration DELAY = Duration.ofMillis(100);

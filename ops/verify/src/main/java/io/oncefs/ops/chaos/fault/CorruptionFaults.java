@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Disks that return what was not written, or nothing at all. The victim is always the same server,
- * so that each chunk loses one replica at most, however many of these a run has.
+ * Faults that corrupt or lose a disk's data. They always hit the same server, so that no chunk
+ * loses more than one replica.
  */
 final class CorruptionFaults {
   private CorruptionFaults() {}

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Disks that are full, and disks that lose their power; clocks that jump. */
+/** Faults that fill disks, cut their power or make clocks jump. */
 final class DiskFaults {
   private static final Duration AWHILE = Duration.ofSeconds(5);
 

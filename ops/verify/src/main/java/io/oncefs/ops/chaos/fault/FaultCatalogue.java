@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Every fault there is. */
+/** Lists all faults. */
 public final class FaultCatalogue {
   private FaultCatalogue() {}
 

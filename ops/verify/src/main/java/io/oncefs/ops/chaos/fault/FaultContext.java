@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** What a fault finds: the cluster, who plays which part in it right now, and the ground. */
+/** Gives a fault access to the cluster, its current roles and the testbed. */
 public final class FaultContext {
   private final ProcessCluster cluster;
   private final Testbed ground;

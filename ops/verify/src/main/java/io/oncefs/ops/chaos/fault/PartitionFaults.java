@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Networks that lose, cut off, break and crawl. */
+/** Faults that partition the network, drop packets, reset connections or limit bandwidth. */
 final class PartitionFaults {
   private static final Duration AWHILE = Duration.ofSeconds(5);
   private static final Duration BEYOND_LEASE = Duration.ofSeconds(14);

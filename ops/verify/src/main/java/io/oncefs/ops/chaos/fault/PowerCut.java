@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Cuts the power of servers on disk images, and gives it back. */
+/** Cuts and restores the power of servers on disk images. */
 final class PowerCut {
   private PowerCut() {}
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Processes that end, and processes that stand still. */
+/** Faults that kill or pause processes. */
 final class ProcessFaults {
   private static final Duration DOWN = Duration.ofSeconds(2);
   private static final Duration ELECTION = Duration.ofSeconds(4);

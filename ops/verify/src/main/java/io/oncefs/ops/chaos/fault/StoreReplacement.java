@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What an operator does with a chunkserver whose disk was damaged: starts it, and if it refuses its
- * store, gives it an empty one. Damage is found when the bytes are met, which may be long after.
+ * Acts as the operator of a chunkserver with a damaged disk: starts it, and gives it an empty store
+ * if it refuses its own. Damage may be found long after the start.
  */
 public final class StoreReplacement {
   private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(30);

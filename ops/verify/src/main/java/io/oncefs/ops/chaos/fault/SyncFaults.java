@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Disks whose syncs fail or take their time. */
+/** Faults that make syncs fail or take longer. */
 final class SyncFaults {
   private static final Duration FAILING = Duration.ofSeconds(3);
   private static final Duration SLOW = Duration.ofSeconds(5);

@@ -1,4 +1,4 @@
-/** The faults: what each does to a running cluster, and how it takes it back. */
+/** The faults of a chaos run: how each is injected and undone. */
 @NullMarked
 package io.oncefs.ops.chaos.fault;
 

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What every client of the load has: the cluster, the clock, where it notes what it was told. */
+/** What all clients of the load share: the cluster, the clock and the history. */
 final class LoadContext {
   private final String masters;
   private final Clock clock;

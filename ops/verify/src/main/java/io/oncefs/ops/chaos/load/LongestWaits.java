@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The longest time any operation took since it was last asked; what of it lies before that does not
- * count. For a phase of a fault, and for all of it. For any number of threads.
+ * Tracks the longest operation during one phase of a fault, and during all of it. Time before the
+ * phase does not count. Thread-safe.
  */
 public final class LongestWaits {
   private final Longest phase = new Longest();

@@ -1,6 +1,4 @@
-/**
- * Writers, readers and namespace changes that go on whatever happens, and the history they leave.
- */
+/** The writers, readers and namespace client of a chaos run, and the history that they record. */
 @NullMarked
 package io.oncefs.ops.chaos.load;
 

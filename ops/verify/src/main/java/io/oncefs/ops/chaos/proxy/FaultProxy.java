@@ -10,10 +10,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
-/**
- * Takes connections in the place of a server and passes on what they carry, as long as the harm
- * lets it.
- */
+/** Accepts connections for a server and forwards their data, subject to a fault. */
 public final class FaultProxy {
   private static final int BACKLOG = 64;
   private static final int UNHARMED_MAX_BYTES = 64 << 10;

@@ -1,6 +1,6 @@
 package io.oncefs.ops.chaos.proxy;
 
-/** What happens to connections on the way. */
+/** What the proxy does to connections. */
 public enum ProxyFault {
   /** Everything arrives later, in both directions. */
   DELAY,

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/** One direction of a connection. Whatever breaks it breaks the other one too. */
+/** Forwards one direction of a connection. A failure closes both directions. */
 final class ProxyLane {
   private static final int STEP_BYTES = 64 << 10;
   private static final int WAITING_MAX = 1_024;

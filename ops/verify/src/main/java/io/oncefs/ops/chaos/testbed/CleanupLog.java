@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * How to remove what outlives this process: one command a line, in a file, noted before the thing
- * is made. So {@code ops/chaos/run} can do it when this process was killed; what is not there any
- * more is removed without harm.
+ * Records the commands that remove what would outlive this process, each before the thing is
+ * created. {@code ops/chaos/run} runs them if this process is killed. They are harmless if the
+ * thing is already gone.
  */
 public final class CleanupLog implements AutoCloseable {
   private final Path file;

@@ -5,10 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Disk images with a file system each, so that one server's disk can fill up or lose its power
- * without another noticing.
- */
+/** Creates a disk image for each server, so that one disk can fill up or lose power alone. */
 public final class DiskImages {
   private static final String SIZE = "1G";
 

@@ -8,7 +8,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
-/** Wall clocks of single servers, set by {@code libfaketime}; monotonic time goes on as it is. */
+/**
+ * Sets the wall clocks of single servers with {@code libfaketime}. Monotonic time is unaffected.
+ */
 public final class FakeClocks {
   private final Path directory;
   private final Optional<Path> library;

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Leads the connections to one port of a server over a detour, a process in the server's namespace
- * that harms them. Connections that were there before are reset, so that they come again. It ends
- * with this process: its input, which nobody writes to, ends then.
+ * Redirects one port of a server through a fault proxy in the server's namespace. Existing
+ * connections are reset, so that they reconnect through it. The proxy exits with this process, when
+ * its standard input closes.
  */
 public final class ProxyRedirect {
   private static final int LISTEN = 7_000;

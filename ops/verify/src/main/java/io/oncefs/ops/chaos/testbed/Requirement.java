@@ -1,6 +1,6 @@
 package io.oncefs.ops.chaos.testbed;
 
-/** What a fault takes beyond signals to processes. */
+/** What a fault needs from the machine, beyond sending signals. */
 public enum Requirement {
   /** Servers in network namespaces of their own, joined by a bridge. */
   NAMESPACES,

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes the syncs of single servers fail, last longer, or do nothing and report success, by {@code
- * ops/chaos/disk.c}, which {@code ops/chaos/run} compiles and servers have preloaded.
+ * Makes one server's syncs fail, take longer or do nothing. It controls the preloaded library that
+ * {@code ops/chaos/run} compiles from {@code ops/chaos/disk.c}.
  */
 public final class SyncFaultSwitch {
   /** What the compiled library is called, in the directory of the cluster. */

@@ -13,9 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The premises of a cluster that is to fail: each server in a network namespace and on a disk image
- * of its own, two of them under a clock that can be set, as far as this machine allows it. Where it
- * does not, servers live on loopback and in plain directories, and it is known why.
+ * Sets up the environment of a chaos run: a network namespace and a disk image for each server, and
+ * adjustable clocks for two of them. Where the machine does not allow that, it uses loopback and
+ * plain directories, and records why.
  */
 public final class Testbed implements ServerEnvironment {
   private static final int MASTERS_FROM = 11;

@@ -3,7 +3,7 @@ package io.oncefs.ops.sim.coverage;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** How often each {@link CoverageProbe} was made. */
+/** Counts how often each {@link CoverageProbe} was reached. */
 public final class CoverageCounts {
   private final Map<CoverageProbe, Long> counts = new EnumMap<>(CoverageProbe.class);
 

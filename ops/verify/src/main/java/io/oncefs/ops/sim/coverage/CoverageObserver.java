@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Looks over the shoulder of a whole simulated cluster and counts what is rare. */
+/** Observes a simulated cluster and counts its rare branches. */
 public final class CoverageObserver {
   private final CoverageCounts sightings = new CoverageCounts();
   private final ObservedCluster stories = new ObservedCluster();

@@ -1,9 +1,9 @@
 package io.oncefs.ops.sim.coverage;
 
 /**
- * A rare branch of the protocol, named so that it can be counted: faults that never lead there
- * prove nothing about it. All are seen from outside, in messages, log entries and stored units, so
- * that production code carries no marks.
+ * Names a rare branch of the protocol, because faults that never reach it prove nothing about it.
+ * Each is recognized from messages, log entries and stored units, so production code needs no
+ * instrumentation.
  */
 public enum CoverageProbe {
   CLEAN_SEAL("a full chunk was sealed where its primary said all replicas stand"),

@@ -18,7 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Sees what masters are asked and what they log. */
+/** Observes the masters' requests and log entries. */
 final class MasterObserver {
   private final CoverageCounts sightings;
   private final ObservedCluster stories;

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What has become of one chunk so far, as an onlooker of the whole cluster knows it. */
+/** What the observer has seen of one chunk. */
 final class ObservedChunk {
   /** As it was logged. */
   @Nullable ChunkDescription description;

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All chunks and servers of a run, as an onlooker knows them. */
+/** What the observer has seen of all chunks and servers. */
 final class ObservedCluster {
   private final Map<ChunkId, ObservedChunk> chunks = new TreeMap<>();
   private final Map<StoreId, Generation> generations = new HashMap<>();

@@ -19,7 +19,7 @@ import io.oncefs.protocol.FirstBatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sees what replicas are asked, what they answer, and what they store. */
+/** Observes the replicas' requests, replies and writes. */
 final class ReplicaObserver {
   private final CoverageCounts sightings;
   private final ObservedCluster stories;

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Sees what writers ask of primaries and are answered. */
+/** Observes the writers' requests and the primaries' replies. */
 final class WriterObserver {
   private final CoverageCounts sightings;
   private final ObservedCluster stories;

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Operators at work while appends, seals and crashes go on: servers are emptied, rested and taken
- * back, replicas are moved, lost disks are forgotten.
+ * Acts as an operator during a simulation: decommissions servers, starts and ends maintenance,
+ * switches balancing, and forgets lost disks.
  */
 final class AdminFaultInjector {
   /** As many servers as a chunk has replicas are left for new ones, or one less. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Harm to disks that must leave a good copy of everything: it looks before it strikes. */
+/** Damages and loses disks. It checks first that a good copy of everything remains. */
 final class DiskFaultInjector {
   /** More than a lease of ten seconds on the slowest clock. */
   private static final long LOSS_GAP_NANOS = 30_000_000_000L;

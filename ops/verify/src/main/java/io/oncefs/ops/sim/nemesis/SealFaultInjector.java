@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Disturbs those who end chunks, at the moments that matter. */
+/** Injects faults into the steps of a seal. */
 final class SealFaultInjector {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;

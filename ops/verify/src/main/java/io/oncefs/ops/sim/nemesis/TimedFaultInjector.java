@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Harm that leads to something rare because it is done at the moment, and to those, that matter.
- */
+/** Injects faults that reach a rare branch only at one precise moment and server. */
 final class TimedFaultInjector {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;

@@ -61,6 +61,16 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <configuration>
+          <excludes combine.children="append">
+            <!-- The JDK has no other way to read the limit of open files. -->
+            <exclude>io/oncefs/common/DescriptorBudget.class</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

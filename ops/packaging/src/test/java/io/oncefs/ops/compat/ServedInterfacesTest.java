@@ -1,6 +1,7 @@
 package io.oncefs.ops.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,8 +14,12 @@ import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.metrics.MetricDescriptions;
+import io.oncefs.ops.http.metrics.PrometheusFamilies;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -110,25 +117,64 @@ class ServedInterfacesTest {
               name -> !name.toLowerCase(Locale.ROOT).matches("(oncefs_)?jvm_(gc|memory_pools)_.*"))
           .forEach(lines::add);
     }
-    lines.addAll(metricsOfRareEvents());
+    MetricRegistry rare = metricsOfRareEvents();
+    // Whether a chunk is opened before all chunkservers have registered depends on timing.
+    for (MetricSnapshot each : PrometheusFamilies.of(rare)) {
+      if (each.getMetadata().getName().startsWith("oncefs_master_tails_opened")) {
+        lines.add(each.getMetadata().getName() + "_total");
+      }
+    }
+    var unused = new MeteredClient(rare);
+    lines.addAll(rare.getNames());
     Listing.named("metrics").assertNothingRemoved(lines);
   }
 
+  @Test
+  void everyMetricFamilyIsDescribedWithItsType() throws Exception {
+    Map<String, String> exported = new TreeMap<>();
+    for (LocalCluster.Endpoint server : cluster.endpoints()) {
+      List<String> lines = http.get(server.http(), "/metrics").body().lines().toList();
+      for (String line : lines) {
+        if (line.startsWith("# TYPE oncefs_")) {
+          String[] words = line.split(" ", -1);
+          exported.put(words[2], words[3]);
+          assertTrue(
+              lines.stream().anyMatch(each -> each.startsWith("# HELP " + words[2] + " ")),
+              words[2] + " has no description: add it to families.txt");
+        }
+      }
+    }
+    for (MetricSnapshot rare : PrometheusFamilies.of(metricsOfRareEvents())) {
+      boolean counter = rare instanceof CounterSnapshot;
+      exported.put(
+          rare.getMetadata().getName() + (counter ? "_total" : ""),
+          counter ? "counter" : "summary");
+    }
+    Map<String, String> described = new TreeMap<>();
+    MetricDescriptions.FAMILIES.forEach((name, family) -> described.put(name, family.type()));
+    // These need a failed proposal or a retried request, so this cluster may not have them.
+    for (String name :
+        Set.of("oncefs_master_commands_lost_total", "oncefs_master_requests_repeated_total")) {
+      exported.putIfAbsent(name, "counter");
+    }
+    assertEquals(described, exported);
+  }
+
   /** These appear only after their first event, so they are listed by their registry names. */
-  private static Set<String> metricsOfRareEvents() {
+  private static MetricRegistry metricsOfRareEvents() {
     MetricRegistry registry = new MetricRegistry();
-    var unused = new MeteredClient(registry);
     MasterMetrics master = new MasterMetrics(registry);
     master.alarm();
     master.badReplica();
     master.tailOpened(false);
+    master.tailOpened(true);
     DropwizardMeter chunkserver = new DropwizardMeter(registry);
     for (SealReason reason : SealReason.values()) {
       master.sealed(reason, 1);
       chunkserver.sealAsked(reason);
     }
     Stream.of(Refused.Code.values()).forEach(chunkserver::refused);
-    return registry.getNames();
+    return registry;
   }
 
   @Test

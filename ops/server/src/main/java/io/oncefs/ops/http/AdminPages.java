@@ -12,33 +12,33 @@ public final class AdminPages {
   /** Of a master. */
   public static Map<String, Page> of(MasterView master) {
     Map<String, Page> pages = common(master);
-    pages.put("/raft/status", new RaftStatusPage(master));
-    pages.put("/raft/leader", query -> leader(master));
-    pages.put("/raft/is-leader", query -> isLeader(master));
-    pages.put("/v1/servers", query -> HttpResponse.json(200, servers(master)));
-    pages.put("/v1/chunks/summary", query -> HttpResponse.json(200, master.chunks()));
-    pages.put("/v1/cluster/health", query -> health(master));
-    pages.put("/", new LivePage(master));
+    pages.put(Route.RAFT_STATUS.path(), new RaftStatusPage(master));
+    pages.put(Route.RAFT_LEADER.path(), query -> leader(master));
+    pages.put(Route.IS_LEADER.path(), query -> isLeader(master));
+    pages.put(Route.SERVERS.path(), query -> HttpResponse.json(200, servers(master)));
+    pages.put(Route.CHUNKS.path(), query -> HttpResponse.json(200, master.chunks()));
+    pages.put(Route.HEALTH.path(), query -> health(master));
+    pages.put(Route.HOME.path(), new LivePage(master));
     return pages;
   }
 
   /** Of a chunkserver. */
   public static Map<String, Page> of(NodeView server) {
     Map<String, Page> pages = common(server);
-    pages.put("/", new LivePage(server));
+    pages.put(Route.HOME.path(), new LivePage(server));
     return pages;
   }
 
   private static Map<String, Page> common(NodeView node) {
     Map<String, Page> pages = new HashMap<>();
     MetricsPage metrics = new MetricsPage(node.metrics());
-    pages.put("/livez", query -> HttpResponse.text(200, "ok\n"));
-    pages.put("/readyz", query -> ready(node, query));
-    pages.put("/metrics", metrics);
-    pages.put("/config", query -> HttpResponse.text(200, node.configuration()));
-    pages.put("/threads", new ThreadsPage());
+    pages.put(Route.LIVE.path(), query -> HttpResponse.text(200, "ok\n"));
+    pages.put(Route.READY.path(), query -> ready(node, query));
+    pages.put(Route.METRICS.path(), metrics);
+    pages.put(Route.CONFIG.path(), query -> HttpResponse.text(200, node.configuration()));
+    pages.put(Route.THREADS.path(), new ThreadsPage());
     pages.put(
-        "/version",
+        Route.VERSION.path(),
         query ->
             HttpResponse.json(
                 200,

@@ -30,13 +30,13 @@ public final class RaftActions {
   public static Map<String, Action> of(MasterView master) {
     LogAdmin log = master.logAdmin();
     return Map.of(
-        "/v1/raft/snapshot",
+        Route.SNAPSHOT.path(),
         query -> answer(log.triggerSnapshot(), index -> Map.of("done", true, "index", index)),
-        "/v1/raft/transfer",
+        Route.TRANSFER.path(),
         query -> done(log.transferLeadership(new NodeId(required(query, "to")))),
-        "/v1/raft/step-down",
+        Route.STEP_DOWN.path(),
         query -> done(log.stepDown()),
-        "/v1/raft/voters",
+        Route.VOTERS.path(),
         query -> done(log.changeVoters(leaving(query), joining(query))));
   }
 

@@ -58,7 +58,8 @@ final class RaftStatusPage implements Page {
     LogStatus log = master.log();
     Map<LogStatus.Peer, AdminClient.Asked> asked = new LinkedHashMap<>();
     for (LogStatus.Peer each : log.peers()) {
-      asked.put(each, peers.ask(master.httpAddressOf(each.id()), "/raft/status", PATIENCE));
+      asked.put(
+          each, peers.ask(master.httpAddressOf(each.id()), Route.RAFT_STATUS.path(), PATIENCE));
     }
     Map<String, JsonNode> answers = new HashMap<>();
     answers.put(log.node().value(), JSON.valueToTree(RaftStatus.of(log, master)));

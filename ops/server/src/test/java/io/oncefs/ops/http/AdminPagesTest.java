@@ -29,8 +29,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -384,6 +387,20 @@ class AdminPagesTest {
     assertEquals(405, posted.statusCode());
     assertEquals("GET, HEAD", posted.headers().firstValue("Allow").orElse(""));
     assertEquals(200, send("HEAD", "/raft/status").statusCode());
+  }
+
+  @Test
+  void theRouteTableListsExactlyWhatIsServed() {
+    assertEquals(paths(Route.Kind.PAGE), AdminPages.of((NodeView) master).keySet());
+    assertEquals(paths(Route.Kind.PAGE, Route.Kind.MASTER_PAGE), AdminPages.of(master).keySet());
+    assertEquals(paths(Route.Kind.MASTER_ACTION), RaftActions.of(master).keySet());
+  }
+
+  private static Set<String> paths(Route.Kind... kinds) {
+    return Stream.of(Route.values())
+        .filter(route -> List.of(kinds).contains(route.kind()))
+        .map(Route::path)
+        .collect(Collectors.toSet());
   }
 
   @Test

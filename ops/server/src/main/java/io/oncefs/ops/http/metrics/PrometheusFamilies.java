@@ -104,13 +104,17 @@ public final class PrometheusFamilies {
     return families.computeIfAbsent(family, name -> new ArrayList<>());
   }
 
+  private static MetricMetadata metadata(String name, String suffix) {
+    MetricDescriptions.Family family = MetricDescriptions.FAMILIES.get(name + suffix);
+    return family == null ? new MetricMetadata(name) : new MetricMetadata(name, family.help());
+  }
+
   private MetricSnapshots snapshots() {
     List<MetricSnapshot> all = new ArrayList<>();
-    gauges.forEach((name, points) -> all.add(new GaugeSnapshot(new MetricMetadata(name), points)));
+    gauges.forEach((name, points) -> all.add(new GaugeSnapshot(metadata(name, ""), points)));
     counters.forEach(
-        (name, points) -> all.add(new CounterSnapshot(new MetricMetadata(name), points)));
-    summaries.forEach(
-        (name, points) -> all.add(new SummarySnapshot(new MetricMetadata(name), points)));
+        (name, points) -> all.add(new CounterSnapshot(metadata(name, "_total"), points)));
+    summaries.forEach((name, points) -> all.add(new SummarySnapshot(metadata(name, ""), points)));
     return new MetricSnapshots(all);
   }
 }

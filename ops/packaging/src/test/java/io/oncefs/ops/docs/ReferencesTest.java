@@ -1,0 +1,207 @@
+package io.oncefs.ops.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.http.Route;
+import io.oncefs.ops.http.metrics.MetricDescriptions;
+import io.oncefs.ops.text.Hints;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+
+/** Generates the pages of {@code ops/docs/reference}, and fails if a checked-in page differs. */
+class ReferencesTest {
+  private static final String RECORD = "oncefs.record";
+
+  @Test
+  void commands() throws IOException {
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # Command reference
+
+            This is the output of `--help` for every command. All commands also take `-h` (`--help`) and `-V` (`--version`).
+            [The command line](../cli.md) explains output formats and exit codes.
+            """);
+    describe(Ran.allCommands(), page);
+    assertCurrent("cli.md", page);
+  }
+
+  private static void describe(CommandLine command, StringBuilder page) {
+    if (command.getCommandSpec().usageMessage().hidden()) {
+      return;
+    }
+    String help =
+        command
+            .getUsageMessage(Ansi.OFF)
+            .replace(Hints.here().launcher(), "oncefs")
+            .lines()
+            .filter(line -> !line.matches(" +(-h, --help|-V, --version) .*"))
+            .map(String::stripTrailing)
+            .collect(Collectors.joining("\n"))
+            .replaceAll("\n{3,}", "\n\n")
+            .strip();
+    String level =
+        command.getParent() == null || command.getParent().getParent() == null ? "##" : "###";
+    page.append(
+        "\n%s %s\n\n```text\n%s\n```\n"
+            .formatted(level, command.getCommandSpec().qualifiedName(), help));
+    // An alias is a second entry for the same command.
+    new LinkedHashSet<>(command.getSubcommands().values()).forEach(each -> describe(each, page));
+  }
+
+  @Test
+  void configuration() throws IOException {
+    // Unlike defaultReference(), this leaves out system properties.
+    Config reference = ConfigFactory.parseResources("reference.conf").withOnlyPath("oncefs");
+    Map<String, ConfigValue> keys = new TreeMap<>();
+    reference.resolve().entrySet().forEach(each -> keys.put(each.getKey(), each.getValue()));
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # Configuration reference
+
+            The configuration file is [HOCON](https://github.com/lightbend/config/blob/main/HOCON.md). For commands and servers,
+            an environment variable overrides the file, and `-DKEY=VALUE` overrides both. The variable is the key in upper case,
+            with `_` for each dot and hyphen: `ONCEFS_CLIENT_READ_AHEAD` sets `oncefs.client.read-ahead`.
+            `oncefs config print` shows the effective values.
+            """);
+    for (String section : List.of("Cluster", "Master", "Chunkserver", "Client")) {
+      table(page, section, "Key", "Default", "Description");
+      keys.forEach(
+          (key, value) -> {
+            if (sectionOf(key).equals(section)) {
+              row(
+                  page,
+                  code(key),
+                  code(value.render(ConfigRenderOptions.concise()).replaceAll("^\"(.+)\"$", "$1")),
+                  value.origin().comments().stream()
+                      .map(String::strip)
+                      .collect(Collectors.joining(" ")));
+            }
+          });
+    }
+    assertCurrent("configuration.md", page);
+  }
+
+  private static String sectionOf(String key) {
+    return switch (key.split("\\.", -1)[1]) {
+      case "master" -> "Master";
+      case "chunkserver" -> "Chunkserver";
+      case "client" -> "Client";
+      default -> "Cluster";
+    };
+  }
+
+  @Test
+  void httpRoutes() throws IOException {
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # HTTP reference
+
+            Every server has an admin HTTP port, two above its gRPC port. GET routes also answer HEAD, and need no token.
+            Responses are JSON unless the route is a probe or says otherwise. An error is
+            `{"error": {"code": "...", "message": "..."}}`.
+
+            POST routes need the header `Authorization: Bearer TOKEN` with the value of `oncefs.admin-token`. If no token is
+            configured, the header is still required, and the request must come from a master's host. A POST returns:
+
+            | Status | Meaning |
+            |---|---|
+            | 200 | The change is complete. |
+            | 202 | The change is in progress, or waits for another one. `/raft/status` shows when it is complete. |
+            | 400 | A parameter is missing or the change is invalid. |
+            | 401, 403 | The header is missing, or the token or the host is not accepted. |
+            | 409 | This master is not the leader. |
+            | 503 | The change failed, or the server is shutting down. |
+            """);
+    for (Route.Kind kind : Route.Kind.values()) {
+      String heading =
+          switch (kind) {
+            case PAGE -> "All servers";
+            case MASTER_PAGE -> "Masters";
+            case MASTER_ACTION -> "Quorum changes";
+          };
+      table(page, heading, "Route", "Description");
+      String method = kind == Route.Kind.MASTER_ACTION ? "POST " : "GET ";
+      for (Route route : Route.values()) {
+        if (route.kind() == kind) {
+          row(page, code(method + route.path()), route.description());
+        }
+      }
+    }
+    assertCurrent("http.md", page);
+  }
+
+  @Test
+  void metrics() throws IOException {
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # Metrics reference
+
+            Every server exports these metrics at `/metrics`, together with `jvm_` metrics for memory, garbage collection,
+            threads and buffers. [Operations](../operations.md) lists the ones to alert on.
+
+            * A summary has the quantiles 0.5, 0.9, 0.99 and 0.999 and a `_count`, but no `_sum`.
+            * A counter or summary may be absent until its first event.
+            * "Leader only" gauges appear on the leader once `oncefs_master_counted` is 1.
+            * The `oncefs_store_` metrics come from a chunkserver's default chunk store.
+            """);
+    String component = "";
+    for (var each : MetricDescriptions.FAMILIES.entrySet()) {
+      String next = each.getKey().split("_", -1)[1];
+      if (!next.equals(component)) {
+        component = next;
+        String heading = Character.toUpperCase(next.charAt(0)) + next.substring(1);
+        table(page, heading, "Metric", "Type", "Description");
+      }
+      row(page, code(each.getKey()), each.getValue().type(), each.getValue().help());
+    }
+    assertCurrent("metrics.md", page);
+  }
+
+  private static void table(StringBuilder page, String heading, String... columns) {
+    page.append("\n## ").append(heading).append("\n\n");
+    row(page, columns);
+    page.append("|---".repeat(columns.length)).append("|\n");
+  }
+
+  private static void row(StringBuilder page, String... cells) {
+    for (String cell : cells) {
+      page.append("| ").append(cell.replace("|", "\\|")).append(' ');
+    }
+    page.append("|\n");
+  }
+
+  private static String code(String text) {
+    return "`" + text + "`";
+  }
+
+  private static void assertCurrent(String name, CharSequence page) throws IOException {
+    Path file = Path.of("..", "docs", "reference", name);
+    String expected = "<!-- Generated from the code by ReferencesTest. Do not edit. -->\n" + page;
+    if (Boolean.getBoolean(RECORD)) {
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, expected);
+    }
+    assertEquals(
+        expected,
+        Files.exists(file) ? Files.readString(file) : "",
+        file + " is stale. To rewrite it, run this test with -D" + RECORD + "=true.");
+  }
+}

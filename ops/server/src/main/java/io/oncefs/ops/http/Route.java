@@ -1,0 +1,80 @@
+package io.oncefs.ops.http;
+
+/** The routes of the admin HTTP server. The HTTP reference is generated from this table. */
+public enum Route {
+  HOME(Kind.PAGE, "/", "An HTML status page that refreshes every second."),
+  LIVE(Kind.PAGE, "/livez", "Liveness probe: always 200."),
+  READY(
+      Kind.PAGE,
+      "/readyz",
+      "Readiness probe: 200, or 503 with the failed checks. `?verbose` lists all checks."),
+  METRICS(Kind.PAGE, "/metrics", "Metrics in the Prometheus text format."),
+  CONFIG(Kind.PAGE, "/config", "The effective configuration as text, without secrets."),
+  THREADS(Kind.PAGE, "/threads", "A thread dump as text."),
+  VERSION(Kind.PAGE, "/version", "The server's version, kind, id, cluster id and Java version."),
+  RAFT_STATUS(
+      Kind.MASTER_PAGE,
+      "/raft/status",
+      "This master's role, term, log positions, peers and problems. `?scope=cluster` collects"
+          + " the status of all masters, or returns 503 while two such requests are running."),
+  RAFT_LEADER(
+      Kind.MASTER_PAGE, "/raft/leader", "The leader's id and addresses, or 503 if none is known."),
+  IS_LEADER(
+      Kind.MASTER_PAGE,
+      "/raft/is-leader",
+      "For load balancers: 200 on a ready leader, 503 if no leader is known, otherwise 429."),
+  SERVERS(
+      Kind.MASTER_PAGE, "/v1/servers", "Each chunkserver's liveness, disk space and admin state."),
+  CHUNKS(
+      Kind.MASTER_PAGE,
+      "/v1/chunks/summary",
+      "Chunk counts and re-replication progress. Ask the leader, and check that `counted` is"
+          + " true."),
+  HEALTH(
+      Kind.MASTER_PAGE,
+      "/v1/cluster/health",
+      "The cluster's problems, each with a fix. The status is 503 if the cluster is `UNHEALTHY`."),
+  SNAPSHOT(
+      Kind.MASTER_ACTION,
+      "/v1/raft/snapshot",
+      "Takes a snapshot on this master, and returns its log index."),
+  TRANSFER(Kind.MASTER_ACTION, "/v1/raft/transfer", "Transfers leadership to the node `?to=ID`."),
+  STEP_DOWN(Kind.MASTER_ACTION, "/v1/raft/step-down", "Makes the leader step down."),
+  VOTERS(
+      Kind.MASTER_ACTION,
+      "/v1/raft/voters",
+      "Changes the voters: `?remove=ID`, `?add=ID&address=HOST:RAFT_PORT`, or both.");
+
+  /** Which servers serve a route, and with which method. */
+  public enum Kind {
+    /** GET, on every server. */
+    PAGE,
+    /** GET, on masters. */
+    MASTER_PAGE,
+    /** POST, on masters. */
+    MASTER_ACTION
+  }
+
+  private final Kind kind;
+  private final String path;
+  private final String description;
+
+  Route(Kind kind, String path, String description) {
+    this.kind = kind;
+    this.path = path;
+    this.description = description;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  public String path() {
+    return path;
+  }
+
+  /** What the route does, in Markdown. */
+  public String description() {
+    return description;
+  }
+}

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
     hidden = true,
     mixinStandardHelpOptions = true,
     description =
-        "Starts a small cluster in this process, uses it, has servers fail, and removes it.")
+        "Runs a small cluster to train class data sharing. The launcher calls this command.")
 final class CdsTraining implements Callable<Integer> {
   private static final int LARGE_APPEND_BYTES = 1 << 20;
 

@@ -36,17 +36,20 @@ import io.oncefs.ops.cli.file.TruncateCommand;
 import io.oncefs.ops.cli.file.UndeleteCommand;
 import io.oncefs.ops.cli.file.UsageCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
-/** The commands there are, in the order in which the help lists them. */
+/** Lists the commands in the groups and order of the top-level help. */
 final class Commands {
-  private static final List<Class<?>> BUILT_IN =
+  private static final List<Class<?>> FILES =
       List.of(
           ListCommand.class,
           StatCommand.class,
@@ -64,17 +67,22 @@ final class Commands {
           UsageCommand.class,
           ChecksumCommand.class,
           TouchCommand.class,
-          TruncateCommand.class,
+          TruncateCommand.class);
+
+  private static final List<Class<?>> SETUP =
+      List.of(
           QuickstartCommand.class,
-          FormatCommand.class,
-          MasterCommand.class,
-          ChunkserverCommand.class,
           BootstrapCommand.class,
           AddChunkserverCommand.class,
           ReplaceMasterCommand.class,
           RollingRestartCommand.class,
-          MetadataCommand.class,
           StopCommand.class,
+          FormatCommand.class,
+          MasterCommand.class,
+          ChunkserverCommand.class);
+
+  private static final List<Class<?>> ADMINISTRATION =
+      List.of(
           RaftCommand.class,
           ClusterCommand.class,
           ServerCommand.class,
@@ -82,11 +90,14 @@ final class Commands {
           ChunkCommand.class,
           FsckCommand.class,
           WriterCommand.class,
-          ConfigCommand.class,
-          CdsTraining.class,
-          Completion.class,
-          Version.class,
-          HelpCommand.class);
+          MetadataCommand.class,
+          ConfigCommand.class);
+
+  private static final List<Class<?>> OTHER =
+      List.of(CdsTraining.class, Completion.class, Version.class, HelpCommand.class);
+
+  private static final List<Class<?>> BUILT_IN =
+      Stream.of(FILES, SETUP, ADMINISTRATION, OTHER).flatMap(List::stream).toList();
 
   /** These tell about the others. */
   private static final Set<Class<?>> NEED_ALL = Set.of(Completion.class, HelpCommand.class);
@@ -114,14 +125,30 @@ final class Commands {
         .map(List::of);
   }
 
-  /** The built-in commands, then those of every {@link CommandProvider} on the class path. */
+  /** The built-in commands and those of every {@link CommandProvider} on the class path. */
   static List<Class<?>> all() {
-    List<Class<?>> all = new ArrayList<>(BUILT_IN);
-    ServiceLoader.load(CommandProvider.class).forEach(each -> all.addAll(each.commands()));
-    return all;
+    return byHeading().values().stream().flatMap(List::stream).toList();
   }
 
-  private static String name(Class<?> command) {
+  /** All commands under their headings in the top-level help. */
+  static Map<String, List<Class<?>>> byHeading() {
+    Map<String, List<Class<?>>> groups = new LinkedHashMap<>();
+    groups.put("Files", FILES);
+    groups.put("Cluster set-up", SETUP);
+    groups.put("Administration", ADMINISTRATION);
+    // Sorted, so that the help does not depend on the order of the class path.
+    groups.put(
+        "Verification and benchmarks",
+        ServiceLoader.load(CommandProvider.class).stream()
+            .flatMap(each -> each.get().commands().stream())
+            .sorted(Comparator.comparing(Commands::name))
+            .toList());
+    groups.put("Other", OTHER);
+    groups.values().removeIf(List::isEmpty);
+    return groups;
+  }
+
+  static String name(Class<?> command) {
     return command.getAnnotation(Command.class).name();
   }
 }

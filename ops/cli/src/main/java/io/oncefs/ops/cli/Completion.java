@@ -11,7 +11,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,
-    description = "Prints a completion script: source <(oncefs completion bash)")
+    description = "Prints a shell completion script.",
+    footer = "source <(oncefs completion bash)")
 final class Completion implements Callable<Integer> {
   /** The shells there is a script for; zsh reads bash's. */
   enum Shell {
@@ -19,7 +20,7 @@ final class Completion implements Callable<Integer> {
     zsh
   }
 
-  @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
+  @Parameters(paramLabel = "SHELL", description = "The shell: bash or zsh.")
   private Shell shell = Shell.bash;
 
   @Spec private CommandSpec spec = CommandSpec.create();

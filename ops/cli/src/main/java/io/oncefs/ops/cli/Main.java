@@ -15,7 +15,8 @@ import picocli.CommandLine.RunLast;
 /** The command line's entry point: parses, runs one command, and exits with its code. */
 @Command(
     name = "oncefs",
-    description = "A distributed file system whose append happens exactly once.",
+    description = "A distributed file system with exactly-once append.",
+    footer = {"oncefs quickstart", "oncefs help append"},
     mixinStandardHelpOptions = true,
     versionProvider = Version.class)
 public final class Main {
@@ -61,7 +62,7 @@ public final class Main {
     ErrorReport errors = new ErrorReport();
     CommandLine line = new CommandLine(new Main());
     commands.forEach(line::addSubcommand);
-    Sentences.partIn(line);
+    HelpLayout.apply(line);
     return line.setExecutionExceptionHandler(errors)
         .setParameterExceptionHandler(errors)
         .setExecutionStrategy(Main::runUnlessGarbled)

@@ -102,8 +102,8 @@ class CommandLineTest {
   @Test
   void summariesAreWholeSentences() {
     String help = Ran.command("--help").out().replaceAll("\\s+", " ");
-    assertTrue(help.contains("and stays up for you to try. format Makes"), help);
-    assertTrue(help.contains("never more than one is down. metadata"), help);
+    assertTrue(help.contains("cluster and verifies it. bootstrap-quorum Formats"), help);
+    assertTrue(help.contains("on this machine one at a time. stop"), help);
   }
 
   @Test

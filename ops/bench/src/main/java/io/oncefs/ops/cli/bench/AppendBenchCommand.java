@@ -17,11 +17,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "append",
     mixinStandardHelpOptions = true,
-    description = {
-      "Appends records of one size from one writer to one file, durably, in a closed loop; or from",
-      "many writers to many files in turn, or while others read.",
-      "One run for each number of outstanding appends; latency is from asking to acknowledgement."
-    })
+    description =
+        "Measures append throughput and latency. Writers append records of one size in a closed"
+            + " loop, to one file or to many files in turn. There is one run for each value of"
+            + " --outstanding. Latency is the time from the call to the acknowledgement.",
+    footer = "oncefs bench append --local /tmp/bench --size 1024 --outstanding 1,256")
 final class AppendBenchCommand implements Callable<Integer> {
   private static final int READERS_MAX = 256;
   private static final int READ_BYTES_MAX = 1 << 20;
@@ -35,19 +35,17 @@ final class AppendBenchCommand implements Callable<Integer> {
       names = "--readers",
       paramLabel = "N",
       defaultValue = "0",
-      description = {
-        "So many threads read anywhere in the file meanwhile, 0 to "
-            + READERS_MAX
-            + "; it has 64 MiB",
-        "when they begin. Default ${DEFAULT-VALUE}."
-      })
+      description =
+          "Threads that read the file at random offsets during the run, 0 to "
+              + READERS_MAX
+              + ". The file has 64 MiB when they start. Default: ${DEFAULT-VALUE}.")
   private int readers;
 
   @Option(
       names = "--random",
       paramLabel = "BYTES",
       defaultValue = "4096",
-      description = "Of one of their reads; default ${DEFAULT-VALUE}.")
+      description = "Size of each random read. Default: ${DEFAULT-VALUE}.")
   private int readBytes;
 
   @Override

@@ -21,7 +21,7 @@ final class AppendOptions {
       paramLabel = "BYTES,...",
       split = ",",
       defaultValue = "1024",
-      description = "Of one append; default ${DEFAULT-VALUE}.")
+      description = "Size of each append. Default: ${DEFAULT-VALUE}.")
   private List<Integer> sizes = List.of();
 
   @Option(
@@ -29,12 +29,10 @@ final class AppendOptions {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1,16,256",
-      description = {
-        "Unacknowledged appends at any moment, of all writers together, 1 to "
-            + OUTSTANDING_MAX
-            + ";",
-        "default ${DEFAULT-VALUE}."
-      })
+      description =
+          "Unacknowledged appends across all writers, 1 to "
+              + OUTSTANDING_MAX
+              + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> outstanding = List.of();
 
   @Option(
@@ -42,7 +40,7 @@ final class AppendOptions {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1",
-      description = "With an open tail each, 1 to " + MANY + "; default ${DEFAULT-VALUE}.")
+      description = "Number of files to append to, 1 to " + MANY + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> files = List.of();
 
   @Option(
@@ -50,23 +48,22 @@ final class AppendOptions {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1",
-      description = "Of each file, 1 to " + MANY + " in all; default ${DEFAULT-VALUE}.")
+      description =
+          "Writers per file; at most " + MANY + " across all files. Default: ${DEFAULT-VALUE}.")
   private List<Integer> writers = List.of();
 
   @Option(
       names = "--named",
-      description = "The writers have names, which a file never forgets; else random ids.")
+      description = "Use named writers, which never expire, instead of random ids.")
   private boolean named;
 
   @Option(
       names = "--chunk-bytes",
       paramLabel = "N",
       defaultValue = "0",
-      description = {
-        "Size at which a file goes on in a new chunk; default the cluster's. With one file a"
-            + " second",
-        "line says how long the appends took that met the end of a chunk."
-      })
+      description =
+          "Chunk size. With one file, a second row shows the latency of the appends that reached"
+              + " the end of a chunk. Default: the cluster's chunk size.")
   private long chunkBytes;
 
   void check() throws CommandFailure {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "bench",
     mixinStandardHelpOptions = true,
-    description = "Measures a cluster, or holds one to its promise.",
+    description = "Runs benchmarks and exactly-once checks on a cluster.",
     subcommands = {
       AppendBenchCommand.class,
       ReadBenchCommand.class,

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "draw",
     mixinStandardHelpOptions = true,
-    description = "Draws what scale-files and its like have measured as PNG files.")
+    description = "Draws the results of the scale benchmarks as PNG charts.")
 final class DrawCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -28,14 +28,14 @@ final class DrawCommand implements Callable<Integer> {
       paramLabel = "FILE,...",
       split = ",",
       required = true,
-      description = "Lines of JSON that --results of those commands wrote.")
+      description = "Files of JSON lines that the scale benchmarks wrote with --results.")
   private List<Path> results = List.of();
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
       required = true,
-      description = "Where the pictures go; those of the same name are replaced.")
+      description = "Output directory. Charts of the same name are replaced.")
   private Path out = Path.of("");
 
   @Override

@@ -26,11 +26,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "failover",
     mixinStandardHelpOptions = true,
-    description = {
-      "Kills -9 or stops one server while 16 appends of 1 KiB are outstanding: the longest time",
-      "without an acknowledgement, the longest change of the namespace, and whether every record",
-      "is there once; exit code 0 only if so. Needs --local."
-    })
+    description =
+        "Measures the pause when a server is killed or frozen. It keeps 16 appends of 1 KiB"
+            + " outstanding, and reports the longest time without an acknowledgement and the"
+            + " slowest namespace change. Exits with 0 only if every record is stored exactly once."
+            + " Requires --local.")
 final class FailoverBenchCommand implements Callable<Integer> {
   private static final Duration TRUST_LIMIT = Duration.ofMinutes(6);
   private static final int TIMES_MAX = 1_000;
@@ -44,24 +44,25 @@ final class FailoverBenchCommand implements Callable<Integer> {
       names = "--kill",
       split = ",",
       paramLabel = "VICTIM,...",
-      description = {
-        "REPLICA, PRIMARY, LEADER, or NONE to let all live;",
-        "default REPLICA,PRIMARY,LEADER unless there is a --pause."
-      })
+      description =
+          "Servers to kill with SIGKILL: REPLICA, PRIMARY, LEADER or NONE. Default:"
+              + " REPLICA,PRIMARY,LEADER, unless --pause is given.")
   private List<Victim> kills = List.of();
 
   @Option(
       names = "--pause",
       split = ",",
       paramLabel = "VICTIM,...",
-      description = "The same with kill -STOP until the measured time is over.")
+      description =
+          "Servers to freeze with SIGSTOP until the measurement ends. Takes the same values as"
+              + " --kill.")
   private List<Victim> pauses = List.of();
 
   @Option(
       names = "--times",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How often each of them; default ${DEFAULT-VALUE}.")
+      description = "Runs for each victim. Default: ${DEFAULT-VALUE}.")
   private int repeated = 1;
 
   @Option(
@@ -69,7 +70,8 @@ final class FailoverBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "0",
       description =
-          "Size of the file's chunks: small ones fill all the time; default the cluster's.")
+          "Chunk size of the file; a small one causes frequent seals. Default: the cluster's chunk"
+              + " size.")
   private long chunkBytes;
 
   private final FaultOptions strikes = new FaultOptions();

@@ -17,13 +17,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "long",
     mixinStandardHelpOptions = true,
-    description = {
-      "Grows a file of small chunks, and with so many of them each: stats it, opens it and reads"
-          + " its",
-      "first byte, reads 4 KiB anywhere, reads it from front to back, appends one byte, and opens"
-          + " it",
-      "for a named writer who appends one byte. One thread."
-    })
+    description =
+        "Measures a file with many small chunks. At each chunk count, one thread measures stat,"
+            + " opening and reading the first byte, random 4 KiB reads, a sequential read, a"
+            + " one-byte append, and opening a named writer that appends one byte.")
 final class LongBenchCommand implements Callable<Integer> {
   private static final int CHUNKS_MAX = 100_000;
   private static final int CHUNK_BYTES_MAX = 8 << 20;
@@ -37,14 +34,15 @@ final class LongBenchCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1,10,100,1000",
-      description = "Ascending, 1 to " + CHUNKS_MAX + "; default ${DEFAULT-VALUE}.")
+      description =
+          "Chunk counts in ascending order, 1 to " + CHUNKS_MAX + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> chunks = List.of();
 
   @Option(
       names = "--chunk-bytes",
       paramLabel = "N",
       defaultValue = "65536",
-      description = "Size of a chunk; default ${DEFAULT-VALUE}.")
+      description = "Chunk size. Default: ${DEFAULT-VALUE}.")
   private int chunkBytes;
 
   @Override

@@ -19,10 +19,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "machine",
     mixinStandardHelpOptions = true,
-    description = {
-      "Measures what disk and loopback allow without OnceFS.",
-      "In each round three threads take the same bytes from a socket, sync them, and answer."
-    })
+    description =
+        "Measures the disk and loopback network without OnceFS. In each round, three threads"
+            + " receive the same bytes from a socket, sync them and reply.")
 final class MachineBenchCommand implements Callable<Integer> {
   @Mixin private Report report = new Report();
   @Mixin private Times times = new Times();
@@ -31,7 +30,7 @@ final class MachineBenchCommand implements Callable<Integer> {
       names = "--dir",
       paramLabel = "DIR",
       required = true,
-      description = "On the disk to be measured; takes up to 3 GiB and leaves nothing.")
+      description = "A directory on the disk to measure. Up to 3 GiB are written and then removed.")
   private Path directory = Path.of("");
 
   @Override

@@ -14,7 +14,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "meta",
     mixinStandardHelpOptions = true,
-    description = "Creates empty files, stats them, and lists a directory of a thousand.")
+    description =
+        "Measures metadata operations. It creates empty files, stats them, and lists a directory of"
+            + " 1,000 files.")
 final class MetaBenchCommand implements Callable<Integer> {
   private static final int THREADS_MAX = 1_024;
 
@@ -27,7 +29,7 @@ final class MetaBenchCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1,16",
-      description = "Default ${DEFAULT-VALUE}.")
+      description = "Client threads. Default: ${DEFAULT-VALUE}.")
   private List<Integer> threads = List.of();
 
   @Override

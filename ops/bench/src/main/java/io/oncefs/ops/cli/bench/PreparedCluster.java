@@ -29,35 +29,32 @@ final class PreparedCluster {
       names = "--local",
       paramLabel = "DIR",
       required = true,
-      description = {
-        "Where prepared states are kept, and the masters run. A state that is there is used",
-        "again; what masters have written is removed at the end."
-      })
+      description =
+          "Directory for the prepared states and the masters. An existing state is reused. Data"
+              + " that the masters write is removed at the end.")
   private Path local = Path.of("");
 
   @Option(
       names = "--heap",
       paramLabel = "SIZE",
       defaultValue = "1g",
-      description = "Of each master, as -Xmx takes it; default ${DEFAULT-VALUE}.")
+      description = "Heap size of each master, in the syntax of -Xmx. Default: ${DEFAULT-VALUE}.")
   private String heap = "";
 
   @Option(
       names = "--cluster-warmup",
       paramLabel = "N",
       defaultValue = "40",
-      description = {
-        "Seconds of creating and asking before anything is measured; default ${DEFAULT-VALUE}."
-      })
+      description = "Seconds of creates and lookups before measuring. Default: ${DEFAULT-VALUE}.")
   private int warmup;
 
-  @Option(names = "--prepare-only", description = "Write the states and end.")
+  @Option(names = "--prepare-only", description = "Write the prepared states and exit.")
   private boolean prepareOnly;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A setting of every server, such as oncefs.master.snapshot-entries=5000.")
+      description = "A setting for every server, such as oncefs.master.snapshot-entries=5000.")
   private List<String> settings = List.of();
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();

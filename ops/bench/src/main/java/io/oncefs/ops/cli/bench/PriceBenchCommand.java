@@ -25,16 +25,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "price",
     mixinStandardHelpOptions = true,
-    description = {
-      "What exactly-once costs: the same appends to a cluster as it is and to one whose servers"
-          + " keep",
-      "one idempotency record a batch and compare nothing, in turn. The latter is a mutant, built",
-      "from a changed copy of the sources; what is shipped has no such switch. Needs the sources"
-          + " and",
-      "a JDK. The last line of each size is the throughput with records by that without: the"
-          + " median",
-      "of the rounds."
-    })
+    description =
+        "Measures the cost of exactly-once appends. It alternates between a normal cluster and one"
+            + " that keeps only one idempotency record per batch and does not deduplicate. The"
+            + " second is a mutant built from a changed copy of the sources, so this command needs"
+            + " the sources and a JDK. The last row of each size is the median ratio of the normal"
+            + " throughput to the mutant's.")
 final class PriceBenchCommand implements Callable<Integer> {
   private static final int OUTSTANDING_MAX = 4_096;
   private static final int ROUNDS_MAX = 100;
@@ -47,14 +43,15 @@ final class PriceBenchCommand implements Callable<Integer> {
       names = "--local",
       required = true,
       paramLabel = "DIR",
-      description = "An empty directory for both clusters; remove it afterwards.")
+      description = "An empty directory for both clusters. Remove it afterwards.")
   private Path directory = Path.of("");
 
   @Option(
       names = "--cluster-warmup",
       paramLabel = "N",
       defaultValue = "40",
-      description = "Seconds of appends to each cluster first; default ${DEFAULT-VALUE}.")
+      description =
+          "Seconds of appends to each cluster before measuring. Default: ${DEFAULT-VALUE}.")
   private int warmup;
 
   @Option(
@@ -62,7 +59,7 @@ final class PriceBenchCommand implements Callable<Integer> {
       paramLabel = "BYTES,...",
       split = ",",
       defaultValue = "1024",
-      description = "Of one append; default ${DEFAULT-VALUE}.")
+      description = "Size of each append. Default: ${DEFAULT-VALUE}.")
   private List<Integer> sizes = List.of();
 
   @Option(
@@ -70,7 +67,7 @@ final class PriceBenchCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1,16,256",
-      description = "Unacknowledged appends at any moment; default ${DEFAULT-VALUE}.")
+      description = "Unacknowledged appends. Default: ${DEFAULT-VALUE}.")
   private List<Integer> outstanding = List.of();
 
   @Option(
@@ -78,7 +75,7 @@ final class PriceBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "3",
       description =
-          "How often each is measured, 1 to " + ROUNDS_MAX + "; default ${DEFAULT-VALUE}.")
+          "Measurements of each cluster, 1 to " + ROUNDS_MAX + ". Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Override

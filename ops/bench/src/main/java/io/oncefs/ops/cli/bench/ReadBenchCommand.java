@@ -20,12 +20,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "read",
     mixinStandardHelpOptions = true,
-    description = {
-      "Writes one file in appends of 1 MiB, then reads it: from front to back with the page cache",
-      "warm and (as root) emptied, and 4 and 64 KiB anywhere. Before that it writes and reads a"
-          + " file",
-      "that is not counted."
-    })
+    description =
+        "Measures sequential and random reads. After a warm-up file, it writes one file in 1 MiB"
+            + " appends. It reads the file sequentially with a warm page cache and, as root, with a"
+            + " cold one. Then it reads at random offsets.")
 final class ReadBenchCommand implements Callable<Integer> {
   private static final long MEBIBYTES_MAX = 1 << 20;
   private static final int THREADS_MAX = 1_024;
@@ -40,7 +38,7 @@ final class ReadBenchCommand implements Callable<Integer> {
       names = "--mib",
       paramLabel = "N",
       defaultValue = "2048",
-      description = "Size of the file; default ${DEFAULT-VALUE}.")
+      description = "File size in MiB. Default: ${DEFAULT-VALUE}.")
   private long mebibytes;
 
   @Option(
@@ -48,7 +46,7 @@ final class ReadBenchCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1,16",
-      description = "That read anywhere; default ${DEFAULT-VALUE}.")
+      description = "Threads for random reads. Default: ${DEFAULT-VALUE}.")
   private List<Integer> threads = List.of();
 
   @Option(
@@ -56,17 +54,17 @@ final class ReadBenchCommand implements Callable<Integer> {
       paramLabel = "BYTES,...",
       split = ",",
       defaultValue = "4096,65536",
-      description = "Of one read anywhere; default ${DEFAULT-VALUE}.")
+      description = "Size of each random read. Default: ${DEFAULT-VALUE}.")
   private List<Integer> sizes = List.of();
 
-  @Option(names = "--only-write", description = "Reads nothing.")
+  @Option(names = "--only-write", description = "Only write the file.")
   private boolean onlyWrite;
 
   @Option(
       names = "--file",
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      description = "Writes nothing: reads this one, which is there already and stays.")
+      description = "Read this existing file instead of writing one. The file is kept.")
   private @Nullable String there;
 
   @Override

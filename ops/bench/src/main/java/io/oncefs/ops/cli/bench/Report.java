@@ -35,7 +35,7 @@ final class Report {
   @Option(
       names = "--results",
       paramLabel = "FILE",
-      description = "Add one line of JSON for each measurement to this file.")
+      description = "Append one line of JSON for each measurement to this file.")
   void results(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory) || Files.isDirectory(file)) {
@@ -48,8 +48,8 @@ final class Report {
       names = "--vs",
       paramLabel = "FILE",
       description =
-          "Have the table compare with these results: of the peers' harness, or an earlier"
-              + " --results.")
+          "Compare with the results in this file, from an earlier --results or from the harness for"
+              + " other systems.")
   void versus(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw refusal("--vs is a file that can be read, not " + file);

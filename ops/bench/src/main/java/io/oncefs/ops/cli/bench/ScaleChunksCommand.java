@@ -14,12 +14,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scale-chunks",
     mixinStandardHelpOptions = true,
-    description = {
-      "One chunkserver with more and more small sealed chunks, written into its store in bulk.",
-      "Measures its start, the list of all of them as masters ask for it, the check and the"
-          + " reading",
-      "of one, memory, and a scrub of all of them without its pauses."
-    })
+    description =
+        "Measures one chunkserver as its number of chunks grows. Small sealed chunks are"
+            + " bulk-loaded into its store. It measures start-up, listing all replicas, verifying"
+            + " and reading one chunk, memory, and an unthrottled scrub.")
 final class ScaleChunksCommand implements Callable<Integer> {
   private static final int CHUNKS_MAX = 10_000_000;
   private static final int BYTES_MAX = 1 << 20;
@@ -34,21 +32,21 @@ final class ScaleChunksCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1000,10000,100000,1000000",
-      description = "1 to " + CHUNKS_MAX + "; default ${DEFAULT-VALUE}.")
+      description = "Chunk counts, 1 to " + CHUNKS_MAX + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> chunks = List.of();
 
   @Option(
       names = "--size",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Bytes in each; default ${DEFAULT-VALUE}.")
+      description = "Bytes per chunk. Default: ${DEFAULT-VALUE}.")
   private int size;
 
   @Option(
       names = "--times",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How often the server is killed and started; default ${DEFAULT-VALUE}.")
+      description = "Times to kill and restart the chunkserver. Default: ${DEFAULT-VALUE}.")
   private int starts;
 
   @Override

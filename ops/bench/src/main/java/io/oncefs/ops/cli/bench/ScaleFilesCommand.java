@@ -14,11 +14,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scale-files",
     mixinStandardHelpOptions = true,
-    description = {
-      "Masters with more and more files. Their state is written in bulk and given to three masters",
-      "as their first snapshot; each file has one sealed chunk, on servers that are not there.",
-      "Then: stat, list and create, memory, a snapshot, kill -9 of the leader, and of all masters."
-    })
+    description =
+        "Measures the masters as the number of files grows. Three masters start from a bulk-loaded"
+            + " snapshot in which each file has one sealed chunk on absent chunkservers. It"
+            + " measures stat, list, create, memory, a snapshot, and recovery after killing the"
+            + " leader and after killing all masters.")
 final class ScaleFilesCommand implements Callable<Integer> {
   private static final int SERVERS = 3;
   private static final int CHUNK_BYTES = 1_000;
@@ -33,14 +33,14 @@ final class ScaleFilesCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "10000,100000,1000000,10000000",
-      description = "1 to " + Population.FILES_MAX + "; default ${DEFAULT-VALUE}.")
+      description = "File counts, 1 to " + Population.FILES_MAX + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> files = List.of();
 
   @Option(
       names = "--times",
       paramLabel = "N",
       defaultValue = "3",
-      description = "How often the leader is killed; default ${DEFAULT-VALUE}.")
+      description = "Times to kill the leader. Default: ${DEFAULT-VALUE}.")
   private int strikes;
 
   @Override

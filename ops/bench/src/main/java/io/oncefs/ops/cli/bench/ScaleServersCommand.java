@@ -18,13 +18,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scale-servers",
     mixinStandardHelpOptions = true,
-    description = {
-      "Real masters with more and more chunkservers, which are simulated: each listens, reports"
-          + " once",
-      "a second to every master, and says which replicas it has, but holds none.",
-      "Measures reports, stat, create and open-tail beside them, the census of what they have, and",
-      "kill -9 of the leader."
-    })
+    description =
+        "Measures the masters as the number of chunkservers grows. The chunkservers are simulated:"
+            + " each sends a heartbeat to every master once a second and reports replicas, but"
+            + " stores no data. It measures heartbeats, stat, create, opening a chunk, the census,"
+            + " and recovery after killing the leader.")
 final class ScaleServersCommand implements Callable<Integer> {
   private static final int SERVERS_MAX = 5_000;
   private static final int CHUNKS_MAX = 1_000_000;
@@ -40,21 +38,22 @@ final class ScaleServersCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "3,10,100,1000",
-      description = REPLICAS + " to " + SERVERS_MAX + "; default ${DEFAULT-VALUE}.")
+      description =
+          "Chunkserver counts, " + REPLICAS + " to " + SERVERS_MAX + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> servers = List.of();
 
   @Option(
       names = "--chunks",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Replicas on each server; default ${DEFAULT-VALUE}.")
+      description = "Replicas on each chunkserver. Default: ${DEFAULT-VALUE}.")
   private int chunks;
 
   @Option(
       names = "--census",
       paramLabel = "N",
       defaultValue = "60",
-      description = "Seconds to wait for the census at most; default ${DEFAULT-VALUE}.")
+      description = "Maximum seconds to wait for the census. Default: ${DEFAULT-VALUE}.")
   private int census;
 
   @Override

@@ -13,13 +13,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tail",
     mixinStandardHelpOptions = true,
-    description = {
-      "Appends to a file that a reader follows: the time from asking for an append until the"
-          + " reader",
-      "has its last byte, and in the notes that until it is acknowledged. An append goes out when"
-          + " one",
-      "has been seen. The reader asks again as soon as it has an answer."
-    })
+    description =
+        "Measures the latency from an append to a tailing reader. The notes show the latency to the"
+            + " acknowledgement. A new append is sent whenever the reader has seen one, and the"
+            + " reader polls without a pause.")
 final class TailBenchCommand implements Callable<Integer> {
   private static final int OUTSTANDING_MAX = 4_096;
 
@@ -32,7 +29,7 @@ final class TailBenchCommand implements Callable<Integer> {
       paramLabel = "BYTES,...",
       split = ",",
       defaultValue = "1024",
-      description = "Of one append; default ${DEFAULT-VALUE}.")
+      description = "Size of each append. Default: ${DEFAULT-VALUE}.")
   private List<Integer> sizes = List.of();
 
   @Option(
@@ -40,10 +37,10 @@ final class TailBenchCommand implements Callable<Integer> {
       paramLabel = "N,...",
       split = ",",
       defaultValue = "1,16",
-      description = {
-        "Appends that the reader has not seen, at any moment, 1 to " + OUTSTANDING_MAX + ";",
-        "default ${DEFAULT-VALUE}."
-      })
+      description =
+          "Appends that the reader has not seen yet, 1 to "
+              + OUTSTANDING_MAX
+              + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> outstanding = List.of();
 
   @Override

@@ -37,26 +37,24 @@ final class Target {
       names = "--pids",
       paramLabel = "PID,...",
       split = ",",
-      description = "Servers whose processor time is reported too.")
+      description = "Also report the CPU time of these server processes.")
   private List<Long> pids = List.of();
 
   @Option(
       names = "--cluster-warmup",
       paramLabel = "N",
       defaultValue = "40",
-      description = {
-        "Seconds of work before anything is measured, so that the compilers settle: 64 outstanding",
-        "appends of 1 KiB, as the peers' harness does it;",
-        "for meta as long of creating with many threads, of creating with one, and of asking;",
-        "for read as long again of reading, half from front to back and half anywhere.",
-        "Default ${DEFAULT-VALUE}."
-      })
+      description =
+          "Seconds of JIT warm-up before measuring, with 64 outstanding appends of 1 KiB. The meta"
+              + " benchmark spends this long on each of parallel creates, serial creates and"
+              + " lookups. The read benchmark adds this long of sequential and random reads."
+              + " Default: ${DEFAULT-VALUE}.")
   private int warmup;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "With --local: a setting of every server, such as oncefs.master.lease=10s.")
+      description = "With --local, a setting for every server, such as oncefs.master.lease=10s.")
   private List<String> settings = List.of();
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();

@@ -14,14 +14,14 @@ final class Times {
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Measured; default ${DEFAULT-VALUE}.")
+      description = "Seconds to measure. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
   @Option(
       names = "--warmup",
       paramLabel = "N",
       defaultValue = "5",
-      description = "Seconds before that are not counted; default ${DEFAULT-VALUE}.")
+      description = "Seconds to run before each measurement. Default: ${DEFAULT-VALUE}.")
   private int warmup;
 
   void check() throws CommandFailure {

@@ -21,11 +21,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    description = {
-      "Starts a cluster of processes, appends numbered records from several writers, and kills -9",
-      "the leading master, a primary chunkserver, and another one. Then every record must be there"
-          + " once, in order; exit code 0 only if so."
-    })
+    description =
+        "Checks exactly-once appends while servers are killed. It starts a cluster of processes,"
+            + " appends numbered records from several writers, and kills the leader, a primary and"
+            + " another chunkserver. Exits with 0 only if every record is stored once and in"
+            + " order.")
 final class VerifyCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -33,28 +33,28 @@ final class VerifyCommand implements Callable<Integer> {
       names = "--dir",
       required = true,
       paramLabel = "DIR",
-      description = "An empty directory for the cluster; remove it afterwards.")
+      description = "An empty directory for the cluster. Remove it afterwards.")
   private Path directory = Path.of("");
 
   @Option(
       names = "--records",
       paramLabel = "N",
       defaultValue = "100000",
-      description = "In each round, of all writers together; default ${DEFAULT-VALUE}.")
+      description = "Records per round, across all writers. Default: ${DEFAULT-VALUE}.")
   private long records;
 
   @Option(
       names = "--writers",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Default ${DEFAULT-VALUE}.")
+      description = "Number of writers. Default: ${DEFAULT-VALUE}.")
   private int writers;
 
   @Option(
       names = "--size",
       paramLabel = "BYTES",
       defaultValue = "1024",
-      description = "Of one record; default ${DEFAULT-VALUE}.")
+      description = "Size of each record. Default: ${DEFAULT-VALUE}.")
   private int size;
 
   @Option(
@@ -62,7 +62,7 @@ final class VerifyCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "VICTIM,...",
       defaultValue = "LEADING_MASTER,PRIMARY_CHUNKSERVER,OTHER_CHUNKSERVER",
-      description = "One round for each; default ${DEFAULT-VALUE}.")
+      description = "Servers to kill, one per round. Default: ${DEFAULT-VALUE}.")
   private List<Victim> victims = List.of();
 
   @Override

@@ -16,9 +16,10 @@ import picocli.CommandLine.Mixin;
     name = "balance",
     mixinStandardHelpOptions = true,
     description =
-        "Moves sealed replicas to racks that lack one, and from full chunkservers to empty ones.")
+        "Controls the balancing of replicas. Balancing moves sealed replicas to racks that lack"
+            + " one, and from fuller chunkservers to emptier ones.")
 public final class BalanceCommand {
-  @Command(name = "start", mixinStandardHelpOptions = true, description = "Lets replicas be moved.")
+  @Command(name = "start", mixinStandardHelpOptions = true, description = "Enables balancing.")
   int start(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     return turn(cluster, options, true);
@@ -27,7 +28,7 @@ public final class BalanceCommand {
   @Command(
       name = "stop",
       mixinStandardHelpOptions = true,
-      description = "Has no more moves begun; those under way end.")
+      description = "Disables balancing. Moves in progress are completed.")
   int stop(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     return turn(cluster, options, false);
@@ -48,7 +49,7 @@ public final class BalanceCommand {
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
-      description = "Whether replicas are moved, and how full the chunkservers are.")
+      description = "Shows whether balancing is on, and how full each chunkserver is.")
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());

@@ -19,14 +19,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
-    description = "Shows the cluster as a whole.")
+    description = "Shows the status and health of the cluster.")
 public final class ClusterCommand {
   private static final int SECONDS_MAX = 604_800;
 
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
-      description = "One line of each number that matters.")
+      description = "Summarizes the masters, chunkservers and chunks.")
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
@@ -58,19 +58,21 @@ public final class ClusterCommand {
   @Command(
       name = "health",
       mixinStandardHelpOptions = true,
-      description = "What is wrong, and the command that fixes it; 10 if something is.")
+      description =
+          "Lists the cluster's problems and how to fix them. Exits with 10 if there are any.",
+      footer = "oncefs cluster health --exit-when-healthy --timeout 120")
   int health(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
       @Option(
               names = "--exit-when-healthy",
-              description = "Ask again until nothing is wrong, or the time is up.")
+              description = "Wait until the cluster is healthy or the timeout expires.")
           boolean wait,
       @Option(
               names = "--timeout",
               paramLabel = "SECONDS",
               defaultValue = "60",
-              description = "How long to ask again; default ${DEFAULT-VALUE}.")
+              description = "How long --exit-when-healthy waits. Default: ${DEFAULT-VALUE}.")
           int seconds)
       throws CommandFailure, InterruptedException {
     RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);

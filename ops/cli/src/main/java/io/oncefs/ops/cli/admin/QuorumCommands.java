@@ -24,11 +24,13 @@ abstract class QuorumCommands {
   @Command(
       name = "transfer",
       mixinStandardHelpOptions = true,
-      description = "Makes another master the leader and waits until it leads.")
+      description =
+          "Transfers leadership to another master. Waits until that master is the leader.")
   int transfer(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "NODE", description = "Its id, or its HOST:PORT.") String node)
+      @Parameters(paramLabel = "NODE", description = "The master's node id or HOST:PORT.")
+          String node)
       throws CommandFailure, InterruptedException {
     QuorumChanges changes = changes(cluster);
     String id = changes.voter(node);
@@ -40,7 +42,7 @@ abstract class QuorumCommands {
   @Command(
       name = "step-down",
       mixinStandardHelpOptions = true,
-      description = "Makes the leader give up to whoever wins the next election.")
+      description = "Makes the leader step down, which starts an election.")
   int stepDown(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     JsonNode leader = changes(cluster).stepDown();
@@ -51,17 +53,16 @@ abstract class QuorumCommands {
   @Command(
       name = "snapshot",
       mixinStandardHelpOptions = true,
-      description = {
-        "Makes masters write a snapshot of their tables now and let go of the log before it.",
-        "They do so by themselves every oncefs.master.snapshot-entries entries."
-      })
+      description =
+          "Makes masters take a snapshot and truncate their logs. They also do this automatically"
+              + " every oncefs.master.snapshot-entries log entries.")
   int snapshot(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
       @Parameters(
               paramLabel = "HOST:PORT",
               arity = "0..*",
-              description = "Masters; default every one that answers.")
+              description = "The masters. Default: all that answer.")
           @Nullable List<String> chosen)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
@@ -81,15 +82,15 @@ abstract class QuorumCommands {
   @Command(
       name = "remove",
       mixinStandardHelpOptions = true,
-      description = {
-        "Takes a master's vote away. One that still runs ends by itself; its directory stays.",
-        "To replace it in one step, see `oncefs replace-master --help`."
-      })
+      description =
+          "Removes a master from the quorum. If it is running, it exits. Its directory is kept. To"
+              + " replace it in one step, see `oncefs replace-master --help`.")
   int remove(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "NODE", description = "Its id, or its HOST:PORT.") String node,
-      @Option(names = "--yes", description = "Do it.") boolean yes)
+      @Parameters(paramLabel = "NODE", description = "The master's node id or HOST:PORT.")
+          String node,
+      @Option(names = "--yes", description = "Confirm the removal.") boolean yes)
       throws CommandFailure, InterruptedException {
     QuorumChanges changes = changes(cluster);
     String id = changes.voter(node);
@@ -117,7 +118,8 @@ abstract class QuorumCommands {
   int add(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "HOST:PORT", description = "Its gRPC service.") String master)
+      @Parameters(paramLabel = "HOST:PORT", description = "The master's gRPC address.")
+          String master)
       throws CommandFailure, InterruptedException {
     QuorumChanges changes = changes(cluster);
     JsonNode leader = changes.leader();

@@ -16,16 +16,16 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "raft",
     mixinStandardHelpOptions = true,
-    description = "Shows and changes the quorum of the masters.")
+    description = "Shows and changes the masters' Raft quorum.")
 public final class RaftCommand extends QuorumCommands {
 
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
-      description = {
-        "Every master as the leader sees it, with what the others say of themselves.",
-        "As JSON: the document of /raft/status of the leader, or of any master if none leads."
-      })
+      description =
+          "Shows the role, term and log position of every master. With -o json, it prints the"
+              + " /raft/status document of the leader, or of any master if there is no leader.",
+      footer = {"oncefs raft status", "oncefs raft status -o json"})
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
@@ -101,7 +101,7 @@ public final class RaftCommand extends QuorumCommands {
   @Command(
       name = "leader",
       mixinStandardHelpOptions = true,
-      description = "Which master leads; fails with 11 if none does.")
+      description = "Shows the leader. Exits with 11 if there is none.")
   int leader(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     JsonNode status = Masters.preferLeader(new Masters(cluster.masters()).ask("/raft/status"));

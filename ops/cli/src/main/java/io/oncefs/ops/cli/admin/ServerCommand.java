@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code server}: the chunkservers. */
-@Command(name = "server", mixinStandardHelpOptions = true, description = "Shows the chunkservers.")
+@Command(
+    name = "server",
+    mixinStandardHelpOptions = true,
+    description = "Lists, decommissions and maintains chunkservers.")
 public final class ServerCommand {
   /** Thirty days: masters take no longer one. */
   private static final int MINUTES_MAX = 43_200;
@@ -29,17 +32,20 @@ public final class ServerCommand {
       name = "decommission",
       aliases = "drain",
       mixinStandardHelpOptions = true,
-      description = {
-        "Empties a chunkserver: it gets nothing new, and what it has is made anew elsewhere.",
-        "The output of `oncefs server ls` shows the progress, and LEFT once the server can be",
-        "switched off. Decommissioning continues across restarts of the masters."
-      })
+      description =
+          "Moves all replicas off a chunkserver. It gets no new chunks, and its replicas are"
+              + " re-replicated elsewhere. The output of `oncefs server ls` shows the progress, and"
+              + " LEFT once the server can be switched off. Decommissioning continues across"
+              + " restarts of the masters.")
   int decommission(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "STORE", description = "Its id, as server ls shows it.")
+      @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
           String store,
-      @Option(names = "--undo", description = "Let it take replicas again.") boolean undo)
+      @Option(
+              names = "--undo",
+              description = "Cancel decommissioning and return the chunkserver to service.")
+          boolean undo)
       throws CommandFailure, InterruptedException {
     assign(cluster, store, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
     options.say(undo ? "it takes replicas again" : "it is being emptied; see oncefs server ls");
@@ -49,22 +55,23 @@ public final class ServerCommand {
   @Command(
       name = "maintenance",
       mixinStandardHelpOptions = true,
-      description = {
-        "Announces that a chunkserver will be away for a while: it gets nothing new, and what it",
-        "has is not made anew elsewhere as long as the minimum of replicas is. It ends by itself."
-      })
+      description =
+          "Puts a chunkserver into maintenance for a limited time. It gets no new chunks. Its"
+              + " chunks are not re-replicated as long as they keep their minimum number of"
+              + " replicas.")
   int maintenance(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "STORE", description = "Its id, as server ls shows it.")
+      @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
           String store,
       @Option(
               names = "--minutes",
               defaultValue = "30",
               paramLabel = "N",
-              description = "How long; ${DEFAULT-VALUE} unless given.")
+              description =
+                  "Minutes until maintenance ends automatically. Default: ${DEFAULT-VALUE}.")
           int minutes,
-      @Option(names = "--end", description = "It is back.") boolean end)
+      @Option(names = "--end", description = "End maintenance now.") boolean end)
       throws CommandFailure, InterruptedException {
     RangeCheck.check("--minutes", minutes, 1, MINUTES_MAX);
     assign(
@@ -82,16 +89,16 @@ public final class ServerCommand {
   @Command(
       name = "forget",
       mixinStandardHelpOptions = true,
-      description = {
-        "Gives up a chunkserver that is lost: what it had is made anew elsewhere at once, and it",
-        "cannot come back. Refused while it is alive, or the only one to have a chunk."
-      })
+      description =
+          "Permanently removes a lost chunkserver. Its chunks are re-replicated immediately, and it"
+              + " cannot rejoin. This is refused if the chunkserver is alive or has the only"
+              + " replica of a chunk.")
   int forget(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "STORE", description = "Its id, as server ls shows it.")
+      @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
           String store,
-      @Option(names = "--yes", description = "Do it.") boolean yes)
+      @Option(names = "--yes", description = "Confirm the removal.") boolean yes)
       throws CommandFailure, InterruptedException {
     if (!yes) {
       throw new CommandFailure(
@@ -132,7 +139,7 @@ public final class ServerCommand {
   @Command(
       name = "ls",
       mixinStandardHelpOptions = true,
-      description = "Every registered chunkserver as the leading master sees it.")
+      description = "Lists the registered chunkservers as the leader sees them.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());

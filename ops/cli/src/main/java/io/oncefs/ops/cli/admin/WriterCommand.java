@@ -24,16 +24,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "writer",
     mixinStandardHelpOptions = true,
-    description = "Shows and ends the writers of files, and what became of their appends.")
+    description = "Inspects, fences and removes the writers of a file.")
 public final class WriterCommand {
 
   @Command(
       name = "ls",
       mixinStandardHelpOptions = true,
-      description = {
-        "The writers a file remembers, and how long at least nothing was recorded of each.",
-        "Those without a name are forgotten an hour after they close, or after seven idle days."
-      })
+      description =
+          "Lists a file's writers and their minimum idle times. An unnamed writer expires an hour"
+              + " after it closes, or after seven idle days.")
   int list(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -41,9 +40,9 @@ public final class WriterCommand {
               index = "0",
               paramLabel = "PATH",
               converter = ClusterPath.class,
-              description = "A file.")
+              description = "The file.")
           String path,
-      @Option(names = "--named", description = "Only those that have a name.") boolean namedOnly)
+      @Option(names = "--named", description = "List only named writers.") boolean namedOnly)
       throws CommandFailure, OnceFsException {
     Grid grid = Grid.of("writer", "named", "state", "epoch", "lastSequence", "idleMs");
     try (OnceFs fs = cluster.connect()) {
@@ -66,7 +65,7 @@ public final class WriterCommand {
   @Command(
       name = "show",
       mixinStandardHelpOptions = true,
-      description = "One writer of a file; fails with 3 if the file does not know it.")
+      description = "Shows one writer of a file. Exits with 3 if there is no such writer.")
   int show(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -74,9 +73,9 @@ public final class WriterCommand {
               index = "0",
               paramLabel = "PATH",
               converter = ClusterPath.class,
-              description = "A file.")
+              description = "The file.")
           String path,
-      @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name)
+      @Parameters(index = "1", paramLabel = "NAME", description = "The writer's name.") String name)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       options.output().print(parts(find(fs, path, name)));
@@ -87,10 +86,9 @@ public final class WriterCommand {
   @Command(
       name = "fence",
       mixinStandardHelpOptions = true,
-      description = {
-        "Ends the session of whoever appends under the name now: it gets WriterFenced.",
-        "The next one to open the file under the name goes on behind its last append."
-      })
+      description =
+          "Fences the appender that is using a writer name. That appender gets WriterFenced. The"
+              + " next appender to open the name continues after the last committed append.")
   int fence(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -98,10 +96,10 @@ public final class WriterCommand {
               index = "0",
               paramLabel = "PATH",
               converter = ClusterPath.class,
-              description = "A file.")
+              description = "The file.")
           String path,
-      @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name,
-      @Option(names = "--yes", description = "Do it.") boolean yes)
+      @Parameters(index = "1", paramLabel = "NAME", description = "The writer's name.") String name,
+      @Option(names = "--yes", description = "Confirm fencing the writer.") boolean yes)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       WriterInfo found = find(fs, path, name);
@@ -117,10 +115,10 @@ public final class WriterCommand {
   @Command(
       name = "rm",
       mixinStandardHelpOptions = true,
-      description = {
-        "Ends a name for a file, for ever: whoever uses it gets WriterExpired.",
-        "What it has appended stays; that it was there is remembered, and nothing else."
-      })
+      description =
+          "Permanently retires a writer name in a file. Any appender that uses the name gets"
+              + " WriterExpired. The appended data stays, but the writer's sequence numbers are"
+              + " dropped.")
   int remove(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -128,10 +126,10 @@ public final class WriterCommand {
               index = "0",
               paramLabel = "PATH",
               converter = ClusterPath.class,
-              description = "A file.")
+              description = "The file.")
           String path,
-      @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name,
-      @Option(names = "--yes", description = "Do it.") boolean yes)
+      @Parameters(index = "1", paramLabel = "NAME", description = "The writer's name.") String name,
+      @Option(names = "--yes", description = "Confirm removing the writer.") boolean yes)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       WriterInfo found = find(fs, path, name);
@@ -180,10 +178,11 @@ public final class WriterCommand {
   @Command(
       name = "resolve",
       mixinStandardHelpOptions = true,
-      description = {
-        "What became of one append of a writer, for good: committed and where, or never.",
-        "It opens the file under that name, so a running appender of that name is fenced."
-      })
+      description =
+          "Shows the final outcome of one append. It is either committed at an offset, or will"
+              + " never be committed. This opens the writer, which fences any running appender of"
+              + " that name.",
+      footer = "oncefs writer resolve /log me 42 --yes")
   int resolve(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -191,12 +190,17 @@ public final class WriterCommand {
               index = "0",
               paramLabel = "PATH",
               converter = ClusterPath.class,
-              description = "A file.")
+              description = "The file.")
           String path,
-      @Parameters(index = "1", paramLabel = "NAME", description = "The writer.") String name,
-      @Parameters(index = "2", paramLabel = "SEQUENCE", description = "Number of the append.")
+      @Parameters(index = "1", paramLabel = "NAME", description = "The writer's name.") String name,
+      @Parameters(
+              index = "2",
+              paramLabel = "SEQUENCE",
+              description = "The sequence number of the append.")
           long sequence,
-      @Option(names = "--yes", description = "Do it although it fences a running appender.")
+      @Option(
+              names = "--yes",
+              description = "Confirm, even though a running appender would be fenced.")
           boolean yes)
       throws CommandFailure, OnceFsException {
     require(

@@ -26,10 +26,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "add-chunkserver",
     mixinStandardHelpOptions = true,
-    description = {
-      "Formats and starts chunkservers on this machine, beside the masters of a directory.",
-      "With --count it sees to it that so many run, starting those that stopped first."
-    })
+    description =
+        "Formats and starts chunkservers on this machine. They join the cluster that"
+            + " bootstrap-quorum created in the directory. With --count, stopped chunkservers are"
+            + " started before new ones are created.",
+    footer = "oncefs add-chunkserver --count 3")
 public final class AddChunkserverCommand implements Callable<Integer> {
   private static final String FAILED = "it did not start";
 
@@ -39,30 +40,30 @@ public final class AddChunkserverCommand implements Callable<Integer> {
   @Option(
       names = "--count",
       paramLabel = "N",
-      description = "So many in all; default one more than there are, with --existing all.")
+      description =
+          "Total number of chunkservers to run here. Default: one more than exist, or all with"
+              + " --existing.")
   private @Nullable Integer count;
 
   @Option(
       names = "--existing",
-      description = {
-        "Starts those that were made here before. Makes none, whatever is missing: for a machine",
-        "that boots, whose disks may not be mounted yet."
-      })
+      description =
+          "Only start existing chunkservers; never create one. Use this at boot, when disks may not"
+              + " be mounted yet.")
   private boolean onlyExisting;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "Of the first new one; default the first free one from 9650 on.")
+      description = "Port of the first new chunkserver. Default: the first free port from 9650.")
   private @Nullable Integer firstPort;
 
   @Option(
       names = "--host",
       paramLabel = "HOST",
-      description = {
-        "The address they listen on and are known by; default what they had, and for new ones that",
-        "of the master that lives here."
-      })
+      description =
+          "Address to listen on and advertise. Default: an existing chunkserver keeps its address,"
+              + " and a new one uses the local master's.")
   private @Nullable String host;
 
   @Override

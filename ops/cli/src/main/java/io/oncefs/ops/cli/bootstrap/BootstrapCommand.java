@@ -25,9 +25,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "bootstrap-quorum",
     mixinStandardHelpOptions = true,
-    description = {
-      "Formats and starts the masters of a new cluster: run the same line on every host.",
-      "Run again it starts what does not run, and changes nothing else."
+    description =
+        "Formats and starts the masters of a new cluster. Run the same command on every host."
+            + " Running it again only starts the masters that are stopped.",
+    footer = {
+      "oncefs bootstrap-quorum --local 3",
+      "oncefs bootstrap-quorum --cluster prod host1:9640 host2:9640 host3:9640"
     })
 public final class BootstrapCommand implements Callable<Integer> {
   private static final String LOCAL = "local";
@@ -40,45 +43,45 @@ public final class BootstrapCommand implements Callable<Integer> {
   @Option(
       names = "--cluster",
       paramLabel = "NAME",
-      description = "What the cluster is called, the same on every host.")
+      description = "The cluster's name, which must be the same on every host.")
   private @Nullable String name;
 
-  @Option(names = "--local", paramLabel = "N", description = "N masters on this machine.")
+  @Option(names = "--local", paramLabel = "N", description = "Run N masters on this machine.")
   private @Nullable Integer local;
 
   @Option(
       names = "--existing",
-      description = {
-        "The masters that were made here before. Makes none, whatever is missing: for a machine",
-        "that boots, whose disks may not be mounted yet."
-      })
+      description =
+          "Only start existing masters; never create one. Use this at boot, when disks may not be"
+              + " mounted yet.")
   private boolean existing;
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description =
-          "With --local: the first port, three in a row for each master; default 9640, or the next"
-              + " thousand where another program has one of them.")
+          "With --local, the first port. Each master uses three consecutive ports. Default: 9640,"
+              + " raised in steps of 1000 while a port is in use.")
   private @Nullable Integer port;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Default oncefs/NAME under $XDG_DATA_HOME or ~/.local/share.")
+      description =
+          "The deployment directory. Default: oncefs/NAME under $XDG_DATA_HOME or ~/.local/share.")
   private @Nullable Path directory;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "600",
-      description = "How long to wait for the other hosts; default ${DEFAULT-VALUE}.")
+      description = "How long to wait for the other hosts. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
   @Parameters(
       paramLabel = "HOST:PORT",
       arity = "0..*",
-      description = "Every master; it takes PORT and the two after it.")
+      description = "The addresses of all masters. Each uses PORT and the next two ports.")
   private List<String> hosts = List.of();
 
   @Override

@@ -13,10 +13,16 @@ import picocli.CommandLine.Option;
 
 /** Which of the clusters of this machine is meant. */
 final class HomeOptions {
-  @Option(names = "--cluster", paramLabel = "NAME", description = "Default local.")
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description = "The cluster's name. Default: local.")
   private String name = "local";
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "What bootstrap-quorum printed.")
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "The deployment directory that bootstrap-quorum printed.")
   private @Nullable Path directory;
 
   DeploymentHome home() {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "metadata",
     mixinStandardHelpOptions = true,
-    description = "Copies what the masters know, and begins again from what is left of it.")
+    description = "Backs up and restores the masters' metadata.")
 public final class MetadataCommand {
   private static final String OLD_SNAPSHOT = "no fresh snapshot, the newest there is will do: ";
 
@@ -44,23 +44,34 @@ public final class MetadataCommand {
   @Command(
       name = "backup",
       mixinStandardHelpOptions = true,
-      description = {
-        "Copies a snapshot of a master of this machine, which may run or not. A running one is",
-        "asked for a fresh one first. The copy is checked before it gets its name."
-      })
+      description =
+          "Copies a snapshot of a master on this machine. A running master is asked for a fresh"
+              + " snapshot first; a stopped one works too. The copy is verified before it gets its"
+              + " final name.",
+      footer = "oncefs metadata backup --dir /data/oncefs/master-9640 --to /backup")
   int backup(
       @Mixin OutputOptions options,
-      @Option(names = "--dir", required = true, paramLabel = "DIR", description = "The master's.")
+      @Option(
+              names = "--dir",
+              required = true,
+              paramLabel = "DIR",
+              description = "The master's directory.")
           Path directory,
       @Option(
               names = "--to",
               required = true,
               paramLabel = "DIR",
-              description = "The copy is made in it, under the name of the snapshot.")
+              description = "Destination directory. The backup is named after the snapshot.")
           Path target,
-      @Option(names = "--self", paramLabel = "HOST:PORT", description = "As in oncefs.masters.")
+      @Option(
+              names = "--self",
+              paramLabel = "HOST:PORT",
+              description = "The master's address, as listed in oncefs.masters.")
           @Nullable String self,
-      @Option(names = "--config", paramLabel = "FILE", description = "The cluster's file.")
+      @Option(
+              names = "--config",
+              paramLabel = "FILE",
+              description = "The cluster's configuration file.")
           @Nullable Path file)
       throws IOException, CommandFailure, InterruptedException {
     MasterLocation place = MasterLocation.of(directory, file, self, options);
@@ -119,34 +130,44 @@ public final class MetadataCommand {
   @Command(
       name = "restore",
       mixinStandardHelpOptions = true,
-      description = {
-        "For when a majority of the masters is lost for good. Begins a new quorum of one master",
-        "from the directory of a survivor, or from a backup; the others follow by replace-master.",
-        "What only the lost masters held is missing afterwards. No former master may run."
-      })
+      description =
+          "Recovers from the permanent loss of a majority of the masters. It creates a new"
+              + " one-master quorum from a surviving master's directory or from a backup. Add the"
+              + " other masters with replace-master. Changes that only the lost masters had are"
+              + " lost. All former masters must be stopped.")
   int restore(
       @Mixin OutputOptions options,
       @Option(
               names = "--dir",
               required = true,
               paramLabel = "DIR",
-              description = "The directory of the master to begin with.")
+              description = "The directory of the new quorum's first master.")
           Path directory,
       @Option(
               names = "--from",
               paramLabel = "DIR",
-              description = "A master's directory, or a backup; default what is in --dir.")
+              description =
+                  "A master's directory or a backup to restore from. Default: the contents of"
+                      + " --dir.")
           @Nullable Path from,
       @Option(
               names = "--beyond-chunk",
               paramLabel = "NUMBER",
-              description = "That a refused chunkserver has heard of: new ones get higher numbers.")
+              description =
+                  "Give new chunks higher ids than NUMBER. Use the id that a refused chunkserver"
+                      + " reported.")
           long beyondChunk,
-      @Option(names = "--self", paramLabel = "HOST:PORT", description = "As in oncefs.masters.")
+      @Option(
+              names = "--self",
+              paramLabel = "HOST:PORT",
+              description = "The master's address, as listed in oncefs.masters.")
           @Nullable String self,
-      @Option(names = "--config", paramLabel = "FILE", description = "The cluster's file.")
+      @Option(
+              names = "--config",
+              paramLabel = "FILE",
+              description = "The cluster's configuration file.")
           @Nullable Path file,
-      @Option(names = "--yes", description = "Do it.") boolean yes)
+      @Option(names = "--yes", description = "Confirm the restore.") boolean yes)
       throws Exception {
     RangeCheck.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
     MasterLocation place = MasterLocation.of(directory, file, self, options);

@@ -17,11 +17,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "replace-master",
     mixinStandardHelpOptions = true,
-    description = {
-      "Puts a new, empty master in the place of one whose directory is lost or damaged: run it on",
-      "that master's host while a majority of the others runs. The directory is moved to",
-      "quarantine/ beside it. Run again it goes on where it was, or changes nothing."
-    })
+    description =
+        "Replaces a master whose directory is lost or damaged. Run it on that master's host while a"
+            + " majority of the masters is running. The old data is moved to quarantine/ beside the"
+            + " directory. The command resumes after an interruption, and is safe to repeat.",
+    footer = "oncefs replace-master --dir /data/oncefs/master-9643")
 public final class ReplaceMasterCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -29,19 +29,20 @@ public final class ReplaceMasterCommand implements Callable<Integer> {
       names = "--dir",
       required = true,
       paramLabel = "DIR",
-      description = "The directory of the master, such as HOME/master-9643.")
+      description = "The master's directory, such as /data/oncefs/master-9643.")
   private Path directory = Path.of("");
 
   @Option(
       names = "--self",
       paramLabel = "HOST:PORT",
-      description = "Its address in oncefs.masters; default what the directory or its name says.")
+      description =
+          "The master's address in oncefs.masters. Default: taken from the directory or its name.")
   private @Nullable String self;
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The cluster's file; default oncefs.conf beside the directory.")
+      description = "The cluster's configuration file. Default: oncefs.conf beside the directory.")
   private @Nullable Path file;
 
   @Override

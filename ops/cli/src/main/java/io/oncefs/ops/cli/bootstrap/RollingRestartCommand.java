@@ -33,14 +33,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rolling-restart",
     mixinStandardHelpOptions = true,
-    description = {
-      "Restarts the servers of this machine one after the other: never more than one is down.",
-      "First the masters, the leader last and only after it has given leadership away, each only",
-      "while a majority runs without it. Then the chunkservers, each only while every chunk has",
-      "two good replicas, open ones as many as they can, and new chunks have places without it.",
-      "It waits after each until it is ready, and stops at the first that does not come back.",
-      "While a server of this machine is down it begins with none, unless it is told which."
-    })
+    description =
+        "Restarts the servers on this machine one at a time. Masters go first, each only while a"
+            + " majority runs without it. The leader is the last master, and transfers leadership"
+            + " first. A chunkserver is restarted only while every chunk has two good replicas,"
+            + " open chunks have as many replicas as possible, and new chunks can be placed without"
+            + " it. The command waits until each server is ready, and stops at the first that does"
+            + " not come back. If a server on this machine is already down, you must name the"
+            + " servers to restart.",
+    footer = "oncefs rolling-restart --dir /data/oncefs")
 public final class RollingRestartCommand implements Callable<Integer> {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
 
@@ -58,7 +59,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SERVER",
       arity = "0..*",
-      description = "Such as master-9640; default every one that lives here.")
+      description = "Servers to restart, such as master-9640. Default: all in the directory.")
   private List<String> chosen = List.of();
 
   @Override

@@ -17,11 +17,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stop",
     mixinStandardHelpOptions = true,
-    description = {
-      "Ends what bootstrap-quorum and add-chunkserver started, chunkservers first.",
-      "A process is ended only if it is the one that was started, and works on the data that are",
-      "there: in a copy of the directory none is. Data stays."
-    })
+    description =
+        "Stops the servers on this machine and keeps their data. It stops what bootstrap-quorum and"
+            + " add-chunkserver started, chunkservers first. Only processes that were started on"
+            + " this very directory are stopped, so running it on a copy stops nothing.",
+    footer = {"oncefs stop", "oncefs stop --dir /data/oncefs master-9640"})
 public final class StopCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
   @Mixin private HomeOptions where = new HomeOptions();
@@ -29,7 +29,7 @@ public final class StopCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SERVER",
       arity = "0..*",
-      description = "Such as master-9640; default all.")
+      description = "Servers to stop, such as master-9640. Default: all.")
   private List<String> servers = List.of();
 
   @Override

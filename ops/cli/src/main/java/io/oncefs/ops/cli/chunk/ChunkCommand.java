@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "chunk",
     mixinStandardHelpOptions = true,
-    description = "Shows the chunks of files and their replicas.")
+    description = "Inspects the chunks of a file and their replicas.")
 public final class ChunkCommand {
   private static final String[] COLUMNS = {
     "chunk", "start", "length", "state", "lsn", "digest", "replicas"
@@ -35,11 +35,11 @@ public final class ChunkCommand {
   @Command(
       name = "ls",
       mixinStandardHelpOptions = true,
-      description = "The chunks of a file, in order.")
+      description = "Lists the chunks of a file in order.")
   int list(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "A file.")
+      @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "The file.")
           String path)
       throws CommandFailure, InterruptedException {
     GridPrinter rows = options.output().pages(COLUMNS);
@@ -55,7 +55,7 @@ public final class ChunkCommand {
   @Command(
       name = "locate",
       mixinStandardHelpOptions = true,
-      description = "The chunk that holds a byte of a file, and where its replicas are.")
+      description = "Shows the chunk that holds a byte offset, and its replicas.")
   int locate(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -63,9 +63,10 @@ public final class ChunkCommand {
               index = "0",
               paramLabel = "PATH",
               converter = ClusterPath.class,
-              description = "A file.")
+              description = "The file.")
           String path,
-      @Parameters(index = "1", paramLabel = "OFFSET", description = "Of the byte.") long offset)
+      @Parameters(index = "1", paramLabel = "OFFSET", description = "The byte offset in the file.")
+          long offset)
       throws CommandFailure, InterruptedException {
     ChunkInfo chunk;
     try (ChunkInspector inquiry = cluster.inquire()) {
@@ -107,11 +108,11 @@ public final class ChunkCommand {
   @Command(
       name = "inspect",
       mixinStandardHelpOptions = true,
-      description = "What each server says of its replica.")
+      description = "Shows the state of each replica of a chunk.")
   int inspect(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "CHUNK", description = "Its number, as chunk ls shows it.")
+      @Parameters(paramLabel = "CHUNK", description = "The chunk id, as shown by chunk ls.")
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
@@ -141,11 +142,13 @@ public final class ChunkCommand {
   @Command(
       name = "verify",
       mixinStandardHelpOptions = true,
-      description = "Has each server read all of its replica; 10 if one is not what was decided.")
+      description =
+          "Verifies every replica of a sealed chunk. Exits with 10 if one does not match the seal"
+              + " decision.")
   int verify(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
-      @Parameters(paramLabel = "CHUNK", description = "Its number, as chunk ls shows it.")
+      @Parameters(paramLabel = "CHUNK", description = "The chunk id, as shown by chunk ls.")
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "finding", "detail");

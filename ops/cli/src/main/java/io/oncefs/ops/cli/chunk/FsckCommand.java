@@ -22,11 +22,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "fsck",
     mixinStandardHelpOptions = true,
-    description = {
-      "Has every replica of every sealed chunk below a path read and compared with the decision.",
-      "Open chunks are counted and passed over.",
-      "Exit code 10 if something is wrong; with --repair, if something still is."
-    })
+    description =
+        "Verifies the replicas of all sealed chunks under a path. Each replica is read and compared"
+            + " with the masters' records. Open chunks are counted but skipped. Exits with 10 if"
+            + " there is a problem, or with --repair if one remains.",
+    footer = {"oncefs fsck /", "oncefs fsck --repair /logs"})
 public final class FsckCommand implements Callable<Integer> {
   private static final int SECONDS_MAX = 604_800;
 
@@ -35,14 +35,14 @@ public final class FsckCommand implements Callable<Integer> {
 
   @Option(
       names = "--repair",
-      description = "Have bad replicas replaced, and wait until every chunk is at its goal.")
+      description = "Replace bad replicas, and wait until every chunk is fully replicated.")
   private boolean repair;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "How long to wait for repairs; default ${DEFAULT-VALUE}.")
+      description = "How long to wait for repairs. Default: ${DEFAULT-VALUE}.")
   private int seconds = 120;
 
   @Parameters(

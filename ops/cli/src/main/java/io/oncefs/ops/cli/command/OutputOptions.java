@@ -12,7 +12,9 @@ public final class OutputOptions {
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       defaultValue = "table",
-      description = "table, json or plain (tabs, no heading); default ${DEFAULT-VALUE}.")
+      description =
+          "Output format: table, json or plain (tab-separated, no header). Default:"
+              + " ${DEFAULT-VALUE}.")
   private Format format = Format.table;
 
   @Spec(Target.MIXEE)

@@ -30,9 +30,11 @@ public final class ConfigCommand {
   @Command(
       name = "explain",
       mixinStandardHelpOptions = true,
-      description = "What a key means, its value now and by default, and how to set it.")
+      description = "Describes a key and shows its value, default and environment variable.",
+      footer = "oncefs config explain oncefs.master.trash")
   int explain(
-      @Parameters(paramLabel = "KEY", description = "Such as oncefs.masters.") String key,
+      @Parameters(paramLabel = "KEY", description = "A configuration key, such as oncefs.masters.")
+          String key,
       @Mixin ConfigOptions configuration,
       @Mixin OutputOptions options)
       throws CommandFailure {

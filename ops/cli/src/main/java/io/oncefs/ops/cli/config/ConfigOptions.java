@@ -22,13 +22,14 @@ public final class ConfigOptions {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "HOCON file; default $ONCEFS_CONFIG, then oncefs/oncefs.conf under $XDG_CONFIG_HOME.")
+          "The configuration file (HOCON). Default: $ONCEFS_CONFIG, then oncefs/oncefs.conf under"
+              + " $XDG_CONFIG_HOME.")
   private @Nullable Path file;
 
   @Option(
       names = "-D",
       paramLabel = "KEY=VALUE",
-      description = "Sets one configuration key, overriding the environment and the file.")
+      description = "Set a configuration key, overriding the environment and the file.")
   private Map<String, String> defined = new HashMap<>();
 
   @Spec(Target.MIXEE)

@@ -20,10 +20,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "chunkserver",
     mixinStandardHelpOptions = true,
-    description = {
-      "Runs a chunkserver in the foreground until it is asked to end, or the masters refuse it.",
-      "Wants oncefs.masters, oncefs.chunkserver.address and oncefs.chunkserver.dir."
-    })
+    description =
+        "Runs a chunkserver in the foreground. It runs until it is stopped or the masters reject"
+            + " it. Requires oncefs.masters, oncefs.chunkserver.address and"
+            + " oncefs.chunkserver.dir.")
 public final class ChunkserverCommand implements Callable<Integer> {
   @Mixin private ConfigOptions configuration = new ConfigOptions();
   @Mixin private OutputOptions options = new OutputOptions();

@@ -30,14 +30,15 @@ import picocli.CommandLine.Option;
 @Command(
     name = "format",
     mixinStandardHelpOptions = true,
-    description = "Makes the directory of a new server; refuses one that is not empty.")
+    description =
+        "Creates the data directory of a new server. The directory must be empty or absent.")
 public final class FormatCommand {
   /** Which cluster it is for. */
   static final class Membership {
-    @Option(names = "--cluster", paramLabel = "ID", description = "The id of the cluster.")
+    @Option(names = "--cluster", paramLabel = "ID", description = "The id of an existing cluster.")
     private @Nullable String cluster;
 
-    @Option(names = "--new", description = "Of a new cluster; its id is printed.")
+    @Option(names = "--new", description = "Create a new cluster and print its id.")
     private boolean fresh;
 
     ClusterId id() throws CommandFailure {
@@ -62,26 +63,29 @@ public final class FormatCommand {
   @Command(
       name = "master",
       mixinStandardHelpOptions = true,
-      description = {
-        "Creates the directory of a master. For a whole quorum see `oncefs bootstrap-quorum"
-            + " --help`,",
-        "which also keeps a master that lost its directory from returning under its old id."
-      })
+      description =
+          "Creates the directory of a master. For a whole quorum, see `oncefs bootstrap-quorum"
+              + " --help`. That command also keeps a master that lost its directory from returning"
+              + " under its old id.")
   int master(
       @ArgGroup(multiplicity = "1") Membership membership,
-      @Option(names = "--dir", required = true, paramLabel = "DIR", description = "To be made.")
+      @Option(
+              names = "--dir",
+              required = true,
+              paramLabel = "DIR",
+              description = "The directory to create.")
           Path directory,
       @Option(
               names = "--masters",
               required = true,
               paramLabel = "HOST:PORT,...",
-              description = "Every master of the quorum.")
+              description = "The addresses of all masters in the quorum.")
           List<String> masters,
       @Option(
               names = "--self",
               required = true,
               paramLabel = "HOST:PORT",
-              description = "This one among them.")
+              description = "This master's address, which must be one of --masters.")
           String self,
       @Mixin OutputOptions options)
       throws IOException, CommandFailure {
@@ -117,15 +121,19 @@ public final class FormatCommand {
   @Command(
       name = "chunkserver",
       mixinStandardHelpOptions = true,
-      description = "Makes the directory of a chunkserver, under a random store id.")
+      description = "Creates the directory of a chunkserver, with a random store id.")
   int chunkserver(
       @Option(
               names = "--cluster",
               required = true,
               paramLabel = "ID",
-              description = "The id of the cluster; bootstrap-quorum printed it.")
+              description = "The cluster id that bootstrap-quorum printed.")
           String cluster,
-      @Option(names = "--dir", required = true, paramLabel = "DIR", description = "To be made.")
+      @Option(
+              names = "--dir",
+              required = true,
+              paramLabel = "DIR",
+              description = "The directory to create.")
           Path directory,
       @Mixin OutputOptions options)
       throws IOException, CommandFailure {

@@ -24,10 +24,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "master",
     mixinStandardHelpOptions = true,
-    description = {
-      "Runs a master in the foreground until it is asked to end.",
-      "Wants oncefs.cluster, oncefs.masters, oncefs.master.address and oncefs.master.dir."
-    })
+    description =
+        "Runs a master in the foreground. Requires oncefs.cluster, oncefs.masters,"
+            + " oncefs.master.address and oncefs.master.dir.")
 public final class MasterCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(MasterCommand.class);
 

@@ -32,10 +32,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "append",
     mixinStandardHelpOptions = true,
-    description = {
-      "Appends a file or standard input, once, and prints where it is.",
-      "With --writer and --sequence the same line run again adds nothing and prints the same"
-          + " offsets, marked as duplicates."
+    description =
+        "Appends a local file or standard input exactly once. It prints the offset of each record."
+            + " With --writer and --sequence, repeating the command adds nothing and prints the"
+            + " same offsets, marked as duplicates.",
+    footer = {
+      "date | oncefs append /log",
+      "oncefs append /log events.txt --lines --writer me --sequence 1"
     })
 public final class AppendCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -43,38 +46,38 @@ public final class AppendCommand implements Callable<Integer> {
 
   @Option(
       names = {"-l", "--lines"},
-      description = {
-        "Every line, its end included, is an append of its own.",
-        "With --sequence a last line without its end is not appended: more of it may come."
-      })
+      description =
+          "Append each line, including its newline, as a separate record. With --sequence, an"
+              + " unterminated last line is rejected, because it may be incomplete.")
   private boolean lines;
 
   @Option(
       names = "--writer",
       paramLabel = "NAME",
       description =
-          "Who appends; a name keeps its place over restarts. Only with --sequence, too, can the"
-              + " same line be run again.")
+          "The writer's name, which keeps its sequence number across restarts. Add --sequence to"
+              + " make the command safe to repeat.")
   private @Nullable String writer;
 
   @Option(
       names = "--sequence",
       paramLabel = "N",
-      description = "Number of the first append; those that follow count up. Wants --writer.")
+      description =
+          "Sequence number of the first record; later records count up from it. Requires --writer.")
   private @Nullable Long sequence;
 
   @Parameters(
       index = "0",
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      description = "Created if it does not exist.")
+      description = "The file to append to. It is created if it does not exist.")
   private String path = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "What to append; default - is standard input.")
+      description = "The local file to append. Default: - (standard input).")
   private String local = Streams.STANDARD;
 
   @Override

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cat",
     mixinStandardHelpOptions = true,
-    description = "Writes files to standard output, one after the other.")
+    description = "Writes files to standard output.",
+    footer = "oncefs cat /log")
 public final class CatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
@@ -23,7 +24,7 @@ public final class CatCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "1..*",
-      description = "Files.")
+      description = "The files to read.")
   private List<String> paths = List.of();
 
   @Override

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "checksum",
     mixinStandardHelpOptions = true,
-    description = "Reads files and prints their SHA-256, as sha256sum does for local ones.")
+    description = "Prints the SHA-256 checksums of files, like sha256sum.")
 public final class ChecksumCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
@@ -28,7 +28,7 @@ public final class ChecksumCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "1..*",
-      description = "Files.")
+      description = "The files to read.")
   private List<String> paths = List.of();
 
   @Override

@@ -31,7 +31,9 @@ public final class ClusterOptions implements MastersOrigin {
   @Option(
       names = {"-m", "--masters"},
       paramLabel = "HOST:PORT,...",
-      description = "The masters; default $ONCEFS_MASTERS, then oncefs.masters of the file.")
+      description =
+          "The masters' addresses. Default: $ONCEFS_MASTERS, then oncefs.masters in the"
+              + " configuration file.")
   private @Nullable String masters;
 
   @Mixin private ConfigOptions configuration = new ConfigOptions();

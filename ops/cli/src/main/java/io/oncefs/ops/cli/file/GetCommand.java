@@ -31,28 +31,33 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     mixinStandardHelpOptions = true,
-    description = "Copies a file here; every byte is checked, and the local file appears whole.")
+    description =
+        "Copies a file from the cluster to the local disk. All checksums are verified, and the"
+            + " local file appears only when it is complete.",
+    footer = "oncefs get /backups/db.tar db.tar")
 public final class GetCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
   @Option(
       names = {"-f", "--force"},
-      description = "Replace a local file, or the one a link leads to; its permissions stay.")
+      description =
+          "Overwrite an existing local file, or the target of a link, keeping its permissions.")
   private boolean force;
 
   @Parameters(
       index = "0",
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      description = "A file of the cluster.")
+      description = "The file in the cluster.")
   private String path = "";
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "LOCAL",
-      description = "A local file or directory; default the current one; - is standard output.")
+      description =
+          "A local file or directory, or - for standard output. Default: the current directory.")
   private @Nullable String local;
 
   @Override

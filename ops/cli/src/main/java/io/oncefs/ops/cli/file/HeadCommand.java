@@ -28,16 +28,16 @@ public final class HeadCommand implements Callable<Integer> {
   @Option(
       names = {"-n", "--lines"},
       paramLabel = "N",
-      description = "So many lines; default ${DEFAULT-VALUE}.")
+      description = "Number of lines to print. Default: ${DEFAULT-VALUE}.")
   private long lines = 10;
 
   @Option(
       names = {"-c", "--bytes"},
       paramLabel = "N",
-      description = "So many bytes instead.")
+      description = "Number of bytes to print, instead of lines.")
   private @Nullable Long bytes;
 
-  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "A file.")
+  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "The file.")
   private String path = "";
 
   @Override

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ls",
     mixinStandardHelpOptions = true,
-    description = "Lists a directory, or shows one file.")
+    description = "Lists a directory, or shows one file.",
+    footer = {"oncefs ls /logs", "oncefs ls /logs -o json"})
 public final class ListCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
@@ -25,7 +26,7 @@ public final class ListCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "0..1",
-      description = "Default /.")
+      description = "A file or directory. Default: /.")
   private String path = "/";
 
   @Override

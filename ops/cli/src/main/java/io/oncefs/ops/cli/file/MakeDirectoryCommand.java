@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mkdir",
     mixinStandardHelpOptions = true,
-    description = "Makes directories and those above them; one that exists is fine.")
+    description =
+        "Creates directories and any missing parents. An existing directory is not an error.")
 public final class MakeDirectoryCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
@@ -20,7 +21,7 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "1..*",
-      description = "Directories.")
+      description = "The directories to create.")
   private List<String> paths = List.of();
 
   @Override

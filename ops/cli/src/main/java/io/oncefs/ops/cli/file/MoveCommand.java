@@ -14,13 +14,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mv",
     mixinStandardHelpOptions = true,
-    description = "Renames a file or directory; appenders go on.")
+    description = "Moves or renames a file or directory. Open appenders continue to work.")
 public final class MoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Option(
       names = {"-f", "--force"},
-      description = "Replace a file at the target, in one step; else nothing may be there.")
+      description = "Atomically replace an existing file at the target.")
   private boolean force;
 
   @Parameters(
@@ -33,7 +33,7 @@ public final class MoveCommand implements Callable<Integer> {
   @Parameters(
       index = "1",
       paramLabel = "TO",
-      description = "Its new path, or a directory to move it into.")
+      description = "The new path, or a directory to move it into.")
   private String to = "";
 
   @Override

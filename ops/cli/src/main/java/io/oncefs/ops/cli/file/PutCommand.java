@@ -31,24 +31,30 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put",
     mixinStandardHelpOptions = true,
-    description = {
-      "Copies a local file into the cluster; it appears whole, under its name, or not at all.",
-      "With --writer it grows under its name, and the same line run again goes on where it was,"
-          + " after comparing what is there."
-    })
+    description =
+        "Copies a local file into the cluster. The file appears only when it is complete. With"
+            + " --writer, the file is written in place, and repeating the command verifies the"
+            + " stored part and resumes the upload.",
+    footer = {"oncefs put db.tar /backups", "oncefs put --writer upload db.tar /backups/db.tar"})
 public final class PutCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
   @Option(
       names = {"-f", "--force"},
-      description = "Replace a file that is there, in one step; the old one can be undeleted.")
+      description = "Atomically replace an existing file. The old file goes to the trash.")
   private boolean force;
 
-  @Option(names = "--writer", paramLabel = "NAME", description = "Makes the copy resumable.")
+  @Option(
+      names = "--writer",
+      paramLabel = "NAME",
+      description = "Upload as this named writer, which makes the upload resumable.")
   private @Nullable String writer;
 
-  @Parameters(index = "0", paramLabel = "LOCAL", description = "A local file; - is standard input.")
+  @Parameters(
+      index = "0",
+      paramLabel = "LOCAL",
+      description = "The local file, or - for standard input.")
   private String local = "";
 
   @Parameters(

@@ -17,22 +17,28 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rm",
     mixinStandardHelpOptions = true,
-    description = {
-      "Removes a file or an empty directory; with -r a whole tree.",
-      "For a while it can be taken back and takes space; `oncefs trash empty` ends that."
-    })
+    description =
+        "Moves a file or directory to the trash. A non-empty directory requires -r. Deleted files"
+            + " can be restored, and use disk space, until they expire or you run `oncefs trash"
+            + " empty`.",
+    footer = {"oncefs rm /log", "oncefs rm -r --yes /logs"})
 public final class RemoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Option(
       names = {"-r", "--recursive"},
-      description = "Remove what is below it too; wants --yes.")
+      description = "Remove a directory and its contents. Requires --yes.")
   private boolean recursive;
 
-  @Option(names = "--yes", description = "Do it, do not only show what would go.")
+  @Option(
+      names = "--yes",
+      description = "Confirm. Without this, the command only shows what it would remove.")
   private boolean yes;
 
-  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "What goes.")
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "The file or directory to remove.")
   private String path = "";
 
   @Override

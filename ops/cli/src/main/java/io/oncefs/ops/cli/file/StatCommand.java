@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stat",
     mixinStandardHelpOptions = true,
-    description = "Shows what is known of one path.")
+    description = "Shows the metadata of a file or directory.")
 public final class StatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();

@@ -23,11 +23,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tail",
     mixinStandardHelpOptions = true,
-    description = {
-      "Writes the end of a file to standard output.",
-      "With -f it goes on with what is appended, each byte once and in order, until it is"
-          + " interrupted or the file is deleted. It waits out what is only unavailable."
-    })
+    description =
+        "Writes the end of a file to standard output. With -f, it then prints appended data, each"
+            + " byte once and in order, until it is interrupted or the file is deleted. It keeps"
+            + " waiting while the cluster is unavailable.",
+    footer = "oncefs tail -n 100 -f /log")
 public final class TailCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 20;
 
@@ -37,22 +37,24 @@ public final class TailCommand implements Callable<Integer> {
       names = {"-n", "--lines"},
       paramLabel = "N",
       converter = TailRange.Converter.class,
-      description = "So many lines; +N: from line N on, counted from 1. Default ${DEFAULT-VALUE}.")
+      description =
+          "Print the last N lines, or with +N start at line N (counted from 1). Default:"
+              + " ${DEFAULT-VALUE}.")
   private TailRange lines = TailRange.last(10);
 
   @Option(
       names = {"-c", "--bytes"},
       paramLabel = "N",
       converter = TailRange.Converter.class,
-      description = "So many bytes instead; +N: from byte N on, counted from 1.")
+      description = "Print the last N bytes, or with +N start at byte N (counted from 1).")
   private @Nullable TailRange bytes;
 
   @Option(
       names = {"-f", "--follow"},
-      description = "Go on with what is appended.")
+      description = "Keep printing data as it is appended.")
   private boolean follow;
 
-  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "A file.")
+  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "The file.")
   private String path = "";
 
   @Override

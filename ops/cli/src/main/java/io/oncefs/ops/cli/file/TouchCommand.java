@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "touch",
     mixinStandardHelpOptions = true,
-    description = "Creates empty files; of those that exist it renews the modification time.")
+    description = "Creates empty files, or updates their modification time.")
 public final class TouchCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
@@ -20,7 +20,7 @@ public final class TouchCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "1..*",
-      description = "Files.")
+      description = "The files to create or update.")
   private List<String> paths = List.of();
 
   @Override

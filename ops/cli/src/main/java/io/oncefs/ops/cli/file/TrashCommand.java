@@ -19,15 +19,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "trash",
     mixinStandardHelpOptions = true,
-    description = "Gives back the space of what was deleted and can still be taken back.")
+    description = "Frees the space that deleted files use.")
 public final class TrashCommand {
   @Command(
       name = "empty",
       mixinStandardHelpOptions = true,
-      description = {
-        "Gives up what was deleted: its space comes back now, and no undelete brings it back.",
-        "`oncefs undelete --list` shows what there is."
-      })
+      description =
+          "Permanently removes deleted files and frees their space. To see what is in the trash,"
+              + " run `oncefs undelete --list`.")
   int empty(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -37,9 +36,12 @@ public final class TrashCommand {
               paramLabel = "PATH",
               converter = ClusterPath.class,
               defaultValue = "/",
-              description = "Only what was deleted there or below.")
+              description = "Remove only what was deleted at or below this path.")
           String path,
-      @Option(names = "--yes", description = "Do it, do not only show what would go.") boolean yes)
+      @Option(
+              names = "--yes",
+              description = "Confirm. Without this, the command only shows what it would remove.")
+          boolean yes)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       if (!yes) {

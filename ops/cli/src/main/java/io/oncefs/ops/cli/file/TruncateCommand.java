@@ -13,7 +13,7 @@ import picocli.CommandLine.Unmatched;
     name = "truncate",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = "Not there yet.")
+    description = "Not supported: files only grow.")
 public final class TruncateCommand implements Callable<Integer> {
   @Unmatched private List<String> arguments = new ArrayList<>();
 

@@ -19,26 +19,29 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "undelete",
     mixinStandardHelpOptions = true,
-    description = "Takes back the latest deletion of a path, or lists what can be taken back.")
+    description =
+        "Restores a deleted file or directory from the trash. If the path was deleted several"
+            + " times, the latest deletion is restored.",
+    footer = {"oncefs undelete --list", "oncefs undelete /log"})
 public final class UndeleteCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Option(names = "--list", description = "Show what was deleted and is still there.")
+  @Option(names = "--list", description = "List the contents of the trash.")
   private boolean list;
 
   @Option(
       names = "--to",
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      description = "Put it there instead.")
+      description = "Restore to this path instead of the original one.")
   private String to = "";
 
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "0..1",
-      description = "Where it was.")
+      description = "The original path.")
   private String path = "";
 
   @Override

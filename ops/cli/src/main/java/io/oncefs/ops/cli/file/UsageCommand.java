@@ -15,7 +15,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "du",
     mixinStandardHelpOptions = true,
-    description = "Counts files, directories, bytes (once, not per replica) and chunks.")
+    description =
+        "Counts the files, directories, bytes and chunks of a tree. Bytes are counted once, not per"
+            + " replica.")
 public final class UsageCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
@@ -24,7 +26,7 @@ public final class UsageCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "0..*",
-      description = "Default /.")
+      description = "A file or directory. Default: /.")
   private List<String> paths = List.of("/");
 
   @Override

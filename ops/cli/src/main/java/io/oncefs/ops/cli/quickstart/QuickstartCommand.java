@@ -35,10 +35,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "quickstart",
     mixinStandardHelpOptions = true,
-    description = {
-      "Starts 3 masters and 3 chunkservers in this process, puts a real file in, kills the leading",
-      "master while appends go on, verifies everything, and stays up for you to try."
-    })
+    description =
+        "Starts a demonstration cluster and verifies it. It runs 3 masters and 3 chunkservers in"
+            + " this process, stores a file, kills the leader during appends, and checks the"
+            + " results. The cluster then stays up for you to try.",
+    footer = "oncefs quickstart --exit")
 public final class QuickstartCommand implements Callable<Integer> {
   private static final String NAME = "quickstart";
   private static final int MASTERS = 3;
@@ -49,12 +50,11 @@ public final class QuickstartCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Default oncefs/quickstart under $XDG_DATA_HOME or ~/.local/share.")
+      description =
+          "The data directory. Default: oncefs/quickstart under $XDG_DATA_HOME or ~/.local/share.")
   private @Nullable Path directory;
 
-  @Option(
-      names = "--exit",
-      description = "End when everything is verified; 0 only if all was right.")
+  @Option(names = "--exit", description = "Exit after the checks, with 0 only if all passed.")
   private boolean exit;
 
   @Override

@@ -32,14 +32,12 @@ import picocli.CommandLine.Spec;
     name = "chaos",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = {
-      "The Java part of ops/chaos/run: 3 masters and 4 chunkservers as processes, clients that"
-          + " never",
-      "stop, one fault after the other, and a check of all they were told. Exit code 0 only if"
-          + " nothing",
-      "was lost, doubled, reordered or wrong, no client got an error, and everything came back; 5",
-      "if no fault could be done."
-    })
+    description =
+        "Injects faults into a cluster of processes. Start it with ops/chaos/run. Clients use 3"
+            + " masters and 4 chunkservers continuously while one fault follows another, and every"
+            + " result is checked. Exits with 0 only if no data was lost, duplicated, reordered or"
+            + " changed, no client got an error, and the cluster recovered. Exits with 5 if no"
+            + " fault could be injected.")
 public final class ChaosCommand implements Callable<Integer> {
   private static final int MASTERS = 3;
   private static final int CHUNKSERVERS = 4;
@@ -48,13 +46,13 @@ public final class ChaosCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(names = "--list", description = "Print the faults, and do nothing.")
+  @Option(names = "--list", description = "List the faults and exit.")
   private boolean list;
 
   @Option(names = "--work", paramLabel = "DIR", description = "An empty directory for the cluster.")
   private @Nullable Path work;
 
-  @Option(names = "--report", paramLabel = "DIR", description = "Where the report goes.")
+  @Option(names = "--report", paramLabel = "DIR", description = "Directory for the report.")
   private @Nullable Path report;
 
   @Option(
@@ -62,30 +60,36 @@ public final class ChaosCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "90",
       description =
-          "For all of it; from 300 on every fault, again and again. Default ${DEFAULT-VALUE}.")
+          "Total duration. With 300 or more, all faults are injected repeatedly. Default:"
+              + " ${DEFAULT-VALUE}.")
   private long seconds;
 
-  @Option(names = "--fault", split = ",", paramLabel = "NAME,...", description = "Only these.")
+  @Option(
+      names = "--fault",
+      split = ",",
+      paramLabel = "NAME,...",
+      description = "Inject only these faults.")
   private List<String> faults = List.of();
 
   @Option(
       names = "--times",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How often each fault named by --fault; default ${DEFAULT-VALUE}.")
+      description = "Times to inject each fault named by --fault. Default: ${DEFAULT-VALUE}.")
   private int times;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Default ${DEFAULT-VALUE}.")
+      description = "The random seed. Default: ${DEFAULT-VALUE}.")
   private long seed;
 
   @Option(
       names = "--without-sync",
       description =
-          "A control run: power is cut while the servers' syncs do nothing. That must lose data.")
+          "Control run: cut the power while the servers' syncs are disabled. This run must lose"
+              + " data.")
   private boolean withoutSync;
 
   @Override

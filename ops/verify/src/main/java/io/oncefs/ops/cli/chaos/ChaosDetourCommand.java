@@ -25,26 +25,37 @@ import picocli.CommandLine.Parameters;
     name = "chaos-detour",
     hidden = true,
     mixinStandardHelpOptions = true,
-    description = "Stands before a server and harms the connections that are led to it.")
+    description = "Runs a proxy that injects faults into a server's connections.")
 public final class ChaosDetourCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Parameters(index = "0", paramLabel = "ADDRESS", description = "Of the server.")
+  @Parameters(index = "0", paramLabel = "ADDRESS", description = "The server's address.")
   private String address = "";
 
-  @Parameters(index = "1", paramLabel = "PORT", description = "Of the server.")
+  @Parameters(index = "1", paramLabel = "PORT", description = "The server's port.")
   private int port;
 
-  @Parameters(index = "2", paramLabel = "PORT", description = "Where connections are led to.")
+  @Parameters(index = "2", paramLabel = "PORT", description = "The port that the proxy listens on.")
   private int listen;
 
-  @Parameters(index = "3", paramLabel = "HARM", description = "${COMPLETION-CANDIDATES}")
+  @Parameters(
+      index = "3",
+      paramLabel = "HARM",
+      description = "The fault: ${COMPLETION-CANDIDATES}.")
   private ProxyFault harm = ProxyFault.DELAY;
 
-  @Option(names = "--delay", paramLabel = "MS", defaultValue = "0", description = "For DELAY.")
+  @Option(
+      names = "--delay",
+      paramLabel = "MS",
+      defaultValue = "0",
+      description = "Delay in milliseconds for the DELAY fault.")
   private long delayMillis;
 
-  @Option(names = "--seed", paramLabel = "N", defaultValue = "1", description = "For the others.")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Random seed for the other faults.")
   private long seed;
 
   @Override

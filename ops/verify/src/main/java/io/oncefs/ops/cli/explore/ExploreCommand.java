@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "explore",
     mixinStandardHelpOptions = true,
-    description = {
-      "Tries every order of messages, disk writes and crashes in a small scope: appends of a named",
-      "writer under way in one chunk of 3 replicas, coordinators that seal it, the retry in the"
-          + " next",
-      "chunk. The cores are those of production.",
-      "Exit code 0 only if every invariant held in every state; 11 if there was not enough time."
-    })
+    description =
+        "Model-checks the append protocol in a small scope. It runs the production cores through"
+            + " every order of messages, disk writes and crashes. The scope is a named writer's"
+            + " appends to one chunk with 3 replicas, coordinators that seal the chunk, and the"
+            + " retry in the next chunk. Exits with 0 only if every invariant held in every state,"
+            + " and with 11 if time ran out.",
+    footer = "oncefs explore --appends 1 --coordinators 1")
 public final class ExploreCommand implements Callable<Integer> {
   private static final long SECOND = 1_000_000_000L;
   private static final long SAY_EVERY_NANOS = 60 * SECOND;
@@ -39,55 +39,57 @@ public final class ExploreCommand implements Callable<Integer> {
       names = "--appends",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Under way at once; default ${DEFAULT-VALUE}.")
+      description = "Concurrent appends. Default: ${DEFAULT-VALUE}.")
   private int appends;
 
   @Option(
       names = "--coordinators",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Masters that seal the chunk; default ${DEFAULT-VALUE}.")
+      description = "Masters that seal the chunk. Default: ${DEFAULT-VALUE}.")
   private int coordinators;
 
   @Option(
       names = "--crashes",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Of one server, any of them, at any moment; default ${DEFAULT-VALUE}.")
+      description = "Crashes, each of any one server at any moment. Default: ${DEFAULT-VALUE}.")
   private int crashes;
 
-  @Option(names = "--no-retry", description = "The writer does not ask again in the next chunk.")
+  @Option(names = "--no-retry", description = "Do not let the writer retry in the next chunk.")
   private boolean noRetry;
 
   @ArgGroup private Beginning beginning = new Beginning();
 
-  @Option(names = "--overtaking", description = "An append may arrive before the one it follows.")
+  @Option(names = "--overtaking", description = "Let an append arrive before its predecessor.")
   private boolean overtaking;
 
   @Option(
       names = "--every-order",
-      description = "Also those orders that differ from others in nothing that is checked.")
+      description = "Disable partial order reduction, and also try equivalent orders.")
   private boolean everyOrder;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "3600",
-      description = "Ends after so long, complete or not; default ${DEFAULT-VALUE}.")
+      description =
+          "Stop after this many seconds, even if the search is incomplete. Default:"
+              + " ${DEFAULT-VALUE}.")
   private long seconds;
 
   /** How far the chunk is. */
   static final class Beginning {
     @Option(
         names = "--opening",
-        description = "Begins when the chunk was just logged, and not when it serves.")
+        description = "Start when the chunk has just been logged, before it serves appends.")
     private boolean opening;
 
     @Option(
         names = "--turn",
         description =
-            "Begins when the next LSN is left to the writer, which sends each append to all"
-                + " replicas itself, while another writer waits.")
+            "Start in a direct write: the writer sends each append to all replicas itself while"
+                + " another writer waits.")
     private boolean turn;
 
     Scope.Beginning scope() {

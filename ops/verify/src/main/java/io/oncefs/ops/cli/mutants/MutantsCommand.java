@@ -25,16 +25,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mutants",
     mixinStandardHelpOptions = true,
-    description = {
-      "Seeds defects into copies of the sources, one at a time (ops/mutants), and shows that the",
-      "simulator or the explorer notices each. Needs the sources and a JDK.",
-      "A mutant may say why nothing can come of it (equivalent); then it has to survive.",
-      "Exit code 0 only if every mutant still applies and came out as it should within its budget."
-    })
+    description =
+        "Checks that the simulator or explorer finds seeded bugs. Each mutant in ops/mutants is"
+            + " applied to a copy of the sources, so this command needs the sources and a JDK. A"
+            + " mutant that is marked equivalent must survive. Exits with 0 only if every mutant"
+            + " applies and has its expected result within its budget.")
 public final class MutantsCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
 
-  @Parameters(paramLabel = "NAME", description = "Which ones; default: all.")
+  @Parameters(paramLabel = "NAME", description = "The mutants to run. Default: all.")
   private List<String> names = List.of();
 
   @Mixin private SourcesOption sources = new SourcesOption();
@@ -43,16 +42,16 @@ public final class MutantsCommand implements Callable<Integer> {
       names = "--budget",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "For each killer of a mutant; default ${DEFAULT-VALUE}.")
+      description =
+          "Time limit for each command that tries to kill a mutant. Default: ${DEFAULT-VALUE}.")
   private long budgetSeconds;
 
   @Option(
       names = "--by",
       paramLabel = "COMMAND",
-      description = {
-        "sim or explore: only by this one, and only those mutants that it is to kill;",
-        "default: by all of a mutant's killers, until one succeeds."
-      })
+      description =
+          "Use only sim or only explore, and only on the mutants that it should kill. Default: try"
+              + " each of a mutant's commands until one kills it.")
   private @Nullable String by;
 
   @Override

@@ -12,7 +12,9 @@ public final class SourcesOption {
   @Option(
       names = "--sources",
       paramLabel = "DIR",
-      description = "The root of the sources; default: the nearest above this directory.")
+      description =
+          "The root of the source tree. Default: the nearest one at or above the current"
+              + " directory.")
   private @Nullable Path sources;
 
   /** The root of the sources. */

@@ -26,18 +26,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "sim",
     mixinStandardHelpOptions = true,
-    description = {
-      "Runs whole clusters, each in one thread and from one seed: 3 masters, 4 chunkservers,"
-          + " writers",
-      "and readers, with faults, and checks every invariant of the append protocol after each"
-          + " step.",
-      "Says at the end how often each rare branch of the protocol was reached.",
-      "",
-      "Workloads and faults take turns from seed to seed unless they are named.",
-      "Exit code 0 only if all runs were clean, and, from 1,000 seeds with all workloads and"
-          + " faults",
-      "on, if every rare branch was reached."
-    })
+    description =
+        "Runs deterministic simulations of a whole cluster. Each run uses one seed and one thread"
+            + " for 3 masters, 4 chunkservers, writers and readers. It injects faults and checks"
+            + " every invariant of the append protocol after each step. The summary shows how often"
+            + " each rare branch of the protocol was reached. Exits with 0 only if all runs passed."
+            + " With 1,000 or more seeds over all workloads and faults, every rare branch must also"
+            + " be reached.",
+    footer = {"oncefs sim --seeds 100", "oncefs sim --seed 42 --log"})
 public final class SimCommand implements Callable<Integer> {
   private static final long SECOND = 1_000_000_000L;
   private static final long SAY_EVERY_NANOS = 15 * SECOND;
@@ -50,65 +46,66 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "${COMPLETION-CANDIDATES}; default: all take turns.")
+      description = "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn.")
   private @Nullable Workload workload;
 
   @Option(
       names = "--faults",
       paramLabel = "NAME",
-      description = "${COMPLETION-CANDIDATES}; default: all take turns.")
+      description = "The faults: ${COMPLETION-CANDIDATES}. Default: each in turn.")
   private @Nullable FaultMix faults;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "The first seed; default ${DEFAULT-VALUE}.")
+      description = "The first seed. Default: ${DEFAULT-VALUE}.")
   private long seed;
 
   @Option(
       names = "--seeds",
       paramLabel = "N",
       defaultValue = "1",
-      description = "How many; default ${DEFAULT-VALUE}.")
+      description = "Number of seeds. Default: ${DEFAULT-VALUE}.")
   private long seeds;
 
   @Option(
       names = "--operations",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Appends asked for in each run; default ${DEFAULT-VALUE}.")
+      description = "Appends in each run. Default: ${DEFAULT-VALUE}.")
   private int operations;
 
   @Option(
       names = "--twice",
       paramLabel = "N",
       defaultValue = "20",
-      description = {
-        "So many of the first seeds run a second time, to see that a seed decides everything;",
-        "default ${DEFAULT-VALUE}."
-      })
+      description =
+          "Run the first N seeds twice to check that runs are deterministic. Default:"
+              + " ${DEFAULT-VALUE}.")
   private long twice;
 
   @Option(
       names = "--failures",
       paramLabel = "N",
       defaultValue = "10",
-      description = "Ends after so many runs that were not clean; default ${DEFAULT-VALUE}.")
+      description = "Stop after this many failed runs. Default: ${DEFAULT-VALUE}.")
   private long failures;
 
   @Option(
       names = "--threads",
       paramLabel = "N",
       defaultValue = "2",
-      description = "Runs beside each other; default ${DEFAULT-VALUE}.")
+      description = "Runs to execute in parallel. Default: ${DEFAULT-VALUE}.")
   private int threads;
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
   private long begunNanos;
   private long saidNanos;
 
-  @Option(names = "--log", description = "Shows what the simulated servers log: for a single seed.")
+  @Option(
+      names = "--log",
+      description = "Show the logs of the simulated servers. Use this with a single seed.")
   private boolean log;
 
   @Override

@@ -3,7 +3,7 @@ package io.oncefs.master;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What was opened so far, to be closed in reverse if the next thing cannot be opened. */
+/** Collects opened resources, and closes them in reverse order if a later one fails to open. */
 final class CloseOnFailure {
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 

@@ -25,11 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a leader whose disk is full hand over to a master that has room, the one that lacks least of
- * the log. Masters are asked first, so that leadership does not go round among full disks. On a
- * loop of its own.
+ * Transfers leadership away from a master whose disk is full, to the master with free space whose
+ * log is most up to date. The other masters are asked about their space first, so that leadership
+ * does not circulate among full disks. Runs on its own event loop.
  *
- * <p>A leader that is about to end hands over too, so that nobody waits for an election.
+ * <p>A leader that is shutting down also transfers leadership, so that clients do not wait for an
+ * election.
  */
 final class FullDiskHandover {
   private static final Logger LOG = LoggerFactory.getLogger(FullDiskHandover.class);

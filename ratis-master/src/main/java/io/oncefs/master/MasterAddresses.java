@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where masters are, by their ids. A master that replaced another one has an id that only the log
- * knows of; an id never moves to another address, so what was once learned stays true.
+ * Maps master ids to addresses. The id of a replacement master is known only from the Raft log. An
+ * id never moves to another address, so an entry never becomes stale.
  */
 final class MasterAddresses {
   private final CommandLog log;

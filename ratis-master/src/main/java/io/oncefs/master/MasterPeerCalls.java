@@ -12,7 +12,10 @@ import io.oncefs.protocol.MasterRequest;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Asks the other masters who they are, as any client may, for the sake of how they stand. */
+/**
+ * Gets the {@link PeerStatus} of other masters, using the identity request that any client may
+ * send.
+ */
 final class MasterPeerCalls implements PeerCalls {
   private final ClusterId cluster;
   private final MasterCalls calls;

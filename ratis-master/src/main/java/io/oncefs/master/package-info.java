@@ -1,4 +1,4 @@
-/** A master as a process: configuration and wiring. */
+/** The master process: its configuration and wiring. */
 @NullMarked
 package io.oncefs.master;
 

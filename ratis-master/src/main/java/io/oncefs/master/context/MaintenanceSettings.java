@@ -3,15 +3,16 @@ package io.oncefs.master.context;
 import io.oncefs.common.Checks;
 
 /**
- * How a leader looks after what is stored.
+ * Configures the leader's background maintenance of stored data.
  *
- * @param trashMillis for how long a deletion can be taken back
- * @param repairAfterMillis for how long a chunkserver may be silent before its replicas are made
- *     anew elsewhere; a chunk that has only one other replica does not wait
- * @param copiesPerServer copies one server makes at a time
- * @param censusMillis how often each server is asked what it has, beside once after each start
- * @param balanceThreshold by which part of its space a server may differ from all together before
- *     replicas are moved
+ * @param trashMillis how long a deletion can be undone
+ * @param repairAfterMillis how long a chunkserver may be silent before its replicas are
+ *     re-replicated; a chunk with only one other replica is re-replicated without this delay
+ * @param copiesPerServer the number of copies that one chunkserver makes at a time
+ * @param censusMillis how often each chunkserver is asked for its replica list, in addition to once
+ *     after each start
+ * @param balanceThreshold how far the used fraction of a chunkserver's space may differ from that
+ *     of the whole cluster before replicas are moved
  */
 public record MaintenanceSettings(
     long trashMillis,

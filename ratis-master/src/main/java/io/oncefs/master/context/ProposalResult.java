@@ -3,7 +3,7 @@ package io.oncefs.master.context;
 import io.oncefs.master.log.LogException;
 import io.oncefs.master.model.Result;
 
-/** What became of a proposed command. */
+/** Describes the result of proposing a command to the Raft log. */
 public sealed interface ProposalResult {
   /**
    * It is in the log, and this node has applied it.

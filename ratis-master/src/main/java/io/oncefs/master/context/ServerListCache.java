@@ -8,9 +8,9 @@ import io.oncefs.master.core.servers.ServerList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last {@link ServerList}, for as long as it is true: the rows say themselves how often they
- * were changed, so one row is read instead of one for each server. Of the rows of one cluster; any
- * thread.
+ * Caches the latest {@link ServerList} until a server row changes. The tables hold a change
+ * counter, so checking the cache reads one row instead of one per server. An instance serves the
+ * tables of one cluster only. Thread-safe.
  */
 final class ServerListCache {
   private volatile @Nullable Read last;

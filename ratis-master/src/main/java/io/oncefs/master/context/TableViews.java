@@ -6,7 +6,7 @@ import io.oncefs.master.tables.ReadView;
 import io.oncefs.master.tables.TableStore;
 import java.util.function.Function;
 
-/** Short looks at what this node has applied. */
+/** Runs short reads against the state that this master has applied. */
 public final class TableViews {
   private final TableStore tables;
   private final ServerListCache rosters = new ServerListCache();

@@ -1,5 +1,6 @@
 /**
- * The state of the master: what each logged command does to the tables. Pure, total, deterministic.
+ * The master's state machine, which applies each logged command to the tables. It is pure and
+ * deterministic, and every command has a defined result.
  */
 @NullMarked
 package io.oncefs.master.core;

@@ -9,9 +9,9 @@ import io.oncefs.master.model.Stamp;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has {@link Stamp#ledMillis led time} outlast its leader. The next one goes on from the last
- * entry, and a quiet cluster logs nothing: what leaders hand on sooner than it is old enough would
- * never leave the trash, and no maintenance would end.
+ * Logs {@link Stamp#ledMillis cluster time} so that it survives a change of leader. A new leader
+ * continues from the time in the last log entry, and an idle cluster logs nothing else. Without
+ * this, if leaders changed often enough, trash would never expire and maintenance would never end.
  */
 final class ClusterTime {
   /** So much is lost with a leader, at most. */

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When open chunks were sealed because somebody could not read a replica. That may be a reader that
- * is broken itself, and it would come back for each tail that follows: so a file's appenders have
- * to wait for that once in a while and not all the time.
+ * Limits how often a file's tail is sealed because a reader could not read a replica. The reader
+ * itself may be faulty, and would then report every following tail too. With the limit, the file's
+ * writers wait for such a seal only occasionally.
  */
 final class DamageSealLimiter {
   static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);

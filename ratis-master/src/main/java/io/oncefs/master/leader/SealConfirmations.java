@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects what replicas confirm and logs it, many in one entry. What gets lost is confirmed again.
+ * Collects seal confirmations from replicas, and logs many in one entry. Losing one is harmless,
+ * because the replica confirms again.
  */
 final class SealConfirmations {
   private static final int BATCH_MAX = 1_000;

@@ -3,9 +3,9 @@ package io.oncefs.master.log;
 import java.util.List;
 
 /**
- * That a node leads, as far as it knows itself.
+ * Describes this node's leadership, as far as the node itself knows.
  *
- * @param others all voters but this node, which is one too
+ * @param others all voters except this node, which is also a voter
  */
 public record LeaderInfo(long term, List<NodeId> others) {
   public LeaderInfo {

@@ -1,12 +1,12 @@
 package io.oncefs.master.log;
 
 /**
- * What one node of a log tells the others about itself.
+ * Reports one master's Raft state to the others.
  *
- * @param term in which it is, or was just before it heard of a later one: up to the moment of the
- *     answer it has voted in no later one
- * @param orphanedAt the index of its last entry, while it finds the leader of that term gone; else
- *     negative
+ * @param term its current term, or the term that it had just before it heard of a later one; at the
+ *     time of the reply, it has not voted in any later term
+ * @param orphanedAt the index of its last log entry, while it finds the leader of that term gone;
+ *     otherwise negative
  */
 public record PeerStatus(long term, long orphanedAt) {
   /** Of a node that misses no leader. */

@@ -1,6 +1,6 @@
 /**
- * The replicated log of commands as the rest of the master sees it: submit, read what is committed,
- * know who leads.
+ * The interface of the replicated command log: submitting commands, reading committed state, and
+ * tracking the leader.
  */
 @NullMarked
 package io.oncefs.master.log;

@@ -3,9 +3,9 @@ package io.oncefs.master.model;
 import io.oncefs.protocol.AdminState;
 
 /**
- * What an operator wants of a chunkserver.
+ * Stores the admin state that an operator has set for a chunkserver.
  *
- * @param untilLedMillis when a maintenance ends, in led time; 0 for the other duties
+ * @param untilLedMillis when maintenance ends, in cluster time; 0 for the other states
  */
 public record AdminStateRow(AdminState duty, long untilLedMillis) {
   public static final AdminStateRow IN_SERVICE = new AdminStateRow(AdminState.IN_SERVICE, 0);

@@ -4,7 +4,7 @@ import io.oncefs.common.Limits;
 import io.oncefs.protocol.FileOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Rules for how a file is kept. */
+/** Defines the rules for a file's options: replication factor, minimum replicas and chunk size. */
 public final class FileOptionRules {
   private FileOptionRules() {}
 

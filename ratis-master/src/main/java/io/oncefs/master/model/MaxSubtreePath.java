@@ -5,12 +5,14 @@ import io.oncefs.common.Limits;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How far the longest path below a directory goes on, at most. It is raised whenever something is
- * put further down and not lowered when something goes away, so that a change costs no walk; {@code
- * Namespace} counts anew before it refuses anything because of it.
+ * Holds an upper bound on the longest path below a directory. The bound is raised when an entry is
+ * added further down, and is not lowered when one is removed, so that no change has to walk the
+ * subtree. {@code PathLimits} measures the subtree before it refuses a change because of this
+ * bound.
  *
- * @param components names in the longest of these paths; 0 for a file and an empty directory
- * @param bytes of the one that is longest in bytes, with a slash before each name
+ * @param components the number of components in the deepest path; 0 for a file or an empty
+ *     directory
+ * @param bytes the length in bytes of the longest path, counting a slash before each component
  */
 public record MaxSubtreePath(int components, int bytes) {
   /** Nothing lies below. */

@@ -1,6 +1,5 @@
 /**
- * What the master logs and what it answers: commands, their results, and the rows they change, as
- * plain values.
+ * The master's value types: logged commands, their results, and the table rows that they change.
  */
 @NullMarked
 package io.oncefs.master.model;

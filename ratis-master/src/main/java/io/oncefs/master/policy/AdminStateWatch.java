@@ -7,9 +7,10 @@ import io.oncefs.master.model.ServerRow;
 import java.util.Map;
 
 /**
- * Whether a duty may have changed since a round began, if only for a moment between two looks. The
- * rows count changes of duties and starts of servers together; a start also leaves a new
- * generation. So no duty has changed while there are as many of these as changes.
+ * Detects whether an admin state may have changed since a repair round began, even briefly between
+ * two checks. The tables count admin state changes and chunkserver starts in one counter, and each
+ * start also leaves a new generation. So no admin state has changed as long as the new generations
+ * account for all counted changes.
  */
 final class AdminStateWatch {
   private Map<StoreId, ServerRow> servers = Map.of();

@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Remembers which servers could not make a copy, so that others are tried for a while: twice as
- * long each time. A server that could not copy one chunk may well copy another, since the trouble
- * may be with that chunk; one that could not copy several, and none since, is left alone as a
- * whole. Chunks that nobody could copy do not count there: a few damaged ones would keep all
- * servers from copying any. Losing this costs some copies that are ordered in vain.
+ * Remembers which chunkservers failed to copy a chunk, so that others are tried for a while. The
+ * backoff doubles with each failure.
+ *
+ * <p>A chunkserver that failed on one chunk may still copy others, because the fault may lie with
+ * the chunk. One that failed on several chunks, with no success since, is avoided for all chunks.
+ * Chunks that no chunkserver could copy do not count towards that, because a few damaged chunks
+ * would otherwise stop all copying. Losing this state costs only a few futile copy orders.
  */
 public final class CopyFailures {
   private static final long FIRST_NANOS = 10_000_000_000L;

@@ -3,6 +3,6 @@ package io.oncefs.master.policy;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 
-/** What a chunkserver says of itself in a heartbeat. */
+/** Holds what a chunkserver reports about itself in a heartbeat. */
 public record HeartbeatReport(
     StoreId store, Generation generation, long capacityBytes, long freeBytes, long chunks) {}

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Goes once through the chunks of each server that is lost or is to be emptied, from when that is
- * found. What is valid where is known by server, so these chunks are found at once: a round through
- * all of them may take minutes to come by. What this leaves out, the rounds find.
+ * Scans the chunks of each lost or decommissioning chunkserver once, as soon as it is found to be
+ * in that state. Valid replicas are indexed by chunkserver, so the scan finds these chunks
+ * immediately, whereas a round over all chunks can take minutes to reach them. The rounds find any
+ * chunk that this scan misses.
  */
 final class LostServerScan {
   private static final ChunkId FIRST = new ChunkId(1);

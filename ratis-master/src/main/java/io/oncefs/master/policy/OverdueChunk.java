@@ -3,5 +3,5 @@ package io.oncefs.master.policy;
 import io.oncefs.common.ChunkId;
 import io.oncefs.protocol.MasterRequest.SealReason;
 
-/** An open chunk that has to end. */
+/** Identifies an open chunk that must be sealed, and the reason. */
 public record OverdueChunk(ChunkId chunk, SealReason reason) {}

@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas that come to servers and go from them, and may not show yet in what the servers say of
- * their space: that is as old as the last heartbeat, and a replica that is to go waits for the next
- * one. Whoever relies on those figures alone moves too many, then moves them back, and so on for
- * ever. Losing this costs a few such moves.
+ * Tracks replicas that are being added to or removed from chunkservers, and that their reported
+ * free space may not reflect yet. That figure is as old as the last heartbeat, and a deletion waits
+ * for the next heartbeat. A balancer that used it alone would move too many replicas and then move
+ * them back, indefinitely. Losing this state costs only a few such moves.
  */
 public final class PendingCopies {
   /** So many are looked at in a few milliseconds. */

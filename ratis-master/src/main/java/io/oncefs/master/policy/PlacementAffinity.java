@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Servers that a tail would rather lie on than where there is the least to do: what small appends
- * to several files cost is mostly messages and syncs, and on the same servers they share them.
+ * Names the chunkservers to prefer for a new tail over the least loaded ones. The cost of small
+ * appends to several files is mostly messages and syncs, which tails on the same chunkservers
+ * share.
  */
 @FunctionalInterface
 public interface PlacementAffinity {

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chunks found in need of copies, remembered until there is room for them; not all that are, but
- * the worst off of them.
+ * Holds chunks that need re-replication until there is capacity to copy them. It keeps only the
+ * most urgent ones.
  */
 final class RepairBacklog {
   private static final int CHUNKS_MAX = 10_000;

@@ -3,10 +3,10 @@ package io.oncefs.master.policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the next round through all chunks begins: soon after one that found something amiss; after
- * one that did not, once what it rested on has changed, and at the latest when nine times as long
- * has passed as it took. So with nothing amiss the rounds take a tenth of the time that they would
- * take without end, however many chunks there are.
+ * Decides when the next repair round over all chunks begins. After a round that found a problem,
+ * the next begins soon. After a clean round, the next begins when that round's inputs change, or at
+ * the latest after nine times its duration. In a healthy cluster, rounds therefore run a tenth of
+ * the time, however many chunks there are.
  */
 public final class RepairSchedule {
   private static final long GAP_NANOS = 1_000_000_000L;

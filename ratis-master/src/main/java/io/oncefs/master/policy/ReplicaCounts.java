@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What depends on each server, counted in one look through all chunks. */
+/** Counts the chunks that depend on each chunkserver, during one pass over all chunks. */
 public final class ReplicaCounts {
   /** Chunks that are named of those that are nowhere else. */
   public static final int NAMED_MAX = 10;

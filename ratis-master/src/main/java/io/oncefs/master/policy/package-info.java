@@ -1,6 +1,6 @@
 /**
- * What a leader proposes on its own: where replicas go and which chunks have to end. Decides
- * nothing itself, and touches nothing.
+ * Computes the leader's proposals: where to place replicas, and which chunks to seal. These classes
+ * change no state of the cluster; a proposal takes effect only once it is logged.
  */
 @NullMarked
 package io.oncefs.master.policy;

@@ -18,17 +18,18 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a leader whose process has ended replaced at once, not when it has been silent for an
- * election timeout or two.
+ * Replaces a leader whose process has exited immediately, instead of after one or two election
+ * timeouts of silence.
  *
- * <p>When a connection to its log ends, a follower asks the other voters how they stand. If nothing
- * listens at the leader's address it is an orphan, and tells whoever asks. Once a majority are
- * orphans, the one with the longest log stands for election. That majority is the pre-vote (Ongaro,
- * "Consensus: Bridging Theory and Practice", section 9.6): one that is cut off alone deposes
- * nobody.
+ * <p>When a connection to its Raft port closes, a follower asks the other voters for their status.
+ * If nothing listens at the leader's address, the follower is an <i>orphan</i>, and says so when
+ * asked. Once a majority are orphans, the one with the longest log starts an election. That
+ * majority serves as the pre-vote (Ongaro, "Consensus: Bridging Theory and Practice", section 9.6),
+ * so a single partitioned follower cannot depose a leader.
  *
- * <p>Only the wait is at stake. Raft is safe whenever anybody stands, and its timeouts go on: they
- * replace a leader that is paused or cut off, and mend an election that fails here.
+ * <p>This class affects only the failover time. Raft is safe whenever an election starts, and its
+ * timeouts still apply: they replace a paused or partitioned leader, and recover from an election
+ * that fails here.
  */
 final class FastFailover {
   /** Between two rounds of questions: the others miss the leader at about the same time. */

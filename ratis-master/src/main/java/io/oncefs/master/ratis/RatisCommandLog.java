@@ -183,7 +183,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     this.changes = new VoterChanges(division, client, answers);
   }
 
-  /** Intake and election need the server that is built with these. */
+  /** The serializer and the election guard need the server that is built with these. */
   private GuardedGrpcFactory.Parts transportParts(
       CheckedReads provenReads, ReceivedVotes ballots, ConnectionLimit connections, Clock clock) {
     SnapshotVerifier sound =

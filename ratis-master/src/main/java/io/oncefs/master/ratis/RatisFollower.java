@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A follower as Ratis has it. It is made to stand as if its leader had handed over to it. */
+/**
+ * Adapts a Ratis follower to {@link FastFailover}. It starts an election as if the leader had
+ * transferred leadership to it.
+ */
 record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, LogDiskSpace room)
     implements FastFailover.Seat {
   private static final Logger LOG = LoggerFactory.getLogger(RatisFollower.class);

@@ -98,7 +98,7 @@ final class RatisProperties {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Read.setTimeout(properties, time(timing.request()));
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
-    // It does not exclude stale reads; LeadershipProof does what it should do.
+    // Ratis' check does not exclude stale reads, so ReadIndexCheck replaces it.
     RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
     RaftServerConfigKeys.Read.ReadIndex.setType(
         properties, RaftServerConfigKeys.Read.ReadIndex.Type.COMMIT_INDEX);
@@ -115,7 +115,7 @@ final class RatisProperties {
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
     // Would add an entry to the log for each commit; a new leader finds the commit index without.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // Two more threads on an entry's way, to keep an order that Intake keeps.
+    // Would add two threads to an entry's path, for an order that RaftRpcSerializer already keeps.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, size(sizes.segmentBytes()));
     RaftServerConfigKeys.Log.setPreallocatedSize(

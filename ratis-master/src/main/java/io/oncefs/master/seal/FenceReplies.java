@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to the fences of a chunk that count, and what follows from them: where the chunk may
- * be sealed, and which replicas are valid then.
+ * Holds the usable replies to the fences of a chunk. From them it derives where the chunk may be
+ * sealed, and which replicas are then valid.
  */
 final class FenceReplies {
   private final ChunkId chunk;

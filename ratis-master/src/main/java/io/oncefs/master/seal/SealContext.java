@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Sealer} knows of and asks from the master around it, on the master's loop. */
+/** Gives a {@link Sealer} access to the master that runs it. Called on the master's event loop. */
 public interface SealContext {
   /** A chunk as this node has applied it. */
   @Nullable ChunkRow chunk(ChunkId chunk);

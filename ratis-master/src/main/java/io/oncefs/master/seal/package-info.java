@@ -1,6 +1,6 @@
 /**
- * Ends chunks: a pure coordinator decides from the replicas' answers what to propose; its driver
- * asks, proposes and tells.
+ * Seals chunks. A pure coordinator chooses the end of a chunk from the replicas' replies. Its
+ * driver sends the fences, proposes the decision, and notifies the replicas.
  */
 @NullMarked
 package io.oncefs.master.seal;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What speaks against what an operator wants of a server, before anything is logged. */
+/** Validates a decommission, maintenance or forget request before it is proposed to Raft. */
 final class AdminStateValidator {
   private static final long MAINTENANCE_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
 

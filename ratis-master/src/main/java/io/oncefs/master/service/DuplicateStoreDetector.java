@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a chunkserver that has moved from a second one that runs on a copy of its directory: the
- * first is silent where it was. A copy would be taken for the real one, which may have acknowledged
- * more since.
+ * Distinguishes a chunkserver that has moved from a second one that runs on a copy of its
+ * directory. A moved chunkserver is silent at its old address. Without this check, a copy would be
+ * taken for the original, which may have acknowledged more data since the copy was made.
  */
 final class DuplicateStoreDetector {
   /** What a server has sent before it ended is here by then. */

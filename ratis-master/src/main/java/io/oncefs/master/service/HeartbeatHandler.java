@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Chunkservers register and are heard of here. */
+/** Handles the registrations and heartbeats of chunkservers. */
 final class HeartbeatHandler {
   private static final int ADDRESS_BYTES_MAX = 255;
   private static final int SEAL_ORDERS_MAX = 1_000;

@@ -6,7 +6,7 @@ import io.oncefs.master.log.LogException;
 import io.oncefs.runtime.EventLoop;
 import java.util.function.Consumer;
 
-/** Makes reads linearizable. */
+/** Makes reads of the tables linearizable. */
 final class LinearizableReads {
   private final CommandLog log;
   private final EventLoop loop;

@@ -8,13 +8,12 @@ import io.oncefs.master.model.FileRow;
 import java.util.List;
 
 /**
- * Who lies in the directories that were listed lately, so that one that is polled is not scanned
- * each time. Thread-safe.
+ * Caches the entries of recently listed directories, so that a polled directory is not scanned each
+ * time. Thread-safe.
  *
- * <p>Nothing has to be told of changes. Whatever comes into a directory of the tree or leaves it
- * writes the directory's row, and a row that was written is decoded anew: who has the very same
- * object as its row sees the same names in it. One that is only equal says nothing, since two
- * changes can have one time.
+ * <p>The cache needs no invalidation. Adding or removing an entry of a directory in the tree writes
+ * the directory's row, and a written row is decoded into a new object. So the identical row object
+ * implies the same entries. An equal row does not, because two changes can have the same timestamp.
  */
 public final class ListingCache {
   /** Of all pages together; some 30 bytes of heap for each. */

@@ -10,7 +10,7 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import java.util.function.Consumer;
 
-/** Turns a client's change into a command, or says what is wrong with it. */
+/** Validates a client's namespace change, and turns it into a command or an error. */
 final class NamespaceChangeHandler {
   private final Proposer proposer;
   private final FileOptions defaults;

@@ -16,9 +16,9 @@ import io.oncefs.runtime.LoopGroup;
 import java.util.function.Consumer;
 
 /**
- * Answers linearizable reads, for any thread. Those of a few rows run on the thread that brings
- * them or their proof, since a hand-over costs as much as such a read; the others, and all while
- * the tables are slow, on loops of their own.
+ * Serves linearizable reads. Thread-safe. A read of a few rows runs on the thread that delivers the
+ * request or its leadership check, because a thread handoff costs as much as such a read. Larger
+ * reads, and all reads while the tables are slow, run on dedicated event loops.
  */
 final class ReadHandler implements AutoCloseable {
   /** Tables that are larger than memory have so many reads at their disk at a time. */

@@ -12,7 +12,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 
-/** Says in the words of the protocol what came of something. */
+/** Converts results and failures into protocol replies. */
 final class ReplyFactory {
   /** Of UTF-8; a surrogate pair has four bytes for two chars. */
   private static final int MAX_BYTES_PER_CHAR = 3;

@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the tables say to a reader. For any thread. */
+/** Answers read requests from the tables. Thread-safe. */
 final class TableQueries {
   private final long keptMillis;
   private final ListingCache known = new ListingCache();

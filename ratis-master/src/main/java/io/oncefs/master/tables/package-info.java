@@ -1,5 +1,6 @@
 /**
- * Ordered typed tables that hold the master's state: every applied log entry is one atomic write.
+ * The ordered, typed tables that hold the master's state. Each log entry is applied in one atomic
+ * write.
  */
 @NullMarked
 package io.oncefs.master.tables;

@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What single stores are to do about sealed chunks: copies they are to make, and those they are to
- * drop.
+ * Records and settles orders: the logged commands for a chunkserver to copy or delete a replica of
+ * a sealed chunk.
  *
  * <pre>
  *               planned       COPIED, at the decision
@@ -33,9 +33,9 @@ import java.util.List;
  *        +--------------- GARBAGE <-----------+
  * </pre>
  *
- * <p>A store's copy of a chunk is in one of these states at a time, and each order has a number
- * that is never used again, so a word that comes late settles nothing but the order it is about. In
- * particular no copy is planned where one is still to be dropped: a late order can never hit it.
+ * <p>A store's copy of a chunk is in one of these states at a time. Order numbers are never reused,
+ * so a late report settles only the order that it refers to. No copy is planned on a store that
+ * still has to delete that chunk, so a late delete order can never remove the new copy.
  */
 public final class ReplicaCommands {
   private final ChunkRows chunks;

@@ -1,4 +1,4 @@
-/** Chunks: which make up a file, how the last is opened, and the decision how each ends. */
+/** The chunk table: the chunks of each file, the opening of tails, and seal decisions. */
 @NullMarked
 package io.oncefs.master.core.chunks;
 

@@ -12,16 +12,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps every path of the tree within the limits, also when a whole tree moves further down: what
- * could not be named could not be read, listed or deleted by anybody.
+ * Keeps every path within the length and depth limits, including when a subtree is moved deeper. A
+ * file whose path exceeded them could not be read, listed or deleted.
  *
- * <p>A move is one row, whatever lies below, so a walk would be the wrong price for it. Each
- * directory keeps an upper bound of what lies below instead. It is raised on the way up when
- * something is added, which ends at the first directory that reaches so far already: in all but the
- * first few additions at once. Deleting does not lower it, since that would mean looking at all
- * that is left. So before a move is refused, the tree is counted for real and the bounds are
- * corrected; only a tree with more than {@link #COUNTED_ROWS_MAX} rows is refused on its bound
- * alone, which takes one that was once nearly as deep as the limit.
+ * <p>A rename changes one row whatever the size of the subtree, so walking the subtree would cost
+ * too much. Instead, each directory stores an upper bound on the paths below it. Adding an entry
+ * raises the bounds of its ancestors, and stops at the first one that is already high enough. After
+ * the first few additions, that is the parent. Deleting does not lower a bound, because that would
+ * require a scan of the remaining entries.
+ *
+ * <p>A bound can therefore be too high, so before a rename is refused, the subtree is measured and
+ * its bounds are corrected. Only a subtree with more than {@link #COUNTED_ROWS_MAX} rows is refused
+ * on its bound alone, which can happen only if it was once nearly as deep as the limit.
  */
 final class PathLimits {
   /** Rows that are looked at before a move is refused. */

@@ -7,10 +7,10 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a path leads.
+ * Describes how much of a path exists.
  *
- * @param depth how many of its names exist
- * @param deepest what the last of these is: the root for none
+ * @param depth the number of leading components that exist
+ * @param deepest the row of the last existing component, or the root if there is none
  */
 public record PathWalk(FilePath path, int depth, FileRow deepest) {
   /** What the path names, if it is there. */

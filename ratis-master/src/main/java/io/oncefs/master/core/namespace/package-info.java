@@ -1,4 +1,4 @@
-/** Files and directories: names to ids, and what is known of each. */
+/** The namespace: maps paths to file ids, and stores the attributes of files and directories. */
 @NullMarked
 package io.oncefs.master.core.namespace;
 

@@ -1,6 +1,6 @@
 /**
- * Which requests were carried out, and what they came to: a retried change is answered, not
- * repeated.
+ * Deduplicates requests. It stores the result of each change, so that a retry gets the same reply
+ * and is not applied again.
  */
 @NullMarked
 package io.oncefs.master.core.requests;

@@ -1,6 +1,6 @@
 /**
- * What the components of the state share: keys, counters, and one way to reach rows from a table or
- * a view.
+ * Shared parts of the state machine: keys, counters, and uniform access to rows in a table or a
+ * view.
  */
 @NullMarked
 package io.oncefs.master.core.rows;

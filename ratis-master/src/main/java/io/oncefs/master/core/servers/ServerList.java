@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All registered servers but those that are forgotten, as of one moment, decoded. */
+/** Holds a decoded, point-in-time list of the registered chunkservers, except forgotten ones. */
 public final class ServerList {
   private final List<ServerRow> servers;
   private final Map<StoreId, AdminStateRow> duties = new HashMap<>();

@@ -1,4 +1,4 @@
-/** The registry of chunkservers: who they are, where they are, and how often they have started. */
+/** The registry of chunkservers, with the identity, address and generation of each. */
 @NullMarked
 package io.oncefs.master.core.servers;
 

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens tails for a leader: finds places, proposes, and tells the primary. */
+/**
+ * Opens new tails on the leader: it chooses the chunkservers, proposes the chunk, and notifies the
+ * primary.
+ */
 public final class ChunkAllocator {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkAllocator.class);
   private static final long TELL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);

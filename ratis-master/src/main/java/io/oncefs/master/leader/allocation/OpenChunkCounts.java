@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How many open chunks each server has. Below none is a chunk that was never counted. */
+/**
+ * Counts the open chunks of each chunkserver. A negative count means that a removed chunk was never
+ * counted.
+ */
 final class OpenChunkCounts {
   private final Map<StoreId, Integer> replicas = new HashMap<>();
   private final Map<StoreId, Integer> primaries = new HashMap<>();

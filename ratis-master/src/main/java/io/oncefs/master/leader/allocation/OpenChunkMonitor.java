@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the open chunks again and again for a leader, some at each look: finds those that
- * have to end, and has {@link ServerLoad} count what each server has to do.
+ * Scans the open chunks continuously on the leader, a few at a time. It finds the chunks that must
+ * be sealed, and has {@link ServerLoad} count the load of each chunkserver.
  */
 public final class OpenChunkMonitor {
   /** Five looks a second have to end more than clients can begin: else open chunks pile up. */

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Places that were chosen for tails and are not in the log yet. They count as if they were: else
- * all tails that are opened at once, after a server died for instance, would go to the same few
- * servers that had the least to do before.
+ * Tracks placements of new tails that are not in the log yet, so that they count as load.
+ * Otherwise, tails that open at the same time, for example after a chunkserver fails, would all go
+ * to the few chunkservers that were least loaded before.
  */
 final class PendingPlacements {
   /** What has not come of it by then will not. */

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps count of what each server has to do, and chooses among them. */
+/** Tracks the load of each chunkserver, and chooses chunkservers for new chunks by it. */
 public final class ServerLoad {
   private final Proposer proposer;
   private final TableViews views;

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was deleted goes: out of the trash after a while, and then from the tables, in steps. It has
- * to go faster than clients can delete, or the tables grow without end; so one wait for the log
- * clears many trees.
+ * Expires deleted files from the trash, and then removes their rows from the tables in steps. It
+ * must be faster than clients can delete, or the tables would grow without bound. It therefore
+ * clears many trees per round trip to the log.
  */
 public final class GarbageCollector {
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);

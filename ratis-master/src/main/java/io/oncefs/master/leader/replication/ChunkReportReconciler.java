@@ -39,10 +39,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every server which replicas it has, page by page, after each of its starts and then now and
- * again, and compares them with the tables. What nobody knows of is ordered away; what should be
- * there and is not, or is something else, is doubted. What happens between two surveys is told by
- * confirmations, so nothing has to be reported in full at each change.
+ * Compares each chunkserver's replica list with the tables (the census). The list is fetched page
+ * by page, after each start of the chunkserver and periodically after that. Unknown replicas are
+ * ordered deleted. Replicas that are missing or differ from the tables become suspects.
+ *
+ * <p>Confirmations report the changes between two comparisons, so a change never requires a full
+ * list.
  */
 public final class ChunkReportReconciler {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -15,9 +15,9 @@ import io.oncefs.runtime.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the tails that only lost masters knew of. Appends need no master, so their writers would go
- * on being acknowledged for what is in no file. One fenced replica ends that, and takes nothing
- * away.
+ * Fences the tails that only the lost masters knew of, after a metadata restore. Appends need no
+ * master, so writers would otherwise keep getting acknowledgements for data that belongs to no
+ * file. Fencing one replica stops that, and removes no data.
  */
 final class LostTailFencer {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);

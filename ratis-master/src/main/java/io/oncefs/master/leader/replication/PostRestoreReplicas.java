@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What servers hold of chunks that are open by restored tables, and these do not say: masters that
- * are lost may have sealed such a chunk, and had it copied or moved.
+ * Tracks replicas that the restored tables do not list, of chunks that those tables show as open.
+ * The lost masters may have sealed such a chunk, and then copied or moved it.
  */
 final class PostRestoreReplicas {
   private final Map<ChunkId, Map<StoreId, Replica>> strays = new HashMap<>();

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Has servers read their replicas, for a leader. What they find is told later, on its loop. */
+/**
+ * Asks chunkservers to read and verify replicas for the leader. The results are delivered later, on
+ * the leader's event loop.
+ */
 final class ReplicaVerifier {
   private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 

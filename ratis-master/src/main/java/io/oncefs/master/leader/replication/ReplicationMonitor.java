@@ -42,7 +42,8 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has every sealed chunk come to its goal, for a leader: one step at a time, and again and again.
+ * Brings every sealed chunk to its replication factor. It runs continuously on the leader, one step
+ * at a time.
  */
 public final class ReplicationMonitor {
   /** Looked at in one step, at most. */

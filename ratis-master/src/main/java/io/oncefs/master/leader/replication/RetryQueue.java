@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What is to be settled, each thing once and a few at a time. What cannot be settled now stays, and
- * has another turn after a rest.
+ * Queues work items without duplicates, and runs a few at a time. An item that cannot be settled
+ * yet stays in the queue, and is retried after a delay.
  *
  * <pre>
  *              +---- rest over ---- RESTING

@@ -25,15 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas that somebody says are not what they should be: damaged, different, or not there. The
- * word of nobody is taken for it: the replica is read once more by its own server. If it is bad,
- * and only then, another one is read, and only if that one is whole the bad one is let go of. So no
- * replica goes before another has just been seen to be good.
+ * Re-checks replicas that were reported as damaged, different or missing, and removes the bad ones.
+ * No report is trusted: the replica's own chunkserver reads it again. Only if it is bad is another
+ * replica read, and only if that one is intact is the bad one removed. So a replica is never
+ * removed unless another has just been verified.
  *
- * <p>A doubt stands until it is settled: if one of them cannot be read now, it is tried again.
+ * <p>A replica stays suspect until the check is settled. If either replica cannot be read at the
+ * moment, the check is retried.
  *
- * <p>What is lost here, with this leader or for want of room, is found and said again; until then
- * it counts as missed.
+ * <p>Suspects are lost when the leader changes or the queue is full. They are then found and
+ * reported again, and count as missed reports until that happens.
  */
 public final class SuspectReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(SuspectReplicas.class);

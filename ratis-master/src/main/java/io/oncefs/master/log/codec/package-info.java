@@ -1,6 +1,4 @@
-/**
- * Entries of the log and rows of the tables as bytes: Protobuf messages of {@code oncefs/log/v1}.
- */
+/** Encodes log entries and table rows as the Protobuf messages of {@code oncefs/log/v1}. */
 @NullMarked
 package io.oncefs.master.log.codec;
 

@@ -13,10 +13,11 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who votes.
+ * Holds the voters of the Raft group.
  *
- * @param current in the configuration as it is
- * @param previous in the one that it is about to replace; nobody if none is being replaced
+ * @param current the voters of the current configuration
+ * @param previous the voters of the configuration that is being replaced; empty if no change is in
+ *     progress
  */
 public record VoterSet(Collection<RaftPeer> current, Collection<RaftPeer> previous) {
   public static VoterSet of(RaftConfiguration configuration) {

@@ -8,8 +8,8 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader does before it gives anybody a read index: prove that it leads, once for all who
- * wait together, and see that it is ready to.
+ * Runs the checks that a leader must pass before it gives out a read index. It confirms its
+ * leadership, once for all reads that are waiting together, and checks that it is ready to lead.
  */
 public final class CheckedReads {
   private final ReadIndexCheck proof;

@@ -6,7 +6,10 @@ import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Whose answers were the last that were of use: whoever answered just now will again. */
+/**
+ * Ranks peers by how recently they gave a useful reply, since a peer that has just replied is
+ * likely to reply again.
+ */
 final class PeerRanking {
   private final List<RaftPeerId> latestFirst = new ArrayList<>();
 

@@ -7,7 +7,7 @@ import java.util.List;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** What Ratis says of this node's part, and its tables of how far they are. */
+/** Reports this node's leadership from Ratis, and its applied position from the tables. */
 public record RatisLeaderState(RaftServer.Division division, TableStore tables)
     implements LeaderReads.Reign {
   @Override

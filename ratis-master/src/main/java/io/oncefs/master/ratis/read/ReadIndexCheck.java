@@ -22,23 +22,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proves that nobody had been elected after this node when the proof was asked for: a majority of
- * the voters, itself among them, says after that instant that it is in no later term. A later
- * leader needs the votes of a majority, so one of those who answered, who raises its term first.
+ * Confirms leadership for a ReadIndex read: no later leader had been elected when the check was
+ * requested. After that instant, a majority of the voters, including this node, must report that
+ * they are in no later term. A later leader needs a majority of votes, and so the vote of one of
+ * those voters, which raises its term before it votes.
  *
- * <p>Ratis' own linearizable read does not prove that. It asks the majority only once for each
- * commit index and takes that answer for all reads to come, so a leader that was cut off goes on
- * answering from what it knew: exactly the stale read it is meant to exclude. It also lets a read
- * share a round that began before it. So Ratis' check is switched off, and every read index it
- * gives goes through here first. The question is our own and not a heartbeat of Ratis: with those a
- * read took 18 hand-overs between threads at the leader and 5 at each follower.
+ * <p>Ratis' own linearizable read does not prove this. It asks the majority only once per commit
+ * index and reuses the answer for all later reads, so a partitioned leader keeps serving stale
+ * reads. It also lets a read share a round that began before the read. Ratis' check is therefore
+ * disabled, and every read index from Ratis passes through this class first. The check uses its own
+ * request instead of Ratis heartbeats, which cost a read 18 thread handoffs on the leader and 5 on
+ * each follower.
  *
- * <p>No more voters are asked than it takes, those that answered last first. The others are asked
- * as soon as one of these says that it cannot help, or has said nothing for {@link
- * #PATIENCE_NANOS}. Whom it asks makes no difference to what is proven: any majority will do, and
- * an answer counts only for the proof that asked for it.
+ * <p>Only as many voters as needed are asked, starting with those that replied most recently. The
+ * rest are asked as soon as one of them cannot confirm, or has been silent for {@link
+ * #PATIENCE_NANOS}. The choice does not affect safety: any majority is enough, and a reply counts
+ * only for the check that requested it.
  *
- * <p>One proof at a time; {@link ReadRounds} sees to that.
+ * <p>Only one check may run at a time, which {@link ReadRounds} ensures.
  */
 public final class ReadIndexCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReadIndexCheck.class);

@@ -4,11 +4,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Asks Ratis, on the node that leads, for a read index that is one. Ratis notes first up to where
- * everything is committed and looks afterwards whether its term has an entry of its own; if that is
- * committed in between, it gives the index of before, which may lack what an earlier leader
- * acknowledged (Raft, section 8). So it is asked only once the node is ready to lead, and believed
- * only if the node still leads in the same term then.
+ * Gets a valid read index from Ratis on the leader. Ratis first records the commit index, and then
+ * checks whether an entry of the current term is committed. If that entry commits in between, Ratis
+ * returns the earlier index, which may miss entries that a previous leader acknowledged (Raft
+ * paper, section 8). So Ratis is asked only once the node is ready to lead, and the result is used
+ * only if the node still leads in the same term.
  */
 final class ReadyReadIndex {
   private ReadyReadIndex() {}

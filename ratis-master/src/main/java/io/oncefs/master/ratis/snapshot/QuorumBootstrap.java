@@ -14,11 +14,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Makes the directories of a quorum that begins with a state instead of with nothing: one that was
- * written in bulk, which would take days as commands of a log.
+ * Creates the directories of a new quorum that starts from existing state. The state is written in
+ * bulk, which would take days as logged commands.
  *
- * <p>Each founder gets the same state as its first snapshot, so it makes no difference who of them
- * leads. Whoever makes them sees to it that it is the same: nothing compares them.
+ * <p>Each initial master gets the same state as its first snapshot, so any of them can lead. The
+ * caller must ensure that the states are identical, because nothing compares them.
  */
 public final class QuorumBootstrap {
   private QuorumBootstrap() {}

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the tables before a snapshot is sent, which shares their files. Who gets one has given up
- * its log by the time it finds a bad block; so would each master that replaces it.
+ * Verifies the tables before a snapshot, which shares their files, is sent to a follower. The
+ * follower would find a corrupt block only after discarding its own log, and so would every master
+ * that replaced it.
  */
 public final class SnapshotVerifier {
   /** A check takes seconds: not again for each attempt. */

@@ -19,14 +19,15 @@ import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * What one master alone still knows, made into the beginning of a new quorum.
+ * Builds the initial state of a new quorum from what a single master still holds.
  *
- * <p>Everything in its log is applied, also what it never heard was committed: whatever it had
- * acknowledged together with others is among that, and a command nobody was told of may take effect
- * at any time. What only others held is gone, which is why this is never done by itself.
+ * <p>Every entry in its log is applied, including entries that it does not know to be committed.
+ * They include everything that it acknowledged as part of a majority, and a command whose outcome
+ * was never reported may take effect at any time. Entries that only other masters held are lost, so
+ * this recovery never runs automatically.
  *
- * <p>The new quorum has a group id of its own: masters of the former one, should they come back,
- * are strangers to it.
+ * <p>The new quorum has its own group id, so masters of the old quorum cannot take part if they
+ * return.
  */
 public final class UnsafeRecovery {
   private final MasterStorage survivor;

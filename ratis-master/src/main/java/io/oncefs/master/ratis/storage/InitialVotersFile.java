@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who the masters were that a cluster began with: they vote until the log says something else. What
- * a server is started with may be another list by then, and one that counted fewer voters than the
- * others could lead beside them.
+ * Stores the masters that the cluster started with, which are the voters until the log changes
+ * them. The configured list of masters may differ by the time of a restart, and a master that
+ * counted fewer voters than the others could become a second leader.
  */
 record InitialVotersFile(Path file) {
   static InitialVotersFile in(Path raftGroup) {

@@ -6,9 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Whether the disk has room for the log, its snapshots and the tables to go on. A log that cannot
- * be written ends the process; so a leader takes nothing more while there is still room for what is
- * under way, goes on to answer reads, and takes commands again as soon as there is room.
+ * Checks whether the disk has enough free space for the log, its snapshots and the tables. A failed
+ * log write stops the process, so a leader refuses new commands while there is still space for
+ * those in flight. It keeps serving reads, and accepts commands again as soon as space is
+ * available.
  */
 public final class LogDiskSpace {
   /** Files of the log, each of which is made whole: some for it, the others for the tables. */

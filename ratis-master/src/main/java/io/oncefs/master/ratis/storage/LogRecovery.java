@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Brings snapshot, tables and log together before the node takes part in anything.
+ * Reconciles the snapshot, the tables and the log before the node joins the Raft group.
  *
- * <p>The log must reach from the snapshot to beyond what the tables hold. If it does not, this
- * voter has lost entries it has vouched for, and a majority that counts it may elect a leader that
- * never had them: it is refused.
+ * <p>The log must cover everything from the snapshot through the last entry in the tables.
+ * Otherwise this voter has lost entries that it acknowledged, and a majority that includes it could
+ * elect a leader without them. Such a node is refused.
  */
 public final class LogRecovery {
   private final MasterStorage storage;

@@ -5,7 +5,7 @@ import io.oncefs.master.ratis.membership.MasterQuorum;
 import io.oncefs.master.ratis.membership.Member;
 import java.nio.file.Path;
 
-/** The commands that messages name. */
+/** Builds the commands that storage error messages suggest. */
 final class RecoveryHints {
   private RecoveryHints() {}
 

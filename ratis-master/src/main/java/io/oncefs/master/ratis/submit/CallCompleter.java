@@ -9,9 +9,9 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers calls that log no command, with failures as {@link RatisFailures} has them.
+ * Completes calls that log no command, and translates their failures with {@link RatisFailures}.
  *
- * @param loop where that happens: see {@code LogLoops#answers}
+ * @param loop where the calls are completed; see {@code LogLoops#answers}
  */
 public record CallCompleter(NodeId self, RaftServer.Division division, Executor loop) {
   /** Names the leader, if this node knows one. */

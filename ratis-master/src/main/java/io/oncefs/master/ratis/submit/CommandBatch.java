@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Several commands in one entry of the log, and their several answers in one.
+ * Encodes several commands as one log entry, and their results as one reply.
  *
  * <pre>
  * entry  = command / bundle     command: as it was submitted, when it came alone

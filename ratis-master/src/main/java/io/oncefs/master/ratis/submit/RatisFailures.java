@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** What Ratis' failures mean to those who called. */
+/** Translates Ratis exceptions into the failures that callers of the command log expect. */
 final class RatisFailures {
   private RatisFailures() {}
 

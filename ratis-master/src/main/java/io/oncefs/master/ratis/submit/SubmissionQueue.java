@@ -13,15 +13,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands this node was given and has not had answered. What comes while an entry is on its
- * way waits and goes into the next one together: an entry costs its messages, hand-overs and syncs
- * on every master whether it holds one command or a hundred. And whoever has an answer mostly has a
- * next command soon: so after an entry the next one waits for as many as there were, but only for
- * one part in {@link #COMPANY_PARTS} of the time that the last one took. Without that, those who
- * wait for their answers split in two halves that travel in turn.
+ * Queues this node's unanswered commands, and batches them into log entries (group commit).
+ * Commands that arrive while an entry is in flight go into the next entry together. An entry costs
+ * every master the same messages, thread handoffs and syncs, whether it holds one command or a
+ * hundred.
  *
- * <p>Ratis gives the same exception to an entry it refused and to one it logged and lost sight of;
- * noting each append keeps them apart.
+ * <p>A caller that gets a reply usually submits again soon. So the next entry waits for as many
+ * commands as there were before, but at most for 1/{@link #COMPANY_PARTS} of the time that the last
+ * entry took. Without this wait, synchronous callers split into two groups that alternate.
+ *
+ * <p>Ratis throws the same exception for an entry that it refused and for one that it logged and
+ * then lost track of. The queue records each append to tell the two apart.
  */
 public final class SubmissionQueue {
   private static final int COMMANDS_PER_ENTRY_MAX = 128;

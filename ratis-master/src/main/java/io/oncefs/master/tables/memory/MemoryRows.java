@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** One version of all rows, and how many views look at it. */
+/** Holds one version of all rows, and counts the views that use it. */
 final class MemoryRows implements ByteReader {
   private final NavigableMap<byte[], Row> map;
   private final AtomicInteger views = new AtomicInteger();

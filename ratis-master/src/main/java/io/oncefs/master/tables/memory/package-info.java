@@ -1,4 +1,6 @@
-/** Tables in memory: the simulator's, and the oracle that other engines are compared with. */
+/**
+ * An in-memory table store, used by the simulator and as the reference in tests of other stores.
+ */
 @NullMarked
 package io.oncefs.master.tables.memory;
 

@@ -1,4 +1,4 @@
-/** Tables in RocksDB: production's. */
+/** The production table store, on RocksDB. */
 @NullMarked
 package io.oncefs.master.tables.rocksdb;
 

@@ -81,11 +81,12 @@ final class FullDiskHandover {
   }
 
   private void awaitHandOver(NodeId next) {
-    LOG.info("this leading master ends: {} is to lead", next);
+    LOG.info("shutting down: transferring leadership to {}", next);
     try {
       admin.transferLeadership(next).get(LEAVE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException failed) {
-      LOG.warn("{} does not lead yet, the others will elect one: {}", next, failed.toString());
+      LOG.warn(
+          "leadership transfer to {} failed; an election will follow: {}", next, failed.toString());
     } catch (InterruptedException hurried) {
       Thread.currentThread().interrupt();
     }
@@ -158,19 +159,19 @@ final class FullDiskHandover {
   }
 
   private void nobody() {
-    LOG.warn("the disk of this leading master is full, and no other master that is up has room");
+    LOG.warn("the leader's disk is full, and no other running master has free space");
     loop.after(AGAIN_NANOS, this::look);
   }
 
   private void handOver(NodeId next) {
-    LOG.warn("the disk of this leading master is full: {} is to lead", next);
+    LOG.warn("the leader's disk is full: transferring leadership to {}", next);
     var unused =
         admin
             .transferLeadership(next)
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    LOG.warn("{} does not lead: {}", next, failure.getMessage());
+                    LOG.warn("leadership transfer to {} failed: {}", next, failure.getMessage());
                   }
                   loop.execute(() -> loop.after(AGAIN_NANOS, this::look));
                 });

@@ -223,7 +223,10 @@ public final class MasterServer implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException failed) {
-      LOG.warn("the lock of {} ends with this process only", config.directory(), failed);
+      LOG.warn(
+          "cannot release the lock on {}; it is held until this process exits",
+          config.directory(),
+          failed);
     }
   }
 }

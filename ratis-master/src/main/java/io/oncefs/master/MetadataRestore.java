@@ -67,9 +67,7 @@ public final class MetadataRestore {
         : new Backup(source)
             .owner()
             .orElseThrow(
-                () ->
-                    new IOException(
-                        source + " is neither the directory of a master nor a copied snapshot"));
+                () -> new IOException(source + " is neither a master directory nor a backup"));
   }
 
   /**
@@ -81,7 +79,7 @@ public final class MetadataRestore {
     String found = clusterIn(source);
     if (!found.equals(cluster.toString())) {
       throw new IOException(
-          source + " is of another cluster (expected " + cluster + ", found " + found + ")");
+          source + " belongs to another cluster (expected " + cluster + ", found " + found + ")");
     }
     Path work = MasterDirectory.scratch(target, "work");
     DurableFiles.deleteTree(work);

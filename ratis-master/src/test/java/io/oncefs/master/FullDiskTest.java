@@ -170,7 +170,8 @@ class FullDiskTest {
           createMany(quorum.get(leads(second) ? 1 : 2), round);
         }
         assertTrue(
-            faults.isEmpty() || String.valueOf(faults.peek().getMessage()).contains("make room"),
+            faults.isEmpty()
+                || String.valueOf(faults.peek().getMessage()).contains("free some space"),
             () -> String.valueOf(faults.peek()));
         full.kill();
         disk.free();
@@ -222,7 +223,8 @@ class FullDiskTest {
               });
       faults.forEach(
           each ->
-              assertTrue(String.valueOf(each.getMessage()).contains("make room"), each::toString));
+              assertTrue(
+                  String.valueOf(each.getMessage()).contains("free some space"), each::toString));
       killed.join();
       servers.forEach(MasterServer::kill);
       disk.free();

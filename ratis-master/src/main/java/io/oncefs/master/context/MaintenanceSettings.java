@@ -34,8 +34,8 @@ public record MaintenanceSettings(
             && copiesPerServer >= 1
             && censusMillis >= 1
             && balanceThreshold > 0,
-        "the trash is kept for %s ms, repair waits %s ms, %s copies at a time, a census each %s ms,"
-            + " replicas move beyond %s",
+        "invalid maintenance settings: trash %s ms, repair-after %s ms, copies-per-server %s,"
+            + " census %s ms, balance-threshold %s",
         trashMillis,
         repairAfterMillis,
         copiesPerServer,

@@ -111,7 +111,7 @@ public final class Proposer {
     if (cause instanceof LogException known) {
       return known;
     }
-    throw new InvariantBroken("the log failed a call with " + cause);
+    throw new InvariantBroken("a call to the Raft log failed: " + cause);
   }
 
   private record Reign(long ledMillis, long startNanos) {

@@ -117,7 +117,7 @@ public final class Leader implements SealContext {
   }
 
   public void begin(long term) {
-    LOG.info("{} leads in term {}", self, term);
+    LOG.info("{} is the leader in term {}", self, term);
     proposer.begin(time.saved());
     open.begin();
     doubts.begin();
@@ -126,7 +126,7 @@ public final class Leader implements SealContext {
   }
 
   public void end(long term) {
-    LOG.info("{} does not lead any more (term {})", self, term);
+    LOG.info("{} is no longer the leader (term {})", self, term);
     proposer.end();
     sealer.end(new ProposalResult.Lost(new NotLeader(self, null)));
     tails.end();

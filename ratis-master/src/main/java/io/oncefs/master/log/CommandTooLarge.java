@@ -5,6 +5,6 @@ public final class CommandTooLarge extends LogException {
   private static final long serialVersionUID = 1L;
 
   public CommandTooLarge(int bytes, int limitBytes) {
-    super("a command of " + bytes + " bytes; the log takes at most " + limitBytes, null);
+    super("a command of " + bytes + " bytes exceeds the Raft log's limit of " + limitBytes, null);
   }
 }

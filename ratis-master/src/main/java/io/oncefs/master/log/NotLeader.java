@@ -13,7 +13,9 @@ public final class NotLeader extends LogException {
 
   public NotLeader(NodeId self, @Nullable NodeId leader) {
     super(
-        self + " does not lead; " + (leader == null ? "it knows no leader" : leader + " does"),
+        self
+            + " is not the leader; "
+            + (leader == null ? "no leader is known" : "the leader is " + leader),
         null);
     this.leader = leader;
   }

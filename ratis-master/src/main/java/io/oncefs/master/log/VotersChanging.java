@@ -9,6 +9,6 @@ public final class VotersChanging extends LogException {
   private static final long serialVersionUID = 1L;
 
   public VotersChanging(@Nullable Throwable cause) {
-    super("another change of the voters is under way", cause);
+    super("another change of the voters is in progress", cause);
   }
 }

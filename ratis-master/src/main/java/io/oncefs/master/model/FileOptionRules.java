@@ -11,20 +11,20 @@ public final class FileOptionRules {
   /** What is wrong with complete options; null if nothing is. */
   public static @Nullable String problemWith(FileOptions options) {
     if (options.replication() < 1 || options.replication() > Limits.REPLICATION_MAX) {
-      return "replication lies between 1 and "
+      return "replication must be between 1 and "
           + Limits.REPLICATION_MAX
           + "; got "
           + options.replication();
     }
     if (options.minimumReplicas() < 1 || options.minimumReplicas() > options.replication()) {
-      return "the minimum of replicas lies between 1 and the replication ("
+      return "minimum replicas must be between 1 and the replication ("
           + options.replication()
           + "); got "
           + options.minimumReplicas();
     }
     if (options.chunkBytes() < Limits.CHUNK_BYTES_MIN
         || options.chunkBytes() > Limits.CHUNK_BYTES_MAX) {
-      return "the chunk size lies between "
+      return "chunk size must be between "
           + Limits.CHUNK_BYTES_MIN
           + " and "
           + Limits.CHUNK_BYTES_MAX

@@ -22,21 +22,21 @@ public record FilePath(String text) {
   /** What is wrong with a path, for the person who typed it; null if nothing is. */
   public static @Nullable String problemWith(String text) {
     if (!text.startsWith("/")) {
-      return "a path is absolute and begins with '/'; got " + shown(text);
+      return "a path must be absolute and begin with '/'; got " + shown(text);
     }
     int bytes = utf8Length(text);
     if (bytes < 0) {
-      return "a path is valid UTF-8; this one has a lone surrogate: " + shown(text);
+      return "a path must be valid UTF-8; this one has a lone surrogate: " + shown(text);
     }
     if (bytes > Limits.PATH_BYTES_MAX) {
-      return "a path has at most " + Limits.PATH_BYTES_MAX + " bytes; this one has " + bytes;
+      return "a path may have at most " + Limits.PATH_BYTES_MAX + " bytes; this one has " + bytes;
     }
     if (text.equals("/")) {
       return null;
     }
     List<String> names = split(text);
     if (names.size() > Limits.PATH_DEPTH_MAX) {
-      return "a path has at most "
+      return "a path may have at most "
           + Limits.PATH_DEPTH_MAX
           + " components; this one has "
           + names.size();
@@ -52,20 +52,20 @@ public record FilePath(String text) {
 
   private static @Nullable String problemWithName(String name) {
     if (name.isEmpty()) {
-      return "a path has no empty components (no '//' and no '/' at its end)";
+      return "a path must not have empty components ('//' or a trailing '/')";
     }
     if (name.equals(".") || name.equals("..")) {
-      return "a path has no '" + name + "' components: write it out from the root";
+      return "a path must not have '" + name + "' components: write it out from the root";
     }
     int bytes = utf8Length(name);
     if (bytes > Limits.NAME_BYTES_MAX) {
-      return "a path component has at most "
+      return "a path component may have at most "
           + Limits.NAME_BYTES_MAX
-          + " bytes; one here has "
+          + " bytes; one has "
           + bytes;
     }
     if (name.codePoints().anyMatch(Character::isISOControl)) {
-      return "a path has no control characters";
+      return "a path must not contain control characters";
     }
     return null;
   }

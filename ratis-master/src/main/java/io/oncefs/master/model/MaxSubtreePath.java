@@ -23,7 +23,11 @@ public record MaxSubtreePath(int components, int bytes) {
       new MaxSubtreePath(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
   public MaxSubtreePath {
-    Checks.argument(components >= 0 && bytes >= 0, "a reach of %s, %s", components, bytes);
+    Checks.argument(
+        components >= 0 && bytes >= 0,
+        "invalid subtree path bound: %s components, %s bytes",
+        components,
+        bytes);
   }
 
   /** Of the directory that has a child of this name, below which it goes on so far. */

@@ -179,7 +179,7 @@ final class MasterStateMachine extends BaseStateMachine {
     try {
       snapshots.forceArrived();
     } catch (IOException e) {
-      faults.fatal("cannot keep the snapshot the leader has sent", e);
+      faults.fatal("cannot store the snapshot from the leader", e);
     }
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
@@ -213,7 +213,7 @@ final class MasterStateMachine extends BaseStateMachine {
     try {
       voters.keep(term, index, configuration);
     } catch (IOException e) {
-      faults.fatal("cannot keep who votes", e);
+      faults.fatal("cannot store the list of voters", e);
     }
   }
 

@@ -267,13 +267,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   private void resign(String why) {
-    LOG.warn("this master gives up the lead: {}", why);
+    LOG.warn("this master is stepping down as leader: {}", why);
     var unused =
         stepDown()
             .whenComplete(
                 (done, failure) -> {
                   if (failure != null) {
-                    LOG.warn("giving up the lead has failed: {}", failure.getMessage());
+                    LOG.warn("stepping down as leader failed: {}", failure.getMessage());
                   }
                 });
   }
@@ -292,7 +292,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     }
     if (contact.isLost()) {
       return CompletableFuture.failedFuture(
-          new LogUnavailable("the leader does not hear from a majority", null));
+          new LogUnavailable("the leader cannot reach a majority of the masters", null));
     }
     if (!room.isThere()) {
       return CompletableFuture.failedFuture(new LogUnavailable(room.problem(), null));

@@ -50,7 +50,7 @@ record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, Log
 
   @Override
   public void stand(Following following) {
-    LOG.info("a majority finds the leader {} gone: this master stands", following.leader());
+    LOG.info("a majority reports that leader {} is down: starting an election", following.leader());
     RaftGroupIdProto.Builder group =
         RaftGroupIdProto.newBuilder().setId(division.getMemberId().getGroupId().toByteString());
     // Ratis refuses it in any later term than that of the entry.
@@ -67,7 +67,9 @@ record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, Log
     try {
       intake.stand(request);
     } catch (IOException | IllegalStateException ending) {
-      LOG.warn("this master cannot stand, the others will elect one: {}", ending.toString());
+      LOG.warn(
+          "this master cannot start an election; the others will elect a leader: {}",
+          ending.toString());
     }
   }
 }

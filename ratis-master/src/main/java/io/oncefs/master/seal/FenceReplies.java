@@ -40,9 +40,9 @@ final class FenceReplies {
             each.store()
                 + " lost data of "
                 + chunk
-                + ": it stands at "
+                + ": it is prepared up to "
                 + each.prepared()
-                + " but everything below lsn "
+                + ", but everything below LSN "
                 + committed
                 + " was committed with its vote");
       }
@@ -109,7 +109,7 @@ final class FenceReplies {
         + chunk
         + " contradict each other: "
         + one.store()
-        + " stands at "
+        + " is at "
         + one.prepared()
         + ", "
         + other.store()

@@ -100,13 +100,13 @@ public final class SealCoordinator {
       alarm(
           effects,
           from
-              + " answers for "
+              + " replies for "
               + chunk
               + " with generation "
               + answer.generation()
-              + " but opened it under "
+              + " but opened it with "
               + replica.generation()
-              + ": it was restored from an older copy and knows nothing");
+              + ": it was restored from an older copy, so its reply is ignored");
     } else {
       replica.answer = answer;
     }

@@ -209,7 +209,7 @@ final class SealRun {
   }
 
   private void suspect(StoreId store, String why) {
-    LOG.debug("no fence of {} at {}: {}", row.id(), store, why);
+    LOG.debug("could not fence {} on {}: {}", row.id(), store, why);
     sealer.world().suspect(store);
   }
 

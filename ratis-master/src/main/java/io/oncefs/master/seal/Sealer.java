@@ -172,7 +172,7 @@ public final class Sealer {
             reply -> loop.execute(() -> told(row, decision, replica, reply)),
             (failure, detail) -> {
               // Heartbeat answers repeat it.
-              LOG.debug("{} was not told of the seal of {}: {}", store, row.id(), failure);
+              LOG.debug("could not notify {} of the seal of {}: {}", store, row.id(), failure);
             }));
   }
 
@@ -183,7 +183,7 @@ public final class Sealer {
     } else if (reply instanceof ChunkReply.Refused refused && FINAL.contains(refused.code())) {
       if (decision.valid().contains(store)) {
         LOG.error(
-            "{} is valid on {} by the log but cannot be sealed there: {}",
+            "the log lists {} as valid on {}, but it cannot be sealed there: {}",
             row.id(),
             store,
             refused.message());
@@ -207,7 +207,7 @@ public final class Sealer {
         CallListener.of(
             reply -> loop.execute(() -> measured(chunk, at, replica.store(), reply)),
             (failure, detail) ->
-                LOG.debug("{} does not say where {} ends: {}", replica.store(), chunk, failure)));
+                LOG.debug("{} did not report where {} ends: {}", replica.store(), chunk, failure)));
   }
 
   /** A shorter replica holds nothing that the valid ones lack; any other may, and stays. */
@@ -216,7 +216,12 @@ public final class Sealer {
       world.confirmed(store, chunk, false);
     } else if (reply instanceof ChunkReply.Fenced
         || (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT)) {
-      LOG.error("{} is sealed at {}; {} keeps what may be more of it: {}", chunk, at, store, reply);
+      LOG.error(
+          "{} is sealed at {}; {} keeps a replica that may hold more data: {}",
+          chunk,
+          at,
+          store,
+          reply);
       metrics.alarm();
       proposer.propose(new Command.SetAside(chunk, store), answer -> {});
     }

@@ -41,8 +41,8 @@ final class AdminStateValidator {
       case MAINTENANCE ->
           request.forMillis() > 0 && request.forMillis() <= MAINTENANCE_MILLIS_MAX
               ? null
-              : new Failed(Code.INVALID, "a maintenance lasts up to 30 days");
-      case LEFT -> new Failed(Code.INVALID, "only the leader finds out that a server is empty");
+              : new Failed(Code.INVALID, "maintenance can last at most 30 days");
+      case LEFT -> new Failed(Code.INVALID, "only the leader can mark a server as decommissioned");
       case FORGOTTEN -> refusalToForget(request.store());
     };
   }
@@ -58,7 +58,7 @@ final class AdminStateValidator {
       return new Failed(
           Code.INVALID,
           store
-              + " was heard of within its lease; stop it first, or empty it with `oncefs server"
+              + " still holds its lease; stop it first, or empty it with `oncefs server"
               + " decommission "
               + store
               + "`");
@@ -67,15 +67,15 @@ final class AdminStateValidator {
     if (holdings == null) {
       return new Failed(
           Code.UNAVAILABLE,
-          "this leader has not looked through all chunks yet; try again in some seconds");
+          "the leader has not scanned all chunks yet; try again in a few seconds");
     }
     for (StoreId each : holdings.readable()) {
       if (!liveness.isFresh(each, now)) {
         return new Failed(
             Code.UNAVAILABLE,
-            "this leader has not looked through all chunks since "
+            "the leader has not scanned all chunks since "
                 + each
-                + " fell silent; try again in some seconds");
+                + " stopped responding; try again in a few seconds");
       }
     }
     List<ChunkId> chunks = holdings.nowhereElse(store);
@@ -90,17 +90,16 @@ final class AdminStateValidator {
     if (!chunks.isEmpty()) {
       return new Failed(
           Code.INVALID,
-          "all other replicas are said to be damaged of "
+          "all other replicas of "
               + named(chunks)
-              + "; start "
+              + " are reported as damaged; restart "
               + store
-              + " again on its own directory, or delete the files that `oncefs fsck` names");
+              + " on its own directory, or delete the files that `oncefs fsck` names");
     }
     return holdings.readable().stream().anyMatch(leader.doubts()::mayBeUnheard)
         ? new Failed(
             Code.UNAVAILABLE,
-            "this leader may not have heard yet which other replicas are damaged; try again in a"
-                + " minute")
+            "the leader may not know yet which other replicas are damaged; try again in a minute")
         : null;
   }
 
@@ -133,11 +132,11 @@ final class AdminStateValidator {
   }
 
   private static String nowhereElse(StoreId store, List<ChunkId> chunks) {
-    return "no other replica can be read of "
+    return "no other replica of "
         + named(chunks)
-        + "; start "
+        + " can be read; restart "
         + store
-        + " again on its own directory, or the other servers that `oncefs chunk inspect "
+        + " on its own directory, or the other servers that `oncefs chunk inspect "
         + chunks.get(0).value()
         + "` shows";
   }

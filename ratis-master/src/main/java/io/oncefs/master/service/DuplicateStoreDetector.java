@@ -60,7 +60,7 @@ final class DuplicateStoreDetector {
       askings.put(store, new Asking(first, nowNanos));
       return new Failed(
           Code.UNAVAILABLE,
-          "store " + store + " was heard of from " + known.address() + " just now");
+          "store " + store + " recently sent a heartbeat from " + known.address());
     }
     askings.remove(store);
     return new Failed(

@@ -142,13 +142,13 @@ final class HeartbeatHandler {
           || text.chars().anyMatch(Character::isISOControl)) {
         return new Failed(
             Code.INVALID,
-            "addresses and racks have at most "
+            "an address or rack may have at most "
                 + ADDRESS_BYTES_MAX
                 + " printable ASCII characters");
       }
     }
     return request.address().isEmpty()
-        ? new Failed(Code.INVALID, "a chunkserver needs an address to be reached at")
+        ? new Failed(Code.INVALID, "a chunkserver must register with an address")
         : null;
   }
 
@@ -174,11 +174,11 @@ final class HeartbeatHandler {
           Code.STALE_GENERATION,
           "store "
               + request.store()
-              + " is registered under generation "
+              + " is registered with generation "
               + row.generation()
-              + "; the process that says "
+              + "; the process that reports "
               + request.generation()
-              + " is an old one or runs on a copied directory: stop it");
+              + " is outdated or runs on a copied directory: stop it");
     }
     if (row != null && new Registry(rows).duty(row.store()).duty() == AdminState.FORGOTTEN) {
       return new Failed(
@@ -228,7 +228,7 @@ final class HeartbeatHandler {
     if (server == null || !server.generation().equals(request.generation())) {
       return new Failed(
           Code.STALE_GENERATION,
-          "store " + request.store() + " is not registered under " + request.generation());
+          "store " + request.store() + " is not registered with " + request.generation());
     }
     ChunkIndex index = new ChunkIndex(rows);
     int max = Math.max(1, Math.min(request.max(), Limits.PAGE_MAX));

@@ -175,7 +175,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     } else if (request instanceof MasterRequest.ListServers) {
       answer.accept(new MasterReply.Servers(servers.servers()));
     } else {
-      throw new InvariantBroken("a request of no known kind: " + request);
+      throw new InvariantBroken("unknown kind of request: " + request);
     }
   }
 
@@ -252,9 +252,9 @@ public final class MasterNode implements MasterService, AutoCloseable {
       return replies.to(lost.why());
     } else if (outcome instanceof SealOutcome.UnderWay underWay) {
       return new Failed(
-          Code.UNAVAILABLE, chunk + " is still being sealed; awaited: " + underWay.awaited());
+          Code.UNAVAILABLE, chunk + " is still being sealed; waiting for: " + underWay.awaited());
     }
-    return new Failed(Code.UNAVAILABLE, "too many wait for the seal of " + chunk);
+    return new Failed(Code.UNAVAILABLE, "too many requests are waiting for the seal of " + chunk);
   }
 
   /** What this node knew a second ago; on any thread, at once. */

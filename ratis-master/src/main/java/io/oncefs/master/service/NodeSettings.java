@@ -31,7 +31,7 @@ public record NodeSettings(
     Checks.argument(problem == null, "%s", problem);
     Checks.argument(
         heartbeatMillis >= 1 && leaseMillis >= 4 * heartbeatMillis,
-        "the lease (%s ms) has to last for 4 heartbeats (%s ms) or more",
+        "the lease (%s ms) must last at least 4 heartbeats (%s ms)",
         leaseMillis,
         heartbeatMillis);
   }

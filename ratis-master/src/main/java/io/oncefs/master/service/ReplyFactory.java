@@ -31,7 +31,7 @@ final class ReplyFactory {
             && lost.why() instanceof SubmitOutcomeUnknown unknown
         ? new Failed(
             Code.OUTCOME_UNKNOWN,
-            unknown.getMessage() + "; repeat it under the same request id to find out")
+            unknown.getMessage() + "; retry with the same request id to learn the outcome")
         : to(answer);
   }
 
@@ -54,7 +54,7 @@ final class ReplyFactory {
     } else if (result instanceof Result.Refused refused) {
       return failed(refused);
     }
-    throw new InvariantBroken("nobody asks for " + result);
+    throw new InvariantBroken("unexpected result: " + result);
   }
 
   static Failed failed(Result.Refused refused) {

@@ -56,7 +56,7 @@ final class TableQueries {
     } else if (look instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
     }
-    throw new InvariantBroken("a read of no known kind: " + look);
+    throw new InvariantBroken("unknown kind of read: " + look);
   }
 
   private static MasterReply stat(RowSource rows, MasterRequest.Stat request) {
@@ -107,7 +107,7 @@ final class TableQueries {
 
   private static MasterReply listChunks(RowSource rows, MasterRequest.ListChunks request) {
     if (request.offset() < 0) {
-      return new Failed(Code.INVALID, "an offset is not negative: " + request.offset());
+      return new Failed(Code.INVALID, "an offset must not be negative: " + request.offset());
     }
     FileTree tree = new FileTree(rows);
     FileRow file = tree.row(request.file());

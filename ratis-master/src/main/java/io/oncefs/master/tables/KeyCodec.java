@@ -34,7 +34,7 @@ public interface KeyCodec<T> extends Codec<T> {
     var in = ByteBuffer.wrap(bytes);
     T key = read(in);
     if (in.hasRemaining()) {
-      throw new IllegalArgumentException(in.remaining() + " bytes behind the key");
+      throw new IllegalArgumentException(in.remaining() + " extra bytes after the key");
     }
     return key;
   }

@@ -125,7 +125,7 @@ public final class KeyCodecs {
 
     private static int next(ByteBuffer in) {
       if (!in.hasRemaining()) {
-        throw new IllegalArgumentException("a text key without its end");
+        throw new IllegalArgumentException("a text key is not terminated");
       }
       return in.get() & 0xFF;
     }

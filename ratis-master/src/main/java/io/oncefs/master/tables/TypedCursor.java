@@ -67,7 +67,7 @@ final class TypedCursor<K, V> implements Cursor<K, V> {
 
   private void requireRow() {
     if (state != State.ON_ROW) {
-      throw new IllegalStateException("the cursor is on no row");
+      throw new IllegalStateException("the cursor is not on a row");
     }
   }
 

@@ -266,7 +266,8 @@ class ChunkTableTest {
             new Command.RegisterServer(
                 store(9), new Generation(1), 1_000_000, "h:1", "", "", null));
     String message = assertInstanceOf(Result.Refused.class, result).message();
-    assertTrue(message.contains("`oncefs metadata restore --beyond-chunk 1000000`"), message);
+    assertTrue(
+        message.contains("`oncefs metadata restore --beyond-chunk 1000000 --dir DIR`"), message);
     assertTrue(message.contains("start the masters this store belongs to"), message);
     assertFalse(message.contains("format"), message);
   }

@@ -24,13 +24,13 @@ class FilePathTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "a/b | begins with '/'",
-        "'' | begins with '/'",
+        "a/b | begin with '/'",
+        "'' | begin with '/'",
         "// | empty components",
         "/a//b | empty components",
         "/a/ | empty components",
-        "/a/../b | no '..' components",
-        "/. | no '.' components",
+        "/a/../b | must not have '..' components",
+        "/. | must not have '.' components",
       })
   void eachBrokenRuleIsNamed(String path, String expected) {
     assertProblem(path, expected);
@@ -41,8 +41,8 @@ class FilePathTest {
     assertProblem("/a\0b", "control characters");
     assertProblem("/a\nb", "control characters");
     assertProblem("/a\ud800", "valid UTF-8");
-    assertProblem("/" + "x".repeat(256), "at most 255 bytes; one here has 256");
-    assertProblem("/" + "\u00e4".repeat(128), "at most 255 bytes; one here has 256");
+    assertProblem("/" + "x".repeat(256), "at most 255 bytes; one has 256");
+    assertProblem("/" + "\u00e4".repeat(128), "at most 255 bytes; one has 256");
     assertProblem("/a".repeat(257), "at most 256 components; this one has 257");
     assertProblem(("/" + "x".repeat(250)).repeat(17), "at most 4096 bytes");
     assertNull(FilePath.problemWith("/" + "x".repeat(255)));

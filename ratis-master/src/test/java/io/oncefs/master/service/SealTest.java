@@ -434,7 +434,7 @@ class SealTest {
     assertNull(decided(world.seal(second, SealReason.TAIL_NOT_STARTED, true)).nextTail());
     var open = new MasterRequest.OpenTail(file, null, null);
     Failed refused = assertInstanceOf(Failed.class, world.ask(1, open));
-    assertTrue(refused.message().contains("did not start"), refused.message());
+    assertTrue(refused.message().contains("failed to open"), refused.message());
     world.pass(300);
     ChunkInfo third = world.openTail(file, null);
     assertNull(third.description().predecessor());

@@ -104,11 +104,11 @@ public final class Seals {
     if (at.lsn() == 0) {
       return at.equals(Position.ZERO)
           ? null
-          : new Refused(Code.INVALID, row.id() + " cannot be sealed at 0 with " + at);
+          : new Refused(Code.INVALID, row.id() + " cannot be sealed at LSN 0 with position " + at);
     }
     for (StoreId store : command.valid()) {
       if (!row.isReplica(store)) {
-        return new Refused(Code.INVALID, store + " is no replica of " + row.id());
+        return new Refused(Code.INVALID, store + " is not a replica of " + row.id());
       }
     }
     return command.valid().isEmpty()

@@ -91,7 +91,7 @@ public final class Tails {
   public Result plan(ChunkId behind) {
     ChunkRow row = chunks.get(behind);
     if (row == null || !row.isOpen()) {
-      return new Refused(Code.STALE, behind + " is not open: nothing is planned behind it");
+      return new Refused(Code.STALE, behind + " is not open, so no chunk can be planned after it");
     }
     Long id = planned.get(behind);
     if (id == null) {
@@ -158,7 +158,7 @@ public final class Tails {
             + file.id()
             + " needs at least "
             + file.options().minimumReplicas()
-            + " (its goal is "
+            + " (replication "
             + file.options().replication()
             + "), "
             + available

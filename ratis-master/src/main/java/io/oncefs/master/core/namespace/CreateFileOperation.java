@@ -40,7 +40,7 @@ final class CreateFileOperation implements NamespaceOperation<CreateFile> {
       return namespace.add(walk, change.parents(), false, change.options(), now.wallMillis());
     }
     if (change.exclusive()) {
-      return new Refused(Code.ALREADY_EXISTS, path + " exists already");
+      return new Refused(Code.ALREADY_EXISTS, path + " already exists");
     }
     return found.directory()
         ? new Refused(Code.IS_A_DIRECTORY, path + " is a directory")

@@ -32,7 +32,8 @@ final class DeleteOperation implements NamespaceOperation<Delete> {
     }
     if (found.directory() && !change.recursive() && !namespace.tree().isEmpty(found.id())) {
       return new Refused(
-          Code.DIRECTORY_NOT_EMPTY, path + " is a directory with entries; delete it recursively");
+          Code.DIRECTORY_NOT_EMPTY,
+          path + " is a directory that is not empty; delete it recursively");
     }
     namespace.discard(found, path, now);
     return new Result.Deleted();

@@ -27,6 +27,6 @@ final class MakeDirectoryOperation implements NamespaceOperation<MakeDirectory> 
     }
     return found.directory() && change.parents()
         ? Namespace.entry(path, found)
-        : new Refused(Code.ALREADY_EXISTS, path + " exists already");
+        : new Refused(Code.ALREADY_EXISTS, path + " already exists");
   }
 }

@@ -64,16 +64,16 @@ final class PathLimits {
     }
     return new Refused(
         Code.INVALID,
-        "as "
-            + to
-            + ", what lies below "
+        "moving "
             + from
+            + " to "
+            + to
             + (counted == null ? " could" : " would")
-            + " have paths of more than "
+            + " create paths of more than "
             + Limits.PATH_DEPTH_MAX
             + " components or "
             + Limits.PATH_BYTES_MAX
-            + " bytes; move it to a shorter path, or move what lies deepest first");
+            + " bytes; choose a shorter path, or move the deepest entries first");
   }
 
   /** One count, until it has seen too much. */

@@ -33,7 +33,7 @@ final class RenameOperation implements NamespaceOperation<Rename> {
     if (there != null) {
       return change.replace()
           ? replace(namespace, moving, from, there, to, now)
-          : new Refused(Code.ALREADY_EXISTS, to + " exists already");
+          : new Refused(Code.ALREADY_EXISTS, to + " already exists");
     }
     if (to.isWithin(from)) {
       return moving.directory()

@@ -26,7 +26,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     if (target.found() != null) {
       return new Refused(
           Code.ALREADY_EXISTS,
-          to + " exists already; put it elsewhere with `oncefs undelete PATH --to OTHER`");
+          to + " already exists; put it elsewhere with `oncefs undelete PATH --to OTHER`");
     }
     if (target.isBlocked() || !target.reachesParent()) {
       return target.refusal();
@@ -34,7 +34,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     Deletion deletion = namespace.trash().latest(path.text());
     if (deletion == null) {
       return new Refused(
-          Code.NOT_FOUND, path + " is not in the trash; `oncefs undelete --list` shows what is");
+          Code.NOT_FOUND, path + " is not in the trash; see `oncefs undelete --list`");
     }
     FileId file = deletion.row().file();
     Refused tooDeep = namespace.reaches().refusal(namespace.tree().existing(file), path, to);

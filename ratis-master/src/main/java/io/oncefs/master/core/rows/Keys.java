@@ -31,7 +31,8 @@ public final class Keys {
         @Override
         public Long decode(byte[] bytes) {
           if (bytes.length != Long.BYTES) {
-            throw new IllegalArgumentException("a number of " + bytes.length + " bytes");
+            throw new IllegalArgumentException(
+                "a stored number has the wrong length: " + bytes.length + " bytes");
           }
           return ByteBuffer.wrap(bytes).getLong();
         }

@@ -37,12 +37,12 @@ public final class Registration {
           Code.STALE_GENERATION,
           "store "
               + command.store()
-              + " is registered under generation "
+              + " is registered with generation "
               + known.generation()
-              + " and now comes with "
+              + " but reports "
               + command.generation()
-              + ": its directory was restored from an older copy; format an empty one with"
-              + " `oncefs format chunkserver --cluster ID --dir DIR`");
+              + ": its directory was restored from an older copy; format an empty one with `oncefs"
+              + " format chunkserver --cluster ID --dir DIR`");
     }
     if (isForgotten(command.store())) {
       return forgotten(command.store());
@@ -69,7 +69,9 @@ public final class Registration {
       counters.add(Counter.SERVERS, -1);
       return new Refused(
           Code.LIMIT,
-          "a cluster has at most " + Registry.SERVERS_MAX + " chunkservers in its life");
+          "a cluster can register at most "
+              + Registry.SERVERS_MAX
+              + " chunkservers in its lifetime");
     }
     counters.take(Counter.SERVER_CHANGES);
     servers.put(row.store(), row);
@@ -92,19 +94,19 @@ public final class Registration {
     boolean restored = counters.get(Counter.SPARED_TO) > 0;
     return "store "
         + command.store()
-        + " has heard of chunk-"
+        + " knows of chunk-"
         + command.highestChunk()
-        + ", but these masters have given out none beyond chunk-"
+        + ", but these masters have allocated none beyond chunk-"
         + (next - 1)
         + (restored
-            ? ": they run on an older copy of their directories, and then start the masters this"
-                + " store belongs to; only if there are none, an earlier restore gave it out and"
-                + " the clock was behind at the last one: keep this store as it is, stop the"
-                + " masters, and restore them once more with `oncefs metadata restore"
-                + " --beyond-chunk "
+            ? ": if they run on an older copy of their directories, start the masters this store"
+                + " belongs to; if there are no such masters, an earlier restore allocated that"
+                + " chunk and the clock was behind during the last restore: leave this store"
+                + " unchanged, stop the masters, and restore them again with `oncefs metadata"
+                + " restore --beyond-chunk "
                 + command.highestChunk()
                 + " --dir DIR`"
-            : ": they were made again, or run on an older copy of their directories; start the"
+            : ": they were reformatted, or run on an older copy of their directories; start the"
                 + " masters this store belongs to, or format an empty directory with `oncefs format"
                 + " chunkserver`");
   }
@@ -129,7 +131,7 @@ public final class Registration {
           return new Refused(
               Code.INVALID,
               store
-                  + " is being decommissioned; `oncefs server decommission --undo "
+                  + " is being decommissioned; run `oncefs server decommission --undo "
                   + store
                   + "` first");
         }
@@ -163,8 +165,8 @@ public final class Registration {
         Code.INVALID,
         "store "
             + store
-            + " was forgotten with `oncefs server forget`: what it has does not count any more;"
-            + " format an empty directory with `oncefs format chunkserver --cluster ID --dir DIR`");
+            + " was forgotten with `oncefs server forget`, so its replicas no longer count; format"
+            + " an empty directory with `oncefs format chunkserver --cluster ID --dir DIR`");
   }
 
   private static Refused twice(ServerRow known, ServerRow row) {
@@ -172,13 +174,13 @@ public final class Registration {
         Code.STALE_GENERATION,
         "store "
             + row.store()
-            + " is registered under the same generation "
+            + " is registered with generation "
             + row.generation()
             + " at "
             + known.address()
-            + " and now another start of it comes with that from "
+            + ", and another process at "
             + row.address()
-            + ": its directory was copied, or put back from an older copy; format an empty one with"
-            + " `oncefs format chunkserver --cluster ID --dir DIR`");
+            + " reports the same generation: its directory was copied, or restored from an older"
+            + " copy; format an empty one with `oncefs format chunkserver --cluster ID --dir DIR`");
   }
 }

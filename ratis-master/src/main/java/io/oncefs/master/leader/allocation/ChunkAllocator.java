@@ -134,9 +134,9 @@ public final class ChunkAllocator {
     if (wait > 0) {
       return new Result.Refused(
           Code.UNAVAILABLE,
-          "the last tails of "
+          "the last chunks of "
               + file.id()
-              + " did not start; the next one is tried in "
+              + " failed to open; retrying in "
               + TimeUnit.NANOSECONDS.toMillis(wait)
               + " ms; see `oncefs cluster status`");
     }
@@ -151,9 +151,9 @@ public final class ChunkAllocator {
         ? ""
         : ", "
             + full
-            + " lack space (a new chunk of this file wants "
+            + " lack space (a new chunk of this file needs "
             + Placement.wantedBytes(chunkBytes)
-            + " bytes free); `oncefs trash empty` gives back that of deleted files";
+            + " bytes free); `oncefs trash empty` frees the space of deleted files";
   }
 
   private @Nullable FileRow file(FileId id) {
@@ -227,9 +227,10 @@ public final class ChunkAllocator {
         new ChunkRequest.OpenChunk(chunk),
         TELL_TIMEOUT_NANOS,
         CallListener.of(
-            reply -> LOG.debug("{} was told of {}: {}", chunk.primary(), chunk.chunk(), reply),
+            reply -> LOG.debug("notified {} of {}: {}", chunk.primary(), chunk.chunk(), reply),
             (failure, detail) ->
-                LOG.debug("{} was not told of {}: {}", chunk.primary(), chunk.chunk(), failure)));
+                LOG.debug(
+                    "could not notify {} of {}: {}", chunk.primary(), chunk.chunk(), failure)));
   }
 
   public void end() {

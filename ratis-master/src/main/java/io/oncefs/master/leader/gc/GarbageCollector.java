@@ -129,7 +129,10 @@ public final class GarbageCollector {
     ChunkId last = deleted.lastChunk();
     ChunkRow tail = last == null ? null : views.look(rows -> new ChunkIndex(rows).row(last));
     if (tail != null && tail.isOpen() && views.look(rows -> isForgotten(rows, tail))) {
-      LOG.warn("{} of deleted {} ends: its servers were forgotten", tail.id(), deleted.id());
+      LOG.warn(
+          "sealing {} of deleted {} as empty: its chunkservers were forgotten",
+          tail.id(),
+          deleted.id());
       proposer.propose(
           new Command.Seal(tail.id(), Position.ZERO, List.of(), null, null), unheard -> {});
     }

@@ -239,12 +239,15 @@ public final class SuspectReplicas {
           new Command.DismissReplica(doubt.chunk(), doubt.store(), 1),
           answer -> dismissed(doubt, answer));
     } else if (others.containsValue(Verdict.UNKNOWN)) {
-      LOG.warn("{} keeps its replica of {} until others can be read", doubt.store(), doubt.chunk());
+      LOG.warn(
+          "{} keeps its bad replica of {} until another replica can be verified",
+          doubt.store(),
+          doubt.chunk());
       hopeless.add(doubt.chunk());
       putOff(doubt);
     } else {
       LOG.error(
-          "no other replica of {} could be seen to be whole: {} keeps its own",
+          "no intact replica of {} was found: {} keeps its bad replica",
           doubt.chunk(),
           doubt.store());
       hopeless.add(doubt.chunk());

@@ -37,7 +37,7 @@ public final class EntryCodec {
       Entries.Entry entry = Entries.Entry.parseFrom(bytes);
       return new LogEntry(new Stamp(entry.getWallMillis(), entry.getLedMillis()), command(entry));
     } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
-      throw new InvariantBroken("a log entry of this version is well-formed: " + malformed);
+      throw new InvariantBroken("malformed log entry: " + malformed);
     }
   }
 
@@ -74,8 +74,8 @@ public final class EntryCodec {
       case DROP_ORPHANS -> OrderCodec.read(entry.getDropOrphans());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(
-              "the log holds a command this version does not know; it was written by a newer"
-                  + " master: start this one with that version");
+              "the Raft log contains an unknown command, written by a newer master: start this"
+                  + " master with that version");
     };
   }
 

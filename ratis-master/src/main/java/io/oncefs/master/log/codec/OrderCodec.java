@@ -73,7 +73,7 @@ final class OrderCodec {
       case KIND_COPIED -> SettledOrder.Kind.COPIED;
       case KIND_NOT_COPIED -> SettledOrder.Kind.NOT_COPIED;
       case KIND_UNSPECIFIED, UNRECOGNIZED ->
-          throw new IllegalArgumentException("an order settled in no known way: " + kind);
+          throw new IllegalArgumentException("unknown result of a replica command: " + kind);
     };
   }
 
@@ -132,7 +132,7 @@ final class OrderCodec {
           case DUTY_LEFT -> AdminState.LEFT;
           case DUTY_FORGOTTEN -> AdminState.FORGOTTEN;
           case DUTY_UNSPECIFIED, UNRECOGNIZED ->
-              throw new IllegalArgumentException("a duty of no known kind: " + from.getDuty());
+              throw new IllegalArgumentException("unknown admin state: " + from.getDuty());
         };
     return new Command.AssignDuty(Part.readStore(from.getStore()), duty, from.getForMillis());
   }

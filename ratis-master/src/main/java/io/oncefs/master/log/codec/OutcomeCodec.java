@@ -30,7 +30,7 @@ public final class OutcomeCodec {
       Entries.Outcome outcome = Entries.Outcome.parseFrom(bytes);
       return new Outcome(read(outcome.getResult()), outcome.getRepeated());
     } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
-      throw new InvariantBroken("an outcome of this version is well-formed: " + malformed);
+      throw new InvariantBroken("malformed command outcome: " + malformed);
     }
   }
 
@@ -73,7 +73,7 @@ public final class OutcomeCodec {
       case REFUSED ->
           new Result.Refused(
               Failed.Code.valueOf(from.getRefused().getCode()), from.getRefused().getMessage());
-      case RESULT_NOT_SET -> throw new IllegalArgumentException("a result of no known kind");
+      case RESULT_NOT_SET -> throw new IllegalArgumentException("unknown kind of result");
     };
   }
 

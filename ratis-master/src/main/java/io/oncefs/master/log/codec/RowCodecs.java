@@ -184,7 +184,8 @@ public final class RowCodecs {
               case LEFT -> TableRows.DutyRow.Duty.DUTY_LEFT;
               case FORGOTTEN -> TableRows.DutyRow.Duty.DUTY_FORGOTTEN;
               case IN_SERVICE ->
-                  throw new IllegalArgumentException("a server in service has no row");
+                  throw new IllegalArgumentException(
+                      "a server in service must have no admin state row");
             })
         .setUntilLedMillis(row.untilLedMillis())
         .build();
@@ -197,7 +198,8 @@ public final class RowCodecs {
           case DUTY_LEAVING -> AdminState.LEAVING;
           case DUTY_LEFT -> AdminState.LEFT;
           case DUTY_FORGOTTEN -> AdminState.FORGOTTEN;
-          case UNRECOGNIZED -> throw new IllegalArgumentException("a duty of a newer version");
+          case UNRECOGNIZED ->
+              throw new IllegalArgumentException("unknown admin state, written by a newer version");
         };
     return new AdminStateRow(duty, from.getUntilLedMillis());
   }

@@ -26,7 +26,7 @@ public record MasterQuorum(ClusterId cluster, List<Member> members) {
     members = List.copyOf(members);
     Checks.argument(
         !members.isEmpty() && members.size() <= MEMBERS_MAX,
-        "a quorum has 1 to %d masters, not %d",
+        "a quorum must have 1 to %d masters, not %d",
         MEMBERS_MAX,
         members.size());
     long ids = members.stream().map(Member::id).distinct().count();

@@ -9,8 +9,8 @@ public record Member(NodeId id, String host, int port) {
   private static final int PORT_MAX = 65_535;
 
   public Member {
-    Checks.argument(!host.isBlank(), "a master without a host");
-    Checks.argument(port > 0 && port <= PORT_MAX, "port %d of %s", port, host);
+    Checks.argument(!host.isBlank(), "a master's address has no host");
+    Checks.argument(port > 0 && port <= PORT_MAX, "invalid port %d of %s", port, host);
   }
 
   public String address() {

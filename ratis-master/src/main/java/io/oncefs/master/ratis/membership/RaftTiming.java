@@ -14,10 +14,10 @@ public record RaftTiming(Duration electionMin, Duration electionMax, Duration re
   public RaftTiming {
     Checks.argument(
         electionMin.toMillis() >= 50 && electionMax.compareTo(electionMin) > 0,
-        "election timeouts %s to %s",
+        "invalid election timeouts: %s to %s",
         electionMin,
         electionMax);
-    Checks.argument(request.toMillis() >= 100, "request timeout %s", request);
+    Checks.argument(request.toMillis() >= 100, "invalid request timeout: %s", request);
   }
 
   /** For how long a leader's disk may hold up the others: about what replacing it takes. */

@@ -66,11 +66,11 @@ public record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
   /** Why it must not be made; null if it may. */
   public @Nullable VotersRefused refusal() {
     if (after.isEmpty()) {
-      return new VotersRefused("nobody would vote");
+      return new VotersRefused("the change would leave no voters");
     }
     return majoritiesOverlap()
         ? null
-        : new VotersRefused("voters come and go one by one: add first, then remove");
+        : new VotersRefused("voters must be changed one at a time: add first, then remove");
   }
 
   public Arguments arguments() {

@@ -156,7 +156,7 @@ public final class ReadIndexCheck {
           standing -> heard(proof, voter, standing.term()),
           silence -> noHelp(proof, voter));
     } catch (RuntimeException unasked) {
-      LOG.warn("{} cannot be asked for its term", voter, unasked);
+      LOG.warn("cannot ask {} for its term", voter, unasked);
       noHelp(proof, voter);
     }
   }
@@ -222,7 +222,11 @@ public final class ReadIndexCheck {
         ASK_AGAIN_NANOS,
         () -> {
           if (clock.nanos() - proof.deadlineNanos >= 0) {
-            end(proof, new IllegalStateException("a majority does not say which term it is in"));
+            end(
+                proof,
+                new IllegalStateException(
+                    "cannot confirm leadership: a majority of the masters did not report their"
+                        + " term"));
           } else if (isOpen(proof)) {
             ask(proof, voter);
           }
@@ -258,6 +262,6 @@ public final class ReadIndexCheck {
   }
 
   private static IllegalStateException notLeading() {
-    return new IllegalStateException("this node does not lead");
+    return new IllegalStateException("this master is not the leader");
   }
 }

@@ -23,7 +23,7 @@ final class ReadyReadIndex {
     long term = reign.term();
     if (!reign.isReady()) {
       return CompletableFuture.failedFuture(
-          new IllegalStateException("this node is not ready to lead yet"));
+          new IllegalStateException("this master is not ready to lead yet"));
     }
     return index.get().thenCompose(given -> of(reign, term, given));
   }
@@ -32,6 +32,6 @@ final class ReadyReadIndex {
     return reign.term() == term
         ? CompletableFuture.completedFuture(given)
         : CompletableFuture.failedFuture(
-            new IllegalStateException("this node has lost the term that it was asked in"));
+            new IllegalStateException("this master lost leadership during the read"));
   }
 }

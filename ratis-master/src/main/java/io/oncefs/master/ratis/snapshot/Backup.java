@@ -48,11 +48,11 @@ public record Backup(Path directory) {
         new Backup(copy).restoreTo(tables);
       } catch (TableStoreException unusable) {
         throw new IOException(
-            "no backup was made, the copy of "
+            "no backup was made: the copy of "
                 + newest.directory()
                 + " cannot be restored ("
                 + unusable.explanation()
-                + "): if it is damaged, name another master with --dir",
+                + "); if it is damaged, name another master with --dir",
             unusable);
       }
       backup.replaceBy(copy);
@@ -69,7 +69,9 @@ public record Backup(Path directory) {
         .orElseThrow(
             () ->
                 new IOException(
-                    "there is no snapshot in " + masterDirectory + " yet: oncefs raft snapshot"));
+                    "there is no snapshot in "
+                        + masterDirectory
+                        + " yet; take one with `oncefs raft snapshot`"));
   }
 
   /** A crash leaves one of the two whole, under the name or beside it. */

@@ -13,7 +13,7 @@ public record SnapshotPolicy(long everyEntries, long keptEntries) {
   public SnapshotPolicy {
     Checks.argument(
         everyEntries > 0 && keptEntries >= 0,
-        "snapshots every %d entries, %d kept",
+        "invalid snapshot policy: every %d entries, %d kept",
         everyEntries,
         keptEntries);
   }

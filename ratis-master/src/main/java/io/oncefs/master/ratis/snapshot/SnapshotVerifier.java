@@ -46,7 +46,7 @@ public final class SnapshotVerifier {
       current().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException unreadable) {
-      faults.fatal("no snapshot of these tables may be sent", unreadable);
+      faults.fatal("the tables failed verification, so no snapshot can be sent", unreadable);
       return false;
     } catch (TimeoutException underWay) {
       return false;

@@ -69,7 +69,7 @@ public final class UnsafeRecovery {
       throw new StorageRefused(
           StorageRefused.Reason.LOG_DAMAGED,
           survivor.directory(),
-          "the log lacks entry " + (tables.applied().index() + 1) + " and goes on behind it",
+          "the log has a gap: entry " + (tables.applied().index() + 1) + " is missing",
           null,
           null,
           "`oncefs metadata restore --from SOURCE --dir DIR` with another master's directory or a"

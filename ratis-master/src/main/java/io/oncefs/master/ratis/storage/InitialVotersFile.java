@@ -39,7 +39,7 @@ record InitialVotersFile(Path file) {
       throw new StorageRefused(
           Reason.VOTERS_UNKNOWN,
           directory,
-          "who votes is not known: " + file + " is damaged",
+          "cannot determine the voters: " + file + " is damaged",
           null,
           null,
           RecoveryHints.replace(directory),

@@ -65,24 +65,24 @@ public final class LogDiskSpace {
           "its disk is full",
           (bytes >> 20) + " MiB free",
           (free >> 20) + " MiB",
-          "make room there, then start it again");
+          "free some space there, then start the master again");
     }
   }
 
   /** For whoever finds this process ended. */
   String remedy() {
-    return "its disk is full, make room for "
+    return "its disk is full; free some space for "
         + directory
-        + ", then start this master again with the line it was started with; it catches up by"
-        + " itself";
+        + ", then restart this master with the same command; it catches up by itself";
   }
 
   /** For whoever is refused. */
   public String problem() {
-    return "the disk of the leading master is full: fewer than "
+    return "the leader's disk is full: less than "
         + (reserveBytes >> 20)
-        + " MiB are free for "
+        + " MiB is free for "
         + directory
-        + "; another master with room is asked to lead, if there is one; else make room there";
+        + "; leadership moves to a master with free space if there is one; otherwise free some"
+        + " space there";
   }
 }

@@ -92,7 +92,9 @@ public record LogRange(long first, long last) {
       int entries = entries(file);
       if (entries != range.last - range.first + 1) {
         throw new Damaged(
-            file, new IOException("its name promises more entries than the " + entries + " in it"));
+            file,
+            new IOException(
+                "the segment has only " + entries + " entries, fewer than its name says"));
       }
       return Optional.of(range);
     }

@@ -124,7 +124,7 @@ public final class LogRecovery {
       throw new StorageRefused(
           Reason.LOG_BEGINS_TOO_LATE,
           storage.directory(),
-          "entries between the tables and the log are gone",
+          "entries between the tables and the log are missing",
           "a log from " + (applied.index() + 1),
           "one from " + log.first(),
           RecoveryHints.replace(storage.directory()));

@@ -138,10 +138,10 @@ public final class MasterStorage {
       throw new StorageRefused(
           Reason.NOT_EMPTY,
           directory,
-          "it is not empty, and not a master's",
+          "it is not empty, and not a master directory",
           null,
           null,
-          "choose another --dir, or move what is in it away");
+          "choose another --dir, or move its contents away");
     }
     MasterIdentity found = MetaFile.read(directory);
     boolean same = found.cluster().equals(wanted.cluster()) && found.node().equals(wanted.node());
@@ -184,7 +184,7 @@ public final class MasterStorage {
       throw new StorageRefused(
           Reason.NOT_FORMATTED,
           directory,
-          "there is no master in it",
+          "it is not a formatted master directory",
           null,
           null,
           "for a new cluster: "

@@ -27,7 +27,7 @@ public record RaftSizes(
             && cachedBytes > 0
             && pendingCommands > 0
             && pendingBytes >= MIB,
-        "sizes of the log: command %d, segment %d, cache %d, pending %d and %d bytes",
+        "invalid Raft log sizes: command %d, segment %d, cache %d, pending %d and %d bytes",
         commandBytesMax,
         segmentBytes,
         cachedBytes,

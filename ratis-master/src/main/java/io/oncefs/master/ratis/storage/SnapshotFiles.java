@@ -59,7 +59,7 @@ public final class SnapshotFiles implements StateMachineStorage {
       tables.restore(directory);
       if (!tables.applied().equals(position)) {
         throw new TableStoreException(
-            directory + " ends at " + tables.applied() + ", not where its name says", null);
+            directory + " ends at " + tables.applied() + ", which does not match its name", null);
       }
     }
   }

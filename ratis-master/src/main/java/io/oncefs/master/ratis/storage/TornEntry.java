@@ -63,7 +63,9 @@ final class TornEntry {
   static void cut(Path file) throws IOException {
     OptionalInt begin = in(Files.readAllBytes(file));
     if (begin.isPresent()) {
-      LOG.warn("{} ends with half an entry, as after a power cut: it is removed", file);
+      LOG.warn(
+          "{} ends with a partly written entry, as after a power failure: removing the entry",
+          file);
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
         channel.truncate(begin.getAsInt());
         channel.force(true);

@@ -28,7 +28,7 @@ public record VoteFile(Path file) {
       throw new StorageRefused(
           Reason.RAFT_DIRECTORY_MISSING,
           directory,
-          "the log and the vote in " + file.getParent() + " are gone",
+          "the log and the vote in " + file.getParent() + " are missing",
           null,
           null,
           RecoveryHints.replace(directory) + " (under its old id it could vote twice)");

@@ -123,7 +123,7 @@ public record VotersFile(Path file, Path copy, Path enclosed) {
       throw new StorageRefused(
           Reason.VOTERS_UNKNOWN,
           directory,
-          "who votes is not known: " + file + " is missing or damaged",
+          "cannot determine the voters: " + file + " is missing or damaged",
           null,
           null,
           RecoveryHints.replace(directory));

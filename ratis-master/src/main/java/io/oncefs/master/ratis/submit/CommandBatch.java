@@ -62,14 +62,15 @@ public final class CommandBatch {
       while (bundle.hasRemaining()) {
         int length = bundle.getInt();
         if (length < 0 || length > bundle.remaining()) {
-          throw new InvariantBroken("a part of " + length + " bytes in a bundle of the log");
+          throw new InvariantBroken(
+              "invalid command length in a batched log entry: " + length + " bytes");
         }
         byte[] part = new byte[length];
         bundle.get(part);
         parts.add(part);
       }
     } catch (BufferUnderflowException torn) {
-      throw new InvariantBroken("a bundle of the log ends within a length");
+      throw new InvariantBroken("a batched log entry ends inside a length field");
     }
     return parts;
   }

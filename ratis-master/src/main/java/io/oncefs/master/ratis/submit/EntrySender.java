@@ -65,9 +65,9 @@ public final class EntrySender {
     try {
       settle(submission, reply, failure);
     } catch (RuntimeException | Error broken) {
-      submission.fail(new SubmitOutcomeUnknown("the answers of an entry were lost", broken));
+      submission.fail(new SubmitOutcomeUnknown("the results of a log entry were lost", broken));
       submissions.abandonAll();
-      faults.fatal("the answers of an entry cannot be given", broken);
+      faults.fatal("cannot deliver the results of a log entry", broken);
     }
   }
 

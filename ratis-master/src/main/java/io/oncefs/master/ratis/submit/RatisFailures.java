@@ -22,7 +22,7 @@ final class RatisFailures {
   static LogException ofSubmission(NodeId self, Submission submission, Throwable failure) {
     Throwable cause = unwrapped(failure);
     return submission.mayBeLogged()
-        ? new SubmitOutcomeUnknown("lost sight of the command: " + cause, cause)
+        ? new SubmitOutcomeUnknown("the outcome of the command is unknown: " + cause, cause)
         : ofRefusal(self, cause);
   }
 
@@ -41,7 +41,7 @@ final class RatisFailures {
     }
     if (cause instanceof ReconfigurationTimeoutException) {
       return new LogUnavailable(
-          "who is to join does not answer the leader; the voters are as they were", cause);
+          "the joining master does not answer the leader; the voters are unchanged", cause);
     }
     return new LogUnavailable("the log does not answer: " + cause, cause);
   }

@@ -74,7 +74,7 @@ public final class SubmissionQueue {
       return "the log is closed";
     }
     return count() >= commandsMax || bytes + command.length > bytesMax
-        ? "too many commands wait"
+        ? "too many commands are pending"
         : null;
   }
 

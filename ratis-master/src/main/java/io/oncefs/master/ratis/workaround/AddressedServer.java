@@ -59,7 +59,8 @@ final class AddressedServer {
             (proxy, method, arguments) -> {
               if (FOR_CLIENTS.contains(method.getDeclaringClass())) {
                 return CompletableFuture.failedFuture(
-                    new IOException("this port is for masters only: no " + method.getName()));
+                    new IOException(
+                        "this port is for masters only: " + method.getName() + " is not allowed"));
               }
               Object first = Proxies.first(arguments);
               RaftRpcRequestProto header = header(first);

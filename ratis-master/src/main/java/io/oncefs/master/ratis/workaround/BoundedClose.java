@@ -43,8 +43,8 @@ public final class BoundedClose {
         } catch (TimeoutException late) {
           if (rest.getAsBoolean()) {
             LOG.warn(
-                "the log is closed; a connection of its network is not after {}, and ends with this"
-                    + " process",
+                "the Raft log is closed, but a connection is still open after {}; it closes when"
+                    + " this process exits",
                 bound);
             return;
           }

@@ -77,7 +77,7 @@ public final class DurableVote {
   void keepOwn() throws IOException {
     keep();
     if (!division.getId().equals(stored().getVotedFor())) {
-      throw new IOException("it has not stood in this term: " + stored());
+      throw new IOException("this master was not a candidate in this term: " + stored());
     }
   }
 
@@ -86,7 +86,8 @@ public final class DurableVote {
   }
 
   private static IOException notStored(long term, long stored) {
-    return new IOException("it is in term " + term + ", the last one it has stored is " + stored);
+    return new IOException(
+        "this master is in term " + term + ", but the last term it stored is " + stored);
   }
 
   /** Looks every ten seconds from now on: a disk may be slow to store one. */

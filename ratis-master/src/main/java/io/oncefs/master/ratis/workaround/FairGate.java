@@ -55,13 +55,11 @@ final class FairGate {
     try {
       if (!free.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)) {
         throw new IOException(
-            "what came before, a sync or an election, has not ended within "
-                + patience.toMillis()
-                + " ms");
+            "an earlier sync or election did not finish within " + patience.toMillis() + " ms");
       }
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for what came before");
+      throw new InterruptedIOException("interrupted while waiting for an earlier Raft request");
     }
   }
 }

@@ -71,7 +71,7 @@ public final class GuardedLogAppender extends GrpcLogAppender {
         throw failed;
       }
       LOG.warn("{} has failed", this, failed);
-      node.resign().accept("it can send nothing more to " + getFollowerId());
+      node.resign().accept("it can no longer replicate the log to " + getFollowerId());
     }
   }
 

@@ -57,7 +57,8 @@ final class InstallSnapshotGuard {
       arriving = part.getRequestId();
       snapshots.arrivingAs(arriving);
     } else if (!part.getRequestId().equals(arriving)) {
-      throw new IOException("another snapshot has begun to arrive since " + part.getRequestId());
+      throw new IOException(
+          "the transfer of snapshot " + part.getRequestId() + " was superseded by another");
     }
   }
 

@@ -34,7 +34,7 @@ public final class RatisExitGuard {
       throw new LogStartFailed(
           "cannot listen on "
               + address
-              + " for the log: "
+              + " for Raft: "
               + e.getMessage()
               + "; another process has the port (ss -ltnp 'sport = :"
               + self.port()

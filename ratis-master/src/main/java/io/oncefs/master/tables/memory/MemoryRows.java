@@ -112,7 +112,7 @@ final class MemoryRows implements ByteReader {
 
     private Map.Entry<byte[], Row> row() {
       if (row == null) {
-        throw new IllegalStateException("the cursor is on no row");
+        throw new IllegalStateException("the cursor is not on a row");
       }
       return row;
     }

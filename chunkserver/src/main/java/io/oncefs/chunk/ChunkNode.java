@@ -170,7 +170,9 @@ public final class ChunkNode implements ChunkService {
           new Refused(
               Code.UNAVAILABLE,
               0,
-              "no master has told this server of " + request.chunk() + " yet; try again shortly"));
+              "this server has not heard from the masters about "
+                  + request.chunk()
+                  + " yet; try again shortly"));
     }
   }
 
@@ -193,7 +195,8 @@ public final class ChunkNode implements ChunkService {
     }
     if (rejection != null) {
       // What it says of a chunk might count, and it may be a copy that lacks some of it.
-      return new Refused(Code.UNAVAILABLE, 0, "the masters refuse this server; ask another one");
+      return new Refused(
+          Code.UNAVAILABLE, 0, "the masters have refused this server; ask another one");
     }
     return target.equals(store.store())
         ? null
@@ -345,7 +348,7 @@ public final class ChunkNode implements ChunkService {
       if (rejection == null) {
         rejection = message;
         registered = false;
-        LOG.error("the masters refuse this server: {}", message);
+        LOG.error("the masters have refused this server: {}", message);
         onRejected.accept(message);
       }
     }

@@ -93,7 +93,9 @@ public final class ChunkServer implements AutoCloseable {
   private @Nullable BulkServer listenForBulk(
       BindAddress beside, DescriptorBudget budget, Clock clock) {
     if (config.httpPort() == beside.port() + BulkServer.PORT_ABOVE) {
-      LOG.warn("large reads go the slower way of all others: admin HTTP has the port for them");
+      LOG.warn(
+          "large reads will use gRPC, which is slower: the admin HTTP is configured on the bulk"
+              + " port");
       return null;
     }
     ConnectionLimit limit =
@@ -102,7 +104,7 @@ public final class ChunkServer implements AutoCloseable {
     try {
       return BulkServer.start(network, beside, node, limit, budget.sentFiles());
     } catch (CannotListen taken) {
-      LOG.warn("large reads go the slower way of all others: {}", taken.getMessage());
+      LOG.warn("large reads will use gRPC, which is slower: {}", taken.getMessage());
       return null;
     }
   }
@@ -139,7 +141,8 @@ public final class ChunkServer implements AutoCloseable {
       }
     }
     throw new StoreUnusable(
-        "this build has no store of the kind '" + kind + "'; set oncefs.chunkserver.store", null);
+        "there is no chunk store provider named '" + kind + "'; set oncefs.chunkserver.store",
+        null);
   }
 
   private void gauges() {
@@ -208,7 +211,7 @@ public final class ChunkServer implements AutoCloseable {
     if (isIdleInTime(idle)) {
       store.close();
     } else {
-      LOG.error("a unit is still being written: the store is left to the end of the process");
+      LOG.error("a write is still in progress; the store stays open until the process exits");
     }
   }
 

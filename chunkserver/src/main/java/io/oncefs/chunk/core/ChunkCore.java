@@ -95,7 +95,7 @@ public final class ChunkCore {
     } else if (request instanceof CommittedLength) {
       onCommittedLength(request, answer, now, effects);
     } else {
-      effects.reply(answer, Refusals.invalid("not for a chunk's core: " + request));
+      effects.reply(answer, Refusals.invalid("unsupported request: " + request));
     }
     followReplica(effects);
   }

@@ -112,7 +112,7 @@ public final class ChunkLoader {
           (before, records) -> {
             if (!fold.foldAll(chunk, before.lsn(), records)) {
               LOG.error(
-                  "{} has records at {} that contradict those before: its primary was broken",
+                  "{} has records at {} that contradict earlier ones; its primary was faulty",
                   chunk,
                   before);
               return false;

@@ -79,7 +79,7 @@ final class ChunkSlots {
     if (answer != null) {
       answer.accept(new Refused(code, 0, String.valueOf(why.getMessage())));
     } else {
-      LOG.warn("not done, and nobody waits for an answer: {}", why.getMessage());
+      LOG.warn("an internal request failed: {}", why.getMessage());
     }
   }
 

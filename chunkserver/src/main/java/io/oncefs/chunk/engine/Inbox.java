@@ -70,8 +70,7 @@ final class Inbox {
     }
     if (counted == null) {
       answer.accept(
-          new Refused(
-              Code.OVERLOADED, 0, "too much is waiting on this server; slow down and try again"));
+          new Refused(Code.OVERLOADED, 0, "this server is overloaded; slow down and try again"));
       return;
     }
     Consumer<ChunkReply> told = counted;

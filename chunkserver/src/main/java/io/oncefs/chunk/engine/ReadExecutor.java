@@ -156,7 +156,9 @@ final class ReadExecutor {
       case DIFFERENT ->
           answer.accept(
               new Refused(
-                  Code.DIVERGED, 0, verification.chunk() + " is not what was decided here"));
+                  Code.DIVERGED,
+                  0,
+                  verification.chunk() + " does not match its seal on this server"));
     }
   }
 

@@ -342,7 +342,7 @@ public final class Shard implements Committer.Outcome {
 
   @Override
   public void failed(StoreFailed failed) {
-    host.faults().fatal("it is not known what the store has written", failed);
+    host.faults().fatal("a write to the store failed, and its outcome is unknown", failed);
   }
 
   /**

@@ -82,7 +82,9 @@ final class WriterTableLoader {
         new Refused(
             Code.IN_HAND,
             0,
-            "the writer table of " + wanted.chunk() + " is large and in hand; ask again"));
+            "the writer table of "
+                + wanted.chunk()
+                + " is large and still being loaded; try again"));
   }
 
   private void made(Wanted wanted, ChunkReply table) {

@@ -83,7 +83,7 @@ final class CopyTask {
       // It may be one that was given up because of damage, before masters were lost and restored.
       copier.engine().request(new Verify(chunk, sealedAt), here(this::verified));
     } else {
-      end(Kind.NOT_COPIED, "there is another replica of it here: " + here);
+      end(Kind.NOT_COPIED, "this server already has a different replica: " + here);
     }
   }
 
@@ -97,7 +97,7 @@ final class CopyTask {
 
   private void fetch(long fromLsn) {
     if (sources.isEmpty() || sealedAt.lsn() == 0) {
-      end(Kind.NOT_COPIED, "there is nothing to copy it from");
+      end(Kind.NOT_COPIED, "no source replica is available");
       return;
     }
     if (!copier.hasRoom()) {
@@ -212,7 +212,7 @@ final class CopyTask {
     return onLoop(
         reply -> {
           if (reply instanceof Refused refused && refused.code() == Refused.Code.UNAVAILABLE) {
-            LOG.info("{} is copied another time: {}", chunk, refused.message());
+            LOG.info("the copy of {} is postponed: {}", chunk, refused.message());
             copier.putOff(this);
           } else {
             step.accept(reply);

@@ -54,7 +54,7 @@ public final class DamageReporter {
           whole.remove(chunk);
           if (told.size() < TOLD_MAX && told.add(chunk)) {
             LOG.error(
-                "{} in store {} does not read well; the master is asked to replace it by a copy",
+                "{} in store {} is unreadable or damaged; asking the masters to re-replicate it",
                 chunk,
                 store);
             tell(chunk, () -> tell(chunk, () -> look(chunk)));

@@ -96,7 +96,7 @@ public final class HeartbeatSender {
               usage.chunks(),
               sealing.done());
     } catch (StoreFailed failed) {
-      host.faults().fatal("the store does not say how full it is", failed);
+      host.faults().fatal("cannot read the store's disk usage", failed);
       return;
     }
     calls.call(
@@ -114,10 +114,10 @@ public final class HeartbeatSender {
       hanging = !hanging;
       if (hanging) {
         LOG.error(
-            "the disk has not answered a write for {} s: the masters hear nothing until it does",
+            "a disk write has been pending for {} s; heartbeats stop until it completes",
             TimeUnit.NANOSECONDS.toSeconds(waited));
       } else {
-        LOG.warn("the disk answers again, and so does this server");
+        LOG.warn("the disk write completed; heartbeats resume");
       }
     }
     return hanging;

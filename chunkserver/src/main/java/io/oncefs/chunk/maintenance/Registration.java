@@ -83,7 +83,7 @@ public final class Registration {
     behind = isThisStart(answer) && floor >= leadersFloor ? 0 : behind + 1;
     leadersFloor = Math.max(leadersFloor, floor);
     if (behind >= BEHIND_MIN) {
-      LOG.warn("the masters know less than they did: store {} registers again", store.store());
+      LOG.warn("the masters appear to have been restored; store {} registers again", store.store());
       accepted = false;
       again = true;
       behind = 0;
@@ -171,7 +171,7 @@ public final class Registration {
     try {
       store.retire(why);
     } catch (StoreFailed unwritten) {
-      LOG.error("this store must not be started again, but that cannot be noted in it", unwritten);
+      LOG.error("cannot mark this store as retired; do not start it again", unwritten);
     }
   }
 }

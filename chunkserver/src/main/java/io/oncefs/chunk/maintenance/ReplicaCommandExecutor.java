@@ -94,7 +94,7 @@ public final class ReplicaCommandExecutor {
 
   private void fetched(MasterReply reply) {
     if (!(reply instanceof Orders orders)) {
-      LOG.warn("the master has no orders for this server: {}", reply);
+      LOG.warn("cannot fetch copy and delete commands from the masters: {}", reply);
       underWay = false;
       from = FIRST;
       return;
@@ -151,7 +151,7 @@ public final class ReplicaCommandExecutor {
         new SettleOrders(store.cluster(), store.store(), told),
         reply -> {
           if (!(reply instanceof MasterReply.Noted)) {
-            LOG.warn("the master did not take note of {} orders: {}", told.size(), reply);
+            LOG.warn("cannot report {} completed commands to the masters: {}", told.size(), reply);
           }
           finished();
         });

@@ -118,7 +118,7 @@ public final class ReplicaCopier {
       ChunkStore.Usage usage = store.usage();
       return CopyRoom.forOneStep(usage.capacityBytes(), usage.freeBytes());
     } catch (StoreFailed failed) {
-      host.faults().fatal("the store does not say how full it is", failed);
+      host.faults().fatal("cannot read the store's disk usage", failed);
       return false;
     }
   }

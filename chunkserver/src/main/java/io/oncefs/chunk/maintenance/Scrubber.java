@@ -125,14 +125,14 @@ public final class Scrubber {
       checked.incrementAndGet();
     }
     if (outcome == Outcome.DIFFERENT) {
-      LOG.error("{} reads well but is not what was written", current.chunk());
+      LOG.error("{} is readable but does not match its digest", current.chunk());
       onDamage.accept(current.chunk());
     }
   }
 
   /** What is under way goes on where it is, once this server can read again. */
   private void putOff(ReadFailed failed) {
-    LOG.warn("nothing can be looked through now: {}", failed.getMessage());
+    LOG.warn("scrub postponed: {}", failed.getMessage());
     failures++;
     if (failures == TRIES_MAX) {
       failures = 0;

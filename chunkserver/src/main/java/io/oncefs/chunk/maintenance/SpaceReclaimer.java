@@ -45,7 +45,7 @@ public final class SpaceReclaimer {
         reclaimAfter(AGAIN_NANOS);
       }
     } catch (StoreFailed failed) {
-      host.faults().fatal("the space of dropped chunks could not be brought back", failed);
+      host.faults().fatal("cannot reclaim the space of deleted chunks", failed);
     }
   }
 

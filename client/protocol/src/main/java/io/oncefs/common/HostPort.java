@@ -83,7 +83,7 @@ public record HostPort(String host, int port) {
       InetAddress address = InetAddresses.forString(bare);
       Checks.argument(
           !address.isAnyLocalAddress(),
-          "%s is every address of this machine, and none that others reach it by",
+          "%s is a wildcard address, which other hosts cannot connect to",
           text);
       Checks.argument(
           !address.isMulticastAddress() && !InetAddresses.isMaximum(address),

@@ -153,7 +153,8 @@ public sealed interface MasterRequest {
    */
   record CleanSeal(Position at, long bytesPerSecond) {
     public CleanSeal {
-      argument(at.lsn() >= 1 && at.length() <= Limits.CHUNK_BYTES_MAX, "no chunk stands at %s", at);
+      argument(
+          at.lsn() >= 1 && at.length() <= Limits.CHUNK_BYTES_MAX, "invalid chunk position %s", at);
     }
   }
 

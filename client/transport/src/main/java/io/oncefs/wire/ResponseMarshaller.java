@@ -23,8 +23,7 @@ final class ResponseMarshaller<A extends Message> implements MethodDescriptor.Ma
   public InputStream stream(A answer) {
     if (answer.equals(empty)) {
       throw Status.RESOURCE_EXHAUSTED
-          .withDescription(
-              "the caller takes no answers, or ends no message, and others need the memory")
+          .withDescription("closed a stalled stream to free memory for other clients")
           .asRuntimeException();
     }
     return written.stream(answer);

@@ -155,7 +155,7 @@ final class PayloadFlusher {
         commits.writeTables(current);
       }
     } catch (RocksDBException | IOException | RuntimeException failed) {
-      LOG.error("small payload could not be gathered; nothing more is committed", failed);
+      LOG.error("cannot flush the write buffer; the store accepts no more writes", failed);
       DamageMarker.leave(database.store(), failed);
       commits.fail(failed);
     } catch (Error failed) {
@@ -279,7 +279,7 @@ final class PayloadFlusher {
       Position committed = replica == null ? null : states.positionAt(chunk, replica.committed());
       return committed == null ? 0 : committed.length();
     } catch (ReadFailed | StoreDamaged unreadable) {
-      LOG.warn("how much of {} is committed cannot be read", chunk, unreadable);
+      LOG.warn("cannot read the committed position of {}", chunk, unreadable);
       return 0;
     }
   }
@@ -290,7 +290,7 @@ final class PayloadFlusher {
       space.claim(0, found.length());
       return true;
     } catch (StoreFull full) {
-      LOG.debug("small payload is not gathered: {}", full.getMessage());
+      LOG.debug("the write buffer was not flushed to chunk files: {}", full.getMessage());
       return false;
     }
   }

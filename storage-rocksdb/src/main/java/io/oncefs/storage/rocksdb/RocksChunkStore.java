@@ -141,7 +141,8 @@ final class RocksChunkStore implements ChunkStore {
     try {
       return UnitPlan.of(unit, states);
     } catch (ReadFailed | StoreDamaged unread) {
-      throw new StoreFailed("the state a unit changes cannot be read; it was not written", unread);
+      throw new StoreFailed(
+          "nothing was written because the replica's state cannot be read", unread);
     }
   }
 
@@ -190,7 +191,7 @@ final class RocksChunkStore implements ChunkStore {
     } catch (RocksDBException | IOException failed) {
       opened.commits().fail(failed);
       DamageMarker.leave(database.store(), failed);
-      throw new StoreFailed("a unit could not be written: " + failed.getMessage(), failed);
+      throw new StoreFailed("a write failed: " + failed.getMessage(), failed);
     } finally {
       scratches.giveBack(scratch);
     }

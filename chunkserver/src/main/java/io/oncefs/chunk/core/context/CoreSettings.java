@@ -47,10 +47,10 @@ public record CoreSettings(
           DirectWriteSettings.DEFAULT);
 
   public CoreSettings {
-    argument(pipelineDepth >= 1, "at least one batch is under way at a time");
+    argument(pipelineDepth >= 1, "the pipeline depth must be at least 1");
     argument(
         0 < silenceMinNanos && silenceMinNanos <= silenceMaxNanos,
-        "the bounds of silence are in order");
+        "the minimum vote timeout must not exceed the maximum");
     argument(
         commitNoticeNanos > 0 && startNanos > 0 && sealWaitNanos > 0 && retireNanos > 0,
         "durations are positive");

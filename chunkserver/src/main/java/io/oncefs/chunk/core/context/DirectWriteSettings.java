@@ -13,6 +13,6 @@ public record DirectWriteSettings(int afterAppends, long withinNanos) {
   public static final DirectWriteSettings DEFAULT = new DirectWriteSettings(16, 1_000_000);
 
   public DirectWriteSettings {
-    argument(afterAppends >= 1 && withinNanos > 0, "a turn is for who appends again and again");
+    argument(afterAppends >= 1 && withinNanos > 0, "invalid direct-write settings");
   }
 }

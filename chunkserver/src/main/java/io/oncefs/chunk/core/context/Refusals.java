@@ -13,7 +13,7 @@ public final class Refusals {
       new Refused(
           Code.NOT_REGISTERED,
           0,
-          "this server's start is not registered at the master yet; try again shortly");
+          "this server has not registered with the masters yet; try again shortly");
 
   private Refusals() {}
 
@@ -25,11 +25,11 @@ public final class Refusals {
     return new Refused(
         Code.DAMAGED,
         sequence,
-        "the bytes of seq " + sequence + " were damaged on the way; send them again");
+        "the bytes of seq " + sequence + " were corrupted in transit; send them again");
   }
 
   public static Refused fenced(ChunkId chunk) {
-    return new Refused(Code.FENCED, 0, chunk + " accepts no prepare any more on this server");
+    return new Refused(Code.FENCED, 0, chunk + " is fenced or sealed on this server");
   }
 
   public static Refused diverged(String message) {
@@ -42,7 +42,7 @@ public final class Refusals {
         0,
         "no room for another batch of "
             + chunk
-            + " on this server; free space there (`oncefs trash empty` gives back that of deleted"
+            + " on this server; free space there (`oncefs trash empty` frees the space of deleted"
             + " files) or add chunkservers");
   }
 
@@ -63,7 +63,7 @@ public final class Refusals {
 
   public static Refused expired(WriterId writer) {
     return new Refused(
-        Code.WRITER_EXPIRED, 0, "the file does not know " + writer + " (any more); open it anew");
+        Code.WRITER_EXPIRED, 0, "the file does not know " + writer + "; open a new appender");
   }
 
   public static Refused tooManyWriters() {
@@ -81,6 +81,6 @@ public final class Refusals {
     return new Refused(
         Code.OVERLOADED,
         0,
-        chunk + " waits for its writer table, or for the writer whose turn it is; try again");
+        chunk + " is waiting for its writer table or for another writer's append; try again");
   }
 }

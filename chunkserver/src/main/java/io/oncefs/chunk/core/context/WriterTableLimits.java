@@ -36,7 +36,7 @@ public record WriterTableLimits(
     argument(coldNanos > 0, "cold after %s ns", coldNanos);
     argument(idleNanos >= coldNanos, "idle after %s ns, cold after %s", idleNanos, coldNanos);
     argument(agedNanos >= idleNanos, "aged after %s ns, idle after %s", agedNanos, idleNanos);
-    argument(bytesMax >= smallBytes, "%s bytes for all writer tables are too few", bytesMax);
+    argument(bytesMax >= smallBytes, "%s bytes is too little for the writer tables", bytesMax);
   }
 
   public WriterTableLimits withBytesMax(long bytes) {

@@ -17,7 +17,8 @@ final class AppendChecks {
       return Refusals.invalid("an append has 1 to " + Limits.BATCH_RECORDS_MAX + " records");
     }
     if (request.writer().isNamed() == (request.epoch().value() == 0)) {
-      return Refusals.invalid("a named writer speaks under an epoch, a random-id one under 0");
+      return Refusals.invalid(
+          "a named writer needs an epoch, and an anonymous writer must use epoch 0");
     }
     if (request.previousSequence() < 0 || request.ackedThrough() < 0) {
       return Refusals.invalid("seqs are not negative");

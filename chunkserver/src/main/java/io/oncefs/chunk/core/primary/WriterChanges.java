@@ -82,7 +82,7 @@ final class WriterChanges {
     WriterEntry entry = writers.find(request.writer());
     WriterEpoch current = entry == null ? new WriterEpoch(0) : entry.epoch();
     if (!request.writer().isNamed() || request.nonce() == 0) {
-      return AdmissionResult.now(Refusals.invalid("only a named writer opens, with a nonce"));
+      return AdmissionResult.now(Refusals.invalid("opening needs a named writer and a nonce"));
     }
     if (entry != null && entry.life() == Life.EXPIRED) {
       return refused(AdmissionResult.after(entry.lastLsn(), Refusals.expired(request.writer())));
@@ -116,7 +116,7 @@ final class WriterChanges {
   AdmissionResult close(CloseWriter request, long now) {
     WriterEntry entry = writers.find(request.writer());
     if (request.writer().isNamed() || request.epoch().value() != 0) {
-      return AdmissionResult.now(Refusals.invalid("only a random-id writer closes, under epoch 0"));
+      return AdmissionResult.now(Refusals.invalid("closing needs an anonymous writer and epoch 0"));
     }
     if (entry == null || entry.life() != Life.ACTIVE) {
       return AdmissionResult.after(restsOn(entry), new ChunkReply.Done());
@@ -133,7 +133,7 @@ final class WriterChanges {
     WriterEntry entry = writers.find(request.writer());
     if (!request.writer().isNamed()) {
       return AdmissionResult.now(
-          Refusals.invalid("only a named writer is removed; others are forgotten"));
+          Refusals.invalid("only a named writer can be removed; anonymous writers expire"));
     }
     if (entry == null || entry.life() == Life.EXPIRED) {
       return AdmissionResult.after(restsOn(entry), new ChunkReply.Done());

@@ -35,7 +35,8 @@ public final class ReplicaChecks {
       return Refusals.fenced(chunk);
     }
     if (opened.compareTo(standing.generation()) > 0) {
-      return Refusals.invalid(chunk + " was opened under " + opened + ", which is yet to come");
+      return Refusals.invalid(
+          chunk + " was opened under " + opened + ", which is later than this store's generation");
     }
     return isPossible(first)
             && description.replicas().size() <= Limits.REPLICATION_MAX

@@ -23,7 +23,8 @@ public record WriterExpiry(long closedNanos, long idleNanos, long everyNanos) {
 
   public WriterExpiry {
     argument(
-        0 < everyNanos && 0 < closedNanos && closedNanos <= idleNanos, "the ages are in order");
+        0 < everyNanos && 0 < closedNanos && closedNanos <= idleNanos,
+        "invalid writer expiry times");
   }
 
   boolean isDue(WriterId writer, Life life, long idle) {

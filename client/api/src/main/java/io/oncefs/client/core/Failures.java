@@ -39,14 +39,14 @@ public final class Failures {
   public static Failure outOfSequence(long lastSequence) {
     return Failure.of(
         Kind.OUT_OF_SEQUENCE,
-        "never recorded, and the writer is past it: go on after sequence " + lastSequence,
+        "never recorded, and the writer is past it; continue after sequence " + lastSequence,
         lastSequence);
   }
 
   public static Failure sequenceReused(long sequence) {
     return Failure.of(
         Kind.SEQUENCE_REUSED,
-        "sequence " + sequence + " is on record with other bytes; give these a new one",
+        "sequence " + sequence + " was already used for other bytes; use a new sequence",
         sequence);
   }
 

@@ -22,11 +22,11 @@ public final class ChunkErrorReplies {
         Refused.Code.OVERLOADED,
         0,
         address
-            + " does not keep up: "
+            + " is not keeping up: "
             + Limits.STREAM_CALLS_MAX
             + " calls or "
             + Limits.STREAM_QUEUED_BYTES_MAX
-            + " bytes wait for it; slow down and try again");
+            + " bytes are queued; slow down and try again");
   }
 
   public static Refused malformed(MalformedMessage malformed) {

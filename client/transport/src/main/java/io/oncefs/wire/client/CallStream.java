@@ -205,7 +205,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
       answer = dialect.parse(bytes);
     } catch (MalformedMessage unreadable) {
       end(CallFailure.MALFORMED, address + ": " + unreadable.getMessage());
-      call.cancel("the answer is no message", null);
+      call.cancel("the reply is malformed", null);
       return;
     }
     tell(answer);

@@ -56,11 +56,11 @@ final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, M
     call.fail(
         CallFailure.UNREACHABLE,
         address
-            + " does not keep up: "
+            + " is not keeping up: "
             + Limits.MASTER_CALLS_MAX
             + " calls or "
             + Limits.STREAM_QUEUED_BYTES_MAX
-            + " bytes wait for it");
+            + " bytes are queued");
   }
 
   @Override

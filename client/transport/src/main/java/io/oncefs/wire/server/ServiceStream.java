@@ -88,7 +88,7 @@ final class ServiceStream<C, A extends MessageLite, R> extends ServerCall.Listen
     }
     List<C> others = answering.others(first);
     if (!MessageBatcher.mayBe(others.size(), bytes.length)) {
-      end(Status.INVALID_ARGUMENT.withDescription("too much in one message"));
+      end(Status.INVALID_ARGUMENT.withDescription("too many calls in one message"));
       return;
     }
     arrived.add(first);

@@ -48,7 +48,7 @@ public final class DamageMarker {
             + store
             + " is damaged ("
             + found
-            + "), and nothing can be written any more. "
+            + "), so the store cannot be written. "
             + RecoveryHints.quarantine(cluster, store),
         null);
   }

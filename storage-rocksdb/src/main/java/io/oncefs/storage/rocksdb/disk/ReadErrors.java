@@ -48,7 +48,7 @@ public final class ReadErrors {
 
   public static void throwUnlessDamage(Exception because) throws ReadFailed {
     if (!isDamage(because)) {
-      throw new ReadFailed("this server cannot read now: " + because.getMessage(), because);
+      throw new ReadFailed("temporary read failure: " + because.getMessage(), because);
     }
   }
 

@@ -46,10 +46,10 @@ public final class RetiredMarker {
             + properties.store()
             + ", which the masters refused ("
             + why
-            + "). It lacks what was acknowledged since the two parted, and is not started again,"
-            + " for they might take it for the other one. Should that be the copy, end it, remove "
+            + "). It may lack acknowledged data, so it will not start."
+            + " If the other directory is the copy, stop that server, remove "
             + note
-            + " and start this one. If not: "
+            + " and start this one. Otherwise: "
             + RecoveryHints.quarantine(properties.cluster(), store),
         null);
   }

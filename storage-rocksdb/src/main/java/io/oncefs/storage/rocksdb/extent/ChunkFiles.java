@@ -87,9 +87,9 @@ public final class ChunkFiles implements AutoCloseable {
         return new ChunkId(Long.parseUnsignedLong(digits, 16));
       }
     } catch (IllegalArgumentException noNumber) {
-      throw new IOException(file + " is no file of a chunk", noNumber);
+      throw new IOException(file + " is not a chunk file", noNumber);
     }
-    throw new IOException(file + " is no file of a chunk");
+    throw new IOException(file + " is not a chunk file");
   }
 
   /** What all files hold. */

@@ -18,7 +18,7 @@ import org.rocksdb.RocksDBException;
  * its rows: then there is nothing more to read.
  */
 final class ExtentReader implements AutoCloseable {
-  private static final String WHAT = "its bytes are not what was written";
+  private static final String WHAT = "its bytes do not match their checksum";
 
   private final Database database;
   private final ChunkFiles files;

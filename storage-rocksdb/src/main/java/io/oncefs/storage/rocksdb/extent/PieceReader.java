@@ -198,7 +198,7 @@ final class PieceReader implements AutoCloseable {
   private void verify(byte[] bytes, int at, int stored) throws StoreDamaged {
     if (!Pieces.isIntact(scratch.place, bytes, at, stored, scratch.crc)) {
       throw new StoreDamaged(
-          chunk, Keys.numberOf(scratch.place), "the checksum of its bytes does not hold", null);
+          chunk, Keys.numberOf(scratch.place), "its bytes do not match their checksum", null);
     }
   }
 

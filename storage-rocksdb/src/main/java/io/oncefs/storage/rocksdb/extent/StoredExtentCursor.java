@@ -60,7 +60,7 @@ final class StoredExtentCursor implements ExtentCursor, AutoCloseable {
     try {
       return Extent.read(key, row);
     } catch (CorruptRow broken) {
-      throw new StoreDamaged(chunk, start(), "where its bytes lie is not what was written", broken);
+      throw new StoreDamaged(chunk, start(), "an extent row is damaged", broken);
     }
   }
 

@@ -25,7 +25,7 @@ public final class RowReader {
     crc.update(row, 0, end);
     at = end;
     int stored = (bits32(0) << 16) | bits32(2);
-    check(stored == (int) crc.getValue(), "the row's checksum does not hold");
+    check(stored == (int) crc.getValue(), "the row does not match its checksum");
     at = 0;
     int written = octet();
     check(written == version, "row version " + written + ", this release knows " + version);

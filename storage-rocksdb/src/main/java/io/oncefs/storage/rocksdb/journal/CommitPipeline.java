@@ -116,7 +116,7 @@ public final class CommitPipeline implements AutoCloseable {
   public synchronized void commit(RowBatch batch, Slice logged, Rest rest)
       throws StoreFailed, RocksDBException, IOException {
     if (failure != null) {
-      throw new StoreFailed("a write failed earlier; only a restart shows what is there", failure);
+      throw new StoreFailed("an earlier write failed; restart the server to recover", failure);
     }
     try {
       long segment = journal.current();

@@ -63,7 +63,7 @@ public final class JournalRecovery {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path each : (Iterable<Path>) files.sorted()::iterator) {
         RowReader.check(
-            Journal.isName(each), each + " is not of the journal; move it somewhere else");
+            Journal.isName(each), each + " is not a journal segment; move it elsewhere");
         segments.add(Segment.open(each));
       }
       JournalRecovery recovery = new JournalRecovery(segments);
@@ -105,7 +105,7 @@ public final class JournalRecovery {
     boolean first = true;
     for (long number = last.head().oldest(); number <= lastNumber; number++) {
       Segment segment = byNumber.get(number);
-      RowReader.check(segment != null, "the journal lacks its part " + number);
+      RowReader.check(segment != null, "the journal is missing segment " + number);
       if (segment != null) {
         if (first) {
           nextSequence = segment.head().first();
@@ -129,14 +129,14 @@ public final class JournalRecovery {
   private void checkFollows(@Nullable Segment next) throws CorruptRow {
     RowReader.check(
         next != null && next.head().first() == nextSequence,
-        "the journal lacks what comes before "
+        "the journal is missing the records before "
             + (next == null ? "sequence " + nextSequence : next.path()));
   }
 
   private Segment lastOf(Map<Long, Segment> byNumber) throws CorruptRow {
     Segment last = byNumber.get(lastNumber);
     if (last == null) {
-      throw new CorruptRow("the journal has no part " + lastNumber);
+      throw new CorruptRow("the journal has no segment " + lastNumber);
     }
     return last;
   }
@@ -165,7 +165,7 @@ public final class JournalRecovery {
     for (long behind = at; behind < segment.size(); behind += Segment.BLOCK_BYTES) {
       RowReader.check(
           segment.recordAt(behind) == null,
-          segment.path() + " is broken at byte " + at + ", and goes on at " + behind);
+          segment.path() + " is broken at byte " + at + ", before an intact record at " + behind);
     }
   }
 

@@ -98,7 +98,7 @@ public final class DiskSpace {
     try {
       ballast.makeRoom();
     } catch (IOException failed) {
-      throw new StoreFailed("the reserve of the disk cannot be given up", failed);
+      throw new StoreFailed("cannot release the ballast file", failed);
     }
   }
 
@@ -122,7 +122,7 @@ public final class DiskSpace {
         ballast.grow();
       }
     } catch (IOException failed) {
-      throw new StoreFailed("the reserve of the disk cannot be kept", failed);
+      throw new StoreFailed("cannot maintain the ballast file", failed);
     }
   }
 
@@ -132,11 +132,11 @@ public final class DiskSpace {
     long free = Math.min(diskFree(), capacityFree());
     if (needed > free) {
       throw new StoreFull(
-          "no room for a unit that needs "
+          "no room for a write of "
               + needed
               + " bytes: "
               + Math.max(0, free)
-              + " are free beside a reserve of "
+              + " are free beyond the reserve of "
               + settings.reserveBytes(),
           null);
     }

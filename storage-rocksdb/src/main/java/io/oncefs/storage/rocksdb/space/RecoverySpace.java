@@ -36,7 +36,7 @@ final class RecoverySpace {
       throw new StoreUnusable(
           "the disk of "
               + directory
-              + " is full: to start takes "
+              + " is full: starting needs "
               + needed
               + " bytes, and "
               + free

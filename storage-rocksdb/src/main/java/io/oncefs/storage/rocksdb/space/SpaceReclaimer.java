@@ -154,7 +154,7 @@ public final class SpaceReclaimer implements AutoCloseable {
       return true;
     } catch (RocksDBException failed) {
       if (isPutOff(failed)) {
-        LOG.info("space is reclaimed another time: {}", failed.getMessage());
+        LOG.info("reclaiming space is postponed: {}", failed.getMessage());
         return false;
       }
       throw failed;

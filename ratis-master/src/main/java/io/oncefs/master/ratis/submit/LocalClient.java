@@ -59,9 +59,7 @@ public final class LocalClient {
     return callIds.incrementAndGet();
   }
 
-  /**
-   * @param entry not to be changed any more
-   */
+  /** Submits an entry, which the caller must not change afterwards. */
   public CompletableFuture<RaftClientReply> write(long callId, byte[] entry) {
     Message message = Message.valueOf(UnsafeByteOperations.unsafeWrap(entry));
     return submit(callId, RaftClientRequest.writeRequestType(), message);

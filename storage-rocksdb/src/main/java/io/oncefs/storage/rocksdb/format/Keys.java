@@ -41,6 +41,7 @@ import java.nio.ByteBuffer;
  * <p>Example: the second batch of chunk 258, which begins at byte 5, has its row at {@code
  * 0000000000000102 00000002} of "batches" and its bytes at {@code 0000000000000102 00000005}.
  */
+@SuppressWarnings("MutablePublicArray") // RocksDB takes keys as arrays, and never changes them.
 public final class Keys {
   public static final byte[] IDENTITY = {1};
   public static final byte[] GENERATION = {2};

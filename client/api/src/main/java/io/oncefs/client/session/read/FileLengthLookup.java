@@ -17,7 +17,9 @@ public final class FileLengthLookup {
   private FileLengthLookup() {}
 
   /**
-   * @param chunks the file's; learns what was found out about the last one
+   * Looks up the committed length.
+   *
+   * @param chunks the file's cache, which learns what is found out about the last chunk
    */
   public static CompletableFuture<Long> of(
       ClientContext context, ChunkLocationCache chunks, long deadlineNanos) {

@@ -16,6 +16,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The log must cover everything from the snapshot through the last entry in the tables.
  * Otherwise this voter has lost entries that it acknowledged, and a majority that includes it could
  * elect a leader without them. Such a node is refused.
+ *
+ * <p>It also guards against two behaviours of Ratis 3.3.0, which {@code RatisBytecodeTest} pins:
+ *
+ * <ul>
+ *   <li>Ratis keeps a log that ends before the snapshot, as after a crash during an install, and
+ *       can then append nothing. This class deletes such a log; {@code LogRecoveryTest} tests that.
+ *   <li>Ratis treats what a killed process left in the page cache as synced, so it could
+ *       acknowledge entries that a power failure then loses. This class writes them again. This was
+ *       found by reading the source; no test shows the harm.
+ * </ul>
  */
 public final class LogRecovery {
   private final MasterStorage storage;

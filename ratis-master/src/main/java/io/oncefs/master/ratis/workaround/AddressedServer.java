@@ -22,15 +22,19 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server as its port shows it: it takes only what is meant for it.
+ * Rejects requests on the Raft port that are not addressed to this master, or that come from Ratis
+ * clients.
  *
- * <p>Ratis looks at the group and at the sender of a request, but not at whom it is for. A master
- * that replaces another one has its address, so votes and entries for the former would be answered
- * by one that knows nothing of what the former had promised: a majority could be counted that never
- * was one.
+ * <p>Ratis 3.3.0 checks the group and the sender of a request, but not its recipient. A replacement
+ * master has the address of the old one, so it would answer requests for votes and entries without
+ * knowing what the old one promised. A candidate or leader could then count a majority that never
+ * existed.
  *
- * <p>Clients and administrators of Ratis are turned away: whoever reaches the port could remove the
- * group. The master asks its own server without a connection, see {@code LocalClient}.
+ * <p>Ratis also serves its client and admin protocols on this port, so anyone who reaches it could
+ * remove the group. The master calls its own server without a connection; see {@code LocalClient}.
+ *
+ * <p>Pinned by {@code UnguardedRatisTest} and {@code RatisBytecodeTest}. {@code
+ * AddressedServerTest} tests the guard.
  */
 final class AddressedServer {
   private static final Set<Class<?>> FOR_CLIENTS =

@@ -10,11 +10,22 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Hands a leader's entries to Ratis in a form that it gets right. As they come, it forgets the
- * configurations from the first of them on, whether or not the log keeps those, and commits one
- * entry too many if no previous one is named.
+ * Rewrites a leader's AppendEntries requests into a form that Ratis handles correctly. It guards
+ * against two behaviours of Ratis 3.3.0:
  *
- * <p>For entries the log must stand still until the reply: see {@link RaftRpcSerializer}.
+ * <ul>
+ *   <li>Ratis forgets configurations that the log still holds: those in a request that truncates
+ *       the log, and later ones when earlier entries are sent again. An earlier set of voters then
+ *       counts again.
+ *   <li>A request that names no previous entry commits one entry too many, so the follower can
+ *       apply an entry that the leader does not have.
+ * </ul>
+ *
+ * <p>For a request with entries, the log must not change until the reply; see {@link
+ * RaftRpcSerializer}.
+ *
+ * <p>Pinned by {@code UnguardedRatisTest} and {@code RatisBytecodeTest}. {@code
+ * RaftRpcSerializerTest} tests the guard.
  */
 record AppendEntriesGuard(RaftServer.Division division) {
   CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request)

@@ -15,9 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes Ratis, which waits without a bound for the last connection of its gRPC server to end: one
- * that another master makes in the same moment is sometimes never told to. The log and its files
- * are closed before that, and what comes after them may be left to the process.
+ * Closes Ratis with a time limit.
+ *
+ * <p>Ratis 3.3.0 waits indefinitely for the last connection of its gRPC server to end, and a
+ * connection that another master opens at that moment is sometimes never told to close. The log and
+ * its files are closed before that wait, so the rest can be left until the process exits.
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}. {@code BoundedCloseTest} tests the guard.
  */
 public final class BoundedClose {
   private static final Logger LOG = LoggerFactory.getLogger(BoundedClose.class);

@@ -9,9 +9,14 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Whether a leader still hears from a majority. Ratis asks itself that only when nothing else
- * happens, so a leader that was cut off stays one, and keeps its callers waiting, as long as
- * somebody goes on submitting. Refusing them lets it find out.
+ * Checks whether a leader still hears from a majority.
+ *
+ * <p>Ratis 3.3.0 makes this check only when the leader has no other event to process. A partitioned
+ * leader therefore stays leader, and keeps its callers waiting, for as long as commands keep
+ * arriving. Refusing those commands lets Ratis make its check.
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}. {@code RatisFailureTest} tests a leader without a
+ * majority.
  */
 public final class CheckQuorum {
   private final RaftServer.Division division;

@@ -10,9 +10,27 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that term and vote are on the disk before anybody relies on them, and ends a node that
- * cannot store them. Ratis leaves such a node a candidate that never stands again, also once the
- * disk is well: two of three like that, and nobody leads any more.
+ * Makes the term and vote durable before anything relies on them, and stops a master that cannot
+ * store them. It guards against three behaviours of Ratis 3.3.0:
+ *
+ * <ul>
+ *   <li>Ratis renames the vote file without syncing its directory. After a power failure, the
+ *       master could vote twice in one term. This was found by reading the source; no test shows
+ *       the harm.
+ *   <li>An election and a request of a later term can write the file at the same time, for example
+ *       on a slow disk. One write fails and is not retried. The follower is then in a term that it
+ *       has not stored, so it accepts no entries and stops. This class stores the term with the
+ *       next request.
+ *   <li>A candidate that fails to store its vote never starts another election, even after the disk
+ *       recovers. With two of three masters in that state, there is no leader.
+ * </ul>
+ *
+ * <p>One gap remains. Of two concurrent writes, the one with the earlier term can be left in the
+ * file. That is usually detected and repaired before any reply, but not if its thread opened the
+ * file last and the other thread renamed it. A crash before the next election then loses a vote.
+ *
+ * <p>Pinned by {@code UnguardedRatisTest} (no retry) and {@code RatisBytecodeTest}. {@code
+ * RaftRpcSerializerTest} tests the retry.
  */
 public final class DurableVote {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -7,9 +7,15 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Ends a node that begins to lead without having been elected. Ratis counts votes and takes up the
- * lead in two steps, and does not look at the term in the second: a thread that stands still in
- * between makes its node the leader of whichever term that stands for by then.
+ * Stops a master that starts to lead without having been elected, by counting its {@link
+ * ReceivedVotes} a second time.
+ *
+ * <p>Ratis 3.3.0 counts the votes and becomes leader in two steps, and does not check the term in
+ * the second. If the thread pauses between them for an election timeout, the master becomes leader
+ * of whichever term it is a candidate in by then. That term can then have two leaders.
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}, and by {@code LeadingTest}, which provokes the race and
+ * tests the guard.
  */
 public record ElectionGuard(
     RaftServer.Division division, ReceivedVotes ballots, DurableVote vote, RaftFaults faults) {

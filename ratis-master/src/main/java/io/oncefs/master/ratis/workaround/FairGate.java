@@ -8,7 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets one thing happen at a time, in the order of arrival; nobody waits for it without a bound.
+ * Runs one task at a time in arrival order, with a limit on the wait. Supports {@link
+ * RaftRpcSerializer}; not a workaround itself.
  */
 final class FairGate {
   /** What is done in a turn. */

@@ -9,10 +9,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 
 /**
- * How far a follower is, as its leader knows it.
+ * Holds a follower's replication progress, as its leader knows it.
  *
- * @param match the last entry that it has synced
- * @param next the first one that it was not sent
+ * <p>Ratis 3.3.0 reports the followers and their indices in separate lists, which are related only
+ * by their order and can change between two calls. Pinned by {@code RatisBytecodeTest}.
+ *
+ * @param match the last entry that the follower has synced
+ * @param next the first entry that it has not been sent
  */
 public record FollowerIndices(long match, long next) {
   /**

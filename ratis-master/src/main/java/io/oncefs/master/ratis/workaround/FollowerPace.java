@@ -5,14 +5,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has a follower that the majority does without sent its entries in batches: a message and a sync
- * cost it, and the leader, about the same for one entry as for ten. (Thrifty replication: Moraru,
- * Andersen and Kaminsky, "There is more consensus in egalitarian parliaments", SOSP 2013.)
+ * Batches the entries for a follower that the majority does not need. This is an optimization that
+ * {@link GuardedLogAppender} applies, not a workaround. A message and a sync cost the follower and
+ * the leader about the same for one entry as for ten. (Thrifty replication: Moraru, Andersen and
+ * Kaminsky, "There is more consensus in egalitarian parliaments", SOSP 2013.)
  *
- * <p>A follower is spare as long as entries are committed before it has them, which happens only
- * while they follow closely on each other, and no reader waits there. Its sender then rests between
- * two messages. When another follower fails nothing is committed without this one any more, so that
- * costs two rests at most.
+ * <p>A follower is <i>spare</i> while entries commit before it has them and no read is waiting on
+ * it. That happens only when entries follow each other closely. Its sender then pauses between
+ * messages. If another follower fails, nothing commits without this one, so the failure costs at
+ * most two pauses.
  */
 final class FollowerPace {
   private final Semaphore resting;

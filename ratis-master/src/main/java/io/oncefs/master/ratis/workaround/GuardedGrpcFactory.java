@@ -22,9 +22,10 @@ import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 
 /**
- * Ratis' gRPC transport with {@link CheckedReads} put in: followers get no read index without them.
- * What a leader sends goes through an {@link GuardedLogAppender}, what a follower takes through its
- * {@link RaftRpcSerializer}.
+ * Installs the guards in Ratis' gRPC transport. It is wiring, not a workaround itself.
+ *
+ * <p>Followers get a read index only through {@link CheckedReads}. A leader sends through a {@link
+ * GuardedLogAppender}, and a follower receives through its {@link RaftRpcSerializer}.
  */
 public final class GuardedGrpcFactory extends GrpcFactory {
   private static final String PARTS = "oncefs.parts";

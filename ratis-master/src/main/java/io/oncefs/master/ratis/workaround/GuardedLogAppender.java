@@ -17,12 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a leader's log to one follower: at its {@link FollowerPace}, and a snapshot only while it
- * answers.
+ * Sends the leader's log to one follower, at its {@link FollowerPace}. It guards against two
+ * behaviours of Ratis 3.3.0:
  *
- * <p>Ratis begins a snapshot also for a follower that is down, and does not notice that the call
- * has failed: it waits for room to send more, eight request timeouts long. A master that came back
- * meanwhile heard nothing. So one that is silent gets heartbeats until it has answered one.
+ * <ul>
+ *   <li>Ratis does not recover when a sender fails, which a purge or a late reply at the wrong
+ *       moment, or an unreadable entry, can cause. A joining master is then admitted with an empty
+ *       log, and is sent nothing for as long as that leader lasts. A voter is mistaken for a
+ *       joining master, and loses its sender when a join is abandoned. So the leader steps down, at
+ *       the cost of one election, and {@code replace-master} asks the next leader.
+ *   <li>Ratis starts a snapshot transfer even to a follower that is down, and does not notice that
+ *       the call has failed. It waits eight request timeouts to send more, and a master that
+ *       returns meanwhile hears nothing. So a silent follower gets only heartbeats until it answers
+ *       one. A master that restarts during a transfer can still wait 24 to 48 s.
+ * </ul>
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}. {@code LeadingTest} and {@code ReplacementTest} test the
+ * guards.
  */
 public final class GuardedLogAppender extends GrpcLogAppender {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedLogAppender.class);

@@ -15,11 +15,27 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.IOUtils;
 
 /**
- * Hands the parts of a leader's snapshot to Ratis in a form that it gets right. It installs one as
- * if the log ended before it; Raft keeps a log that has the snapshot's last entry and discards any
- * other (Ongaro and Ousterhout, figure 13).
+ * Rewrites the parts of a leader's snapshot into a form that Ratis handles correctly. It guards
+ * against these behaviours of Ratis 3.3.0:
  *
- * <p>The log must stand still meanwhile: see {@link RaftRpcSerializer}.
+ * <ul>
+ *   <li>Ratis keeps a log that extends beyond the snapshot, whether or not it has the snapshot's
+ *       last entry. Raft keeps it only if it does (Ongaro and Ousterhout, figure 13). The follower
+ *       would vote by stale entries and replicate them when it leads, or stop on an assertion.
+ *   <li>Ratis takes the voters from a deposed leader's snapshot, and forgets those of a valid
+ *       snapshot when the next entries arrive. An earlier set of voters then counts again.
+ *   <li>Ratis takes the voters from a snapshot's first part, and stores them separately from it.
+ *       The wrong voters then count after an abandoned transfer, or a crash just after a complete
+ *       one. {@link VotersFile} stores them with the snapshot.
+ *   <li>Ratis combines parts of two transfers, so a snapshot that lacks files replaces the log.
+ *   <li>Ratis purges the log before the snapshot counts for votes, so the master could vote for a
+ *       candidate that lacks entries. This was found by reading the source; no test shows the harm.
+ * </ul>
+ *
+ * <p>The log must not change during a call; see {@link RaftRpcSerializer}.
+ *
+ * <p>Pinned by {@code UnguardedRatisTest} and {@code RatisBytecodeTest}. {@code
+ * RaftRpcSerializerTest} tests the guard.
  */
 final class InstallSnapshotGuard {
   private final RaftServer.Division division;

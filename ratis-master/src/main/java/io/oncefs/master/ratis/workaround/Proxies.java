@@ -4,7 +4,11 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/** For what stands in for one of Ratis' large interfaces, and minds a few of its methods. */
+/**
+ * Provides the shared parts of the dynamic proxies that intercept a few methods of a large Ratis
+ * interface. Supports {@link AddressedServer} and {@link VoteCountingTransport}; not a workaround
+ * itself.
+ */
 final class Proxies {
   private Proxies() {}
 

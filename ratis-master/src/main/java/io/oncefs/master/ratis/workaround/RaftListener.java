@@ -19,6 +19,10 @@ import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory
 /**
  * Limits the connections to the Raft port and closes those whose peer has vanished. It cannot share
  * code with the gRPC port, because Ratis has its own copy of Netty.
+ *
+ * <p>The gRPC server of Ratis 3.3.0 has no connection limit and no keepalive setting.
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}. {@code RaftConnectionsTest} tests the limit.
  */
 final class RaftListener extends ChannelInboundHandlerAdapter {
   /** The server pings. gRPC limits the pings of clients only, so every release accepts these. */

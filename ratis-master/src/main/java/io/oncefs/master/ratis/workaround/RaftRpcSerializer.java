@@ -16,12 +16,30 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * How a master takes what other masters send: one request at a time, and what it changes is on the
- * disk before it is answered and before the next is looked at. Raft is proved for such a server
- * (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", figure 2); that of
- * Ratis 3.3.0 lets requests overlap, and loses committed entries by it.
+ * Handles Raft requests from other masters one at a time. A request's changes are durable before it
+ * is answered, and before the next request starts. Raft is proved for such a server (Ongaro and
+ * Ousterhout, "In search of an understandable consensus algorithm", figure 2). Ratis 3.3.0 lets
+ * requests overlap, and can lose committed entries as a result:
  *
- * <p>What stores nothing does not wait: a heartbeat that brings no later term, a pre-vote.
+ * <ul>
+ *   <li>An entry that arrives while the previous one is being synced is accepted, but waits outside
+ *       the log, known only by its index. A candidate without that entry gets the vote while the
+ *       old leader gets the acknowledgement. A later leader's entry at that index is acknowledged
+ *       but not stored.
+ *   <li>With that waiting disabled ({@code append-entries.compose.enabled}), an entry that is sent
+ *       again is found in memory, and one that follows a truncation counts as written. Both are
+ *       acknowledged before they are synced.
+ *   <li>A snapshot overtakes entries and drops their writes, whose futures never complete. The
+ *       follower then acknowledges nothing more.
+ * </ul>
+ *
+ * <p>Requests that store nothing do not wait: pre-votes, and heartbeats without a later term. A
+ * request that has waited for a request timeout is refused, and its sender retries. A vote waits
+ * for the sync in progress. A candidate that hears of a later term holds up other requests until
+ * its own election ends.
+ *
+ * <p>Pinned by {@code UnguardedRatisTest} (an entry that is sent again) and {@code
+ * RatisBytecodeTest}. {@code RaftRpcSerializerTest} tests the guard.
  */
 public final class RaftRpcSerializer {
   private final RaftServer.Division division;

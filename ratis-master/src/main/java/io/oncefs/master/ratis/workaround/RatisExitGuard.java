@@ -9,8 +9,10 @@ import java.net.ServerSocket;
 import org.apache.ratis.util.ExitUtils;
 
 /**
- * Keeps Ratis from ending the process on its own, which it does when a port is taken or any thread
- * throws.
+ * Prevents Ratis from exiting the process. Ratis 3.3.0 exits when its port is in use, and installs
+ * a default handler that exits when any thread throws.
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}. {@code LogRecoveryTest} tests a port that is in use.
  */
 public final class RatisExitGuard {
   private static final int BACKLOG = 1;

@@ -7,7 +7,10 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** The votes that others gave this node in the last term in which it got any; for any thread. */
+/**
+ * Records the votes that this master received in the latest term in which it received any.
+ * Thread-safe. Supports {@link ElectionGuard}; not a workaround itself.
+ */
 public final class ReceivedVotes {
   private final Set<RaftPeerId> voters = new HashSet<>();
   private long term;

@@ -3,7 +3,12 @@ package io.oncefs.master.ratis.workaround;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.server.DivisionInfo;
 
-/** A node's role, without Ratis' lock, which a disk may hold up. */
+/**
+ * Reads a master's role without taking Ratis' lock, which a slow disk can hold up.
+ *
+ * <p>Ratis 3.3.0 fails an assertion if a leader is deposed during that read. Pinned by {@code
+ * RatisBytecodeTest}.
+ */
 public final class RoleReader {
   private RoleReader() {}
 

@@ -12,9 +12,18 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Has a leader resign whose disk holds up what the others could commit without it. Ratis commits
- * nothing that the leader has not synced, and its heartbeats keep anybody else from standing. While
- * the others are no further, another leader would be no better.
+ * Makes a leader step down when its disk holds up entries that the other masters could commit
+ * without it.
+ *
+ * <p>Ratis 3.3.0 commits nothing that the leader has not synced itself, and the leader's heartbeats
+ * prevent an election. While its disk hangs, no namespace change and no new chunk is possible. So
+ * the leader steps down when it has synced nothing, and a majority of other masters has been ahead
+ * of it, for twice the maximum election timeout (2 s by default). While they are not ahead, another
+ * leader would do no better. A master whose disk stores the vote but not the log can be re-elected,
+ * and then steps down again.
+ *
+ * <p>Pinned by {@code RatisBytecodeTest}. {@code LeadingTest} and the chaos fault {@code
+ * stuck-disk-leader} test the guard.
  */
 public final class StuckDiskMonitor {
   /** Looks are counted, not time: a process that stood still as a whole has no stuck disk. */

@@ -13,8 +13,9 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' transport, with each vote counted before the election hears of it, and each outcome of a
- * vote request reported to the reconnector.
+ * Wraps Ratis' transport to count each vote before the election sees it, and to report the outcome
+ * of each vote request. Supports {@link ElectionGuard} and {@link PeerReconnector}; not a
+ * workaround itself.
  */
 record VoteCountingTransport(GrpcServices plain, ReceivedVotes ballots, PeerReconnector reconnector)
     implements InvocationHandler {

@@ -14,9 +14,15 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Hands a request for a vote to Ratis, also at a node that is joining. Ratis lets that one vote
- * only once a leader has told it to, so where there can be no leader without its vote there never
- * is one again. A candidate asks only those that it counts (Ongaro's thesis, section 4.1).
+ * Lets a joining master vote when a voter asks it to. A candidate asks only the masters that it
+ * counts as voters (Ongaro's thesis, section 4.1).
+ *
+ * <p>In Ratis 3.3.0, a joining master votes only after a leader has told it to. If no leader can be
+ * elected without its vote, there is never a leader again. That happens when a second master stops
+ * while it is being admitted, for example after a restore.
+ *
+ * <p>Pinned by {@code UnguardedRatisTest} and {@code RatisBytecodeTest}. {@code LeadingTest} tests
+ * the guard.
  */
 record VoteRequestGuard(RaftServer.Division division) {
   RequestVoteReplyProto take(RequestVoteRequestProto request) throws IOException {

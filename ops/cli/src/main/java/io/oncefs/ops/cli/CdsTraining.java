@@ -20,9 +20,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * Uses most classes of servers and commands once, so that the Java VM can write them to an archive
- * from which every later process starts in half the time (class data sharing). The launcher runs
- * it.
+ * Loads most server and command classes once, so that the JVM can write a class data sharing
+ * archive. The archive halves the start-up time of later processes. The launcher runs this command.
  */
 @Command(
     name = "rehearse",
@@ -83,7 +82,7 @@ final class CdsTraining implements Callable<Integer> {
     CommandLine commands = Main.commandLine(Commands.in(line));
     int exit = commands.setOut(new PrintWriter(Writer.nullWriter())).execute(line);
     if (exit != 0) {
-      throw new IllegalStateException(List.of(line) + " ended with " + exit);
+      throw new IllegalStateException(List.of(line) + " exited with " + exit);
     }
   }
 }

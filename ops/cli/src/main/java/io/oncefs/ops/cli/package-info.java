@@ -1,4 +1,4 @@
-/** The one binary {@code oncefs}: daemons, file verbs, administration. */
+/** The entry point of the {@code oncefs} command, its list of subcommands and its help. */
 @NullMarked
 package io.oncefs.ops.cli;
 

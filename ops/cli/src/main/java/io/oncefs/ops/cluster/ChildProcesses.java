@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Processes that do not outlive this one when it is asked to end, as {@code kill} and {@code
- * timeout} do: nothing is closed then, and they would keep their ports and processors. Nothing can
- * be done about {@code kill -9}.
+ * Stops child processes when this process is asked to stop, for example by {@code kill} or {@code
+ * timeout}. No resources are closed in that case, so the children would keep their ports and
+ * processors. This cannot cover {@code kill -9}.
  */
 final class ChildProcesses {
   static final ChildProcesses OF_THIS_PROCESS = new ChildProcesses();
@@ -29,7 +29,7 @@ final class ChildProcesses {
    */
   synchronized Process start(ProcessBuilder builder) throws IOException {
     if (ended) {
-      throw new IOException("no server is started any more: this process is ending");
+      throw new IOException("cannot start a server: this process is exiting");
     }
     started.removeIf(each -> !each.isAlive());
     Process child = builder.start();

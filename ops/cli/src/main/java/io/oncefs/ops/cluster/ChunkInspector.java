@@ -33,7 +33,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
-/** Asks the masters about chunks and single chunkservers about their replicas; calls wait. */
+/**
+ * Queries the masters about chunks, and individual chunkservers about their replicas. All calls
+ * block.
+ */
 public final class ChunkInspector implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 

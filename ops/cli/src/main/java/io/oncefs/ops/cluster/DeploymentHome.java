@@ -49,7 +49,7 @@ public final class DeploymentHome {
    */
   public DeploymentHome(Path directory) {
     if (directory.toString().isEmpty()) {
-      throw new IllegalArgumentException("the name of the directory is empty");
+      throw new IllegalArgumentException("the directory name is empty");
     }
     this.directory = directory.toAbsolutePath().normalize();
   }
@@ -62,7 +62,9 @@ public final class DeploymentHome {
   public static DeploymentHome usual(String cluster, Map<String, String> environment) {
     if (!NAME.matcher(cluster).matches()) {
       throw new IllegalArgumentException(
-          "the name of a cluster is letters, digits, '.', '_' and '-', not '" + cluster + "'");
+          "a cluster name may contain only letters, digits, '.', '_' and '-', not '"
+              + cluster
+              + "'");
     }
     String data = environment.get("XDG_DATA_HOME");
     Path base =

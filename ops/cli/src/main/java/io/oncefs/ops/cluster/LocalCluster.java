@@ -212,7 +212,7 @@ public final class LocalCluster implements AutoCloseable {
   private record ReportedFault(String server) implements FaultHandler {
     @Override
     public void fatal(String what, Throwable cause) {
-      LOG.error("{} must not go on: {}", server, what, cause);
+      LOG.error("{} must stop: {}", server, what, cause);
     }
   }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
-/** Asks single masters and waits for the answer, without the client's retries. */
+/** Sends blocking requests to individual masters, without the client's retries. */
 public final class MasterProbe implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
   private static final Duration MOMENT = Duration.ofMillis(200);
@@ -113,7 +113,7 @@ public final class MasterProbe implements AutoCloseable {
         return chunks.chunks().get(0).description();
       }
     }
-    throw new IOException(leader + " names no chunk of " + path + ": " + stat);
+    throw new IOException(leader + " listed no chunk of " + path + ": " + stat);
   }
 
   @Override

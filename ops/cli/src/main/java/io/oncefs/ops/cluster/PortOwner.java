@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which process listens on a port, where Linux tells. */
+/** Finds the process that listens on a port, where Linux exposes it. */
 public final class PortOwner {
   private static final String LISTENING = "0A";
   private static final int LOCAL_ADDRESS = 1;

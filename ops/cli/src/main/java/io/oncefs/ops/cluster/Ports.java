@@ -26,7 +26,7 @@ public final class Ports {
         return first;
       }
     }
-    throw new IOException("no " + length + " free ports in a row on loopback");
+    throw new IOException("no " + length + " consecutive free ports on loopback");
   }
 
   private static boolean areFree(int first, int length) {

@@ -129,7 +129,7 @@ public final class ProcessCluster implements AutoCloseable {
         limit,
         () -> !server.isAlive() || Readiness.of(admin, http));
     if (!server.isAlive()) {
-      throw new IOException(server.name() + " ended by itself; see " + server.log());
+      throw new IOException(server.name() + " exited unexpectedly; see " + server.log());
     }
   }
 

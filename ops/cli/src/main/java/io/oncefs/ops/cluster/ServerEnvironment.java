@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Where the servers of a cluster of processes live, and what surrounds each of them there. */
+/**
+ * Supplies the addresses, directories and launch settings of the servers in a cluster of processes.
+ */
 public interface ServerEnvironment {
   /** host:port of the masters' gRPC services; no two with the same port. */
   List<String> masters();

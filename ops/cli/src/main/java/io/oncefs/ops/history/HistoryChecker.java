@@ -67,12 +67,12 @@ public final class HistoryChecker {
       if (earlier != null) {
         report(
             Anomaly.Kind.DUPLICATED,
-            record + " stands at offset " + earlier + " and again at " + each.offset());
+            record + " is at offset " + earlier + " and again at " + each.offset());
         continue;
       }
       long last = newest.getOrDefault(record.writer(), Long.MIN_VALUE);
       if (record.number() <= last) {
-        report(Anomaly.Kind.REORDERED, record + " stands behind number " + last + " of its writer");
+        report(Anomaly.Kind.REORDERED, record + " comes after number " + last + " of its writer");
       }
       newest.put(record.writer(), Math.max(last, record.number()));
     }
@@ -90,12 +90,12 @@ public final class HistoryChecker {
           } else if (place != each.offset()) {
             report(
                 Anomaly.Kind.MISPLACED,
-                each.record() + " was acknowledged at " + each.offset() + ", stands at " + place);
+                each.record() + " was acknowledged at " + each.offset() + ", but is at " + place);
           }
         }
         case REFUSED -> {
           if (place != null) {
-            report(Anomaly.Kind.RESURRECTED, each.record() + " was refused, stands at " + place);
+            report(Anomaly.Kind.RESURRECTED, each.record() + " was refused, but is at " + place);
           }
         }
         case UNKNOWN -> {
@@ -126,7 +126,7 @@ public final class HistoryChecker {
         report(
             Anomaly.Kind.REORDERED,
             each.record()
-                + " was asked for after the append at "
+                + " was submitted after the append at "
                 + highest
                 + " was acknowledged, but lies before it, at "
                 + each.offset());
@@ -171,7 +171,7 @@ public final class HistoryChecker {
       if (!sums.match(each)) {
         report(
             Anomaly.Kind.WRONG_BYTES,
-            "a read of " + each.length() + " bytes saw others than are there in the end");
+            "a read of " + each.length() + " bytes differs from the final contents");
       }
     }
   }

@@ -133,7 +133,7 @@ public final class NumberedAppends {
     }
     Throwable failure = failed.get();
     if (failure != null) {
-      throw new IOException("a writer could not go on: " + failure.getMessage(), failure);
+      throw new IOException("a writer failed: " + failure.getMessage(), failure);
     }
     return List.copyOf(history);
   }

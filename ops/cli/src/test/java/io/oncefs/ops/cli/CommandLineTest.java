@@ -94,7 +94,7 @@ class CommandLineTest {
       Ran move = Ran.command("mkdir", "/log", "-m", master, impatient);
       assertEquals(12, move.exit(), move.err());
       assertTrue(move.err().contains("within the request timeout of 1 s"), move.err());
-      assertTrue(move.err().contains("next: look whether it happened"), move.err());
+      assertTrue(move.err().contains("next: check whether it happened"), move.err());
       assertEquals(11, Ran.command("ls", "/", "-m", master, impatient).exit());
     }
   }
@@ -110,7 +110,7 @@ class CommandLineTest {
   void whatIsNotThereYetSaysSo() {
     Ran truncate = Ran.command("truncate", "/f", "3");
     assertEquals(2, truncate.exit());
-    assertTrue(truncate.err().contains("not there yet: truncate /f 3"), truncate.err());
+    assertTrue(truncate.err().contains("not supported: truncate /f 3"), truncate.err());
   }
 
   @Test

@@ -226,7 +226,7 @@ class FileVerbsTest {
     };
     Ran early = cluster.run(line);
     assertEquals(5, early.exit(), early.err());
-    assertTrue(early.err().contains("line 2 has no end yet: not appended"), early.err());
+    assertTrue(early.err().contains("line 2 has no newline yet: not appended"), early.err());
     assertEquals("one\n", content("/grows"));
     local("one\ntwo\nthree\n");
     Ran later = cluster.run(line);
@@ -262,7 +262,7 @@ class FileVerbsTest {
     fs.append("/growing/f", "a".getBytes(UTF_8));
     Ran fsck = cluster.run("fsck", "/growing");
     assertEquals(0, fsck.exit(), fsck.err());
-    assertTrue(fsck.err().contains("0 replicas read, 1 open chunk passed over"), fsck.err());
+    assertTrue(fsck.err().contains("0 replicas read, 1 open chunk skipped"), fsck.err());
   }
 
   /** It goes through a tree for hours, and some file of it is always deleted meanwhile. */
@@ -291,7 +291,7 @@ class FileVerbsTest {
     Ran cut = cluster.run("append", "--lines", "--writer", "me", "/cut", lines);
     assertEquals(2, cut.exit(), cut.err());
     assertTrue(cut.err().contains("line 3 is longer than"), cut.err());
-    assertTrue(cut.err().contains("made: 2; without --sequence"), cut.err());
+    assertTrue(cut.err().contains("committed: 2; without --sequence"), cut.err());
   }
 
   @Test

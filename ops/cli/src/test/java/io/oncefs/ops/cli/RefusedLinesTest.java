@@ -63,8 +63,8 @@ class RefusedLinesTest {
         "--existing|bootstrap-quorum --existing --dir HOME --cluster two 127.0.0.1:9640",
         "--timeout|fsck / --timeout -1",
         "--timeout|cluster health --timeout -1",
-        "'zzz' is no cluster's id|format chunkserver --cluster zzz --dir HOME/c",
-        "'zzz' is no cluster's id|format master --cluster zzz --masters a:1 --self a:1 --dir"
+        "'zzz' is not a cluster id|format chunkserver --cluster zzz --dir HOME/c",
+        "'zzz' is not a cluster id|format master --cluster zzz --masters a:1 --self a:1 --dir"
             + " HOME/m",
         "--minutes|server maintenance --minutes -1 00000000-0000-0000-0000-000000000001",
       })

@@ -170,7 +170,7 @@ class ResumedPutTest {
       try {
         Ran ran = cluster.run("put", "--writer", "w", "-", path);
         assertEquals(5, ran.exit(), ran.toString());
-        assertTrue(ran.err().contains("others append to it"), ran.err());
+        assertTrue(ran.err().contains("another writer is appending to it"), ran.err());
         assertFalse(ran.err().contains("--force"), ran.err());
       } finally {
         System.setIn(usual);

@@ -80,7 +80,7 @@ class AddChunkserverTest {
 
     Ran incomplete = run("rolling-restart");
     assertEquals(10, incomplete.exit(), incomplete.toString());
-    assertTrue(incomplete.err().contains(damaged + " does not run"), incomplete.toString());
+    assertTrue(incomplete.err().contains(damaged + " is not running"), incomplete.toString());
 
     Files.move(data, home.resolve(damaged + ".damaged"));
     Ran lost = run("add-chunkserver", "--existing");

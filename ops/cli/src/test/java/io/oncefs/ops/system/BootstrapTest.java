@@ -201,7 +201,8 @@ class BootstrapTest {
             here,
             "10.9.9.1:9640");
     assertEquals(2, refused.exit(), refused.toString());
-    assertTrue(refused.err().contains("localhost is 127.0.0.1 on this machine"), refused.err());
+    assertTrue(
+        refused.err().contains("localhost resolves to 127.0.0.1 on this machine"), refused.err());
     assertTrue(Files.notExists(home().resolve(master(0))), "a directory was made");
   }
 }

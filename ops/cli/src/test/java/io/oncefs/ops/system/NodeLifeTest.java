@@ -108,7 +108,7 @@ class NodeLifeTest {
           .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> server(cluster, old).path("duty").asText().equals("LEFT"));
-      assertEquals("safe to stop for good", server(cluster, old).path("note").asText());
+      assertEquals("safe to stop permanently", server(cluster, old).path("note").asText());
       assertWhole(fs, content);
       Ran checked = oncefs(cluster, "fsck", "/");
       assertEquals(0, checked.exit(), checked::toString);

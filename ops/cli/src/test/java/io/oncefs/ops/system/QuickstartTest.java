@@ -22,7 +22,7 @@ class QuickstartTest {
         quickstart.out().matches("(?s).*read /quickstart/modules back +yes.*"),
         quickstart.toString());
     assertTrue(quickstart.out().contains("http://127.0.0.1:"), quickstart.toString());
-    assertTrue(quickstart.err().contains("all is down again"), quickstart.toString());
+    assertTrue(quickstart.err().contains("the cluster has stopped"), quickstart.toString());
   }
 
   @Test

@@ -178,8 +178,7 @@ class ReplaceMasterTest {
     Files.createDirectory(disk.resolve("lost+found"));
     Files.createSymbolicLink(data(2), disk);
     Ran restored = ok(restore);
-    assertTrue(
-        restored.err().contains("Missing is what lost masters had logged"), restored.toString());
+    assertTrue(restored.err().contains("Later changes are missing"), restored.toString());
     assertTrue(ok("ls", "/", "--config", configuration()).out().contains("kept"));
     Ran health = Ran.command("cluster", "health", "--config", configuration());
     Path away = Files.move(data(0), directory.resolve("away"));
@@ -187,12 +186,12 @@ class ReplaceMasterTest {
     Files.move(away, data(0));
     assertAll(
         () -> assertTrue(health.out().contains("only 1 of the 3 masters"), health.toString()),
-        () -> assertFalse(alone.err().contains("none can lead"), alone.toString()));
+        () -> assertFalse(alone.err().contains("a majority must be running"), alone.toString()));
 
     // One that was not lost after all is no master of the new quorum.
     Ran back = start();
     assertEquals(5, back.exit(), back.toString());
-    assertTrue(back.err().contains("that was given up"), back.toString());
+    assertTrue(back.err().contains("belongs to the old quorum"), back.toString());
     ok("replace-master", "--dir", data(0).toString());
     ok("replace-master", "--dir", data(1).toString());
     ok("mkdir", "/after", "--config", configuration());

@@ -56,7 +56,7 @@ public final class DaemonLogging {
       throw new IllegalStateException(resource + " is missing from this build");
     }
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
-      throw new IllegalStateException("logback is not what logs here");
+      throw new IllegalStateException("the logging backend is not Logback");
     }
     context.reset();
     JoranConfigurator configurator = new JoranConfigurator();

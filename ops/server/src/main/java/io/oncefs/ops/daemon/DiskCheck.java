@@ -27,7 +27,7 @@ final class DiskCheck {
   static ReadinessCheck of(long storingMillis, Space space) {
     if (storingMillis > STORING_MILLIS_MAX) {
       return new ReadinessCheck(
-          NAME, false, "has not answered a write for " + storingMillis + " ms");
+          NAME, false, "a write has been pending for " + storingMillis + " ms");
     }
     try {
       long free = space.usage().freeBytes();
@@ -36,7 +36,7 @@ final class DiskCheck {
           free > 0,
           free > 0
               ? free + " bytes free"
-              : "full, but for what oncefs.chunkserver.reserve keeps free: make room on it");
+              : "full, except for oncefs.chunkserver.reserve: free some disk space");
     } catch (StoreException failed) {
       return new ReadinessCheck(NAME, false, String.valueOf(failed.getMessage()));
     }

@@ -41,7 +41,7 @@ public final class AdminGuard {
   public @Nullable HttpResponse refusal(List<String> shown, InetAddress caller) {
     if (shown.size() != 1 || !shown.get(0).startsWith(SCHEME)) {
       return HttpResponse.failure(
-          401, "NO_TOKEN", "a change wants the header '" + HEADER + ": Bearer'");
+          401, "NO_TOKEN", "a change requires the header '" + HEADER + ": Bearer'");
     }
     if (token.isEmpty()) {
       return isHere(caller) || masters.test(caller)
@@ -50,15 +50,16 @@ public final class AdminGuard {
               403,
               "NO_TOKEN_SET",
               caller.getHostAddress()
-                  + " is no address of oncefs.masters, and from elsewhere a change wants a token:"
-                  + " set the same oncefs.admin-token for the masters and for this command, or run"
-                  + " the command on a master's host");
+                  + " is not an address in oncefs.masters, and a change from another host requires"
+                  + " a token: set the same oncefs.admin-token for the masters and for this"
+                  + " command, or run the command on a master's host");
     }
     byte[] expected = token.getBytes(UTF_8);
     byte[] given = shown.get(0).substring(SCHEME.length()).getBytes(UTF_8);
     return MessageDigest.isEqual(expected, given)
         ? null
-        : HttpResponse.failure(403, "WRONG_TOKEN", "that is not this master's oncefs.admin-token");
+        : HttpResponse.failure(
+            403, "WRONG_TOKEN", "the token does not match this master's oncefs.admin-token");
   }
 
   private static boolean isHere(InetAddress caller) {

@@ -98,7 +98,7 @@ public final class AdminServer implements AutoCloseable {
                   + port
                   + " for admin HTTP ("
                   + taken.getMessage()
-                  + "): stop the process that has it (ss -ltnp 'sport = :"
+                  + "): stop the process that uses the port (ss -ltnp 'sport = :"
                   + port
                   + "' names it)");
       named.initCause(taken);
@@ -156,7 +156,7 @@ public final class AdminServer implements AutoCloseable {
       return HttpResponse.failure(400, "INVALID", String.valueOf(wrong.getMessage()));
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
-      return HttpResponse.failure(503, "CLOSING", "this server is being closed");
+      return HttpResponse.failure(503, "CLOSING", "this server is shutting down");
     } catch (RuntimeException defect) {
       LOG.warn("action {} failed", path, defect);
       return HttpResponse.failure(500, "INTERNAL", "the action failed: " + defect);
@@ -166,13 +166,14 @@ public final class AdminServer implements AutoCloseable {
   private static HttpResponse refused(HttpExchange exchange, String method) {
     exchange.getResponseHeaders().set("Allow", "GET, HEAD");
     return HttpResponse.failure(
-        405, "METHOD_NOT_ALLOWED", method + " is not answered here, use GET");
+        405, "METHOD_NOT_ALLOWED", method + " is not allowed here; use GET");
   }
 
   private HttpResponse page(@Nullable String path, @Nullable String query) {
     Page page = pages.get(path);
     if (page == null) {
-      return HttpResponse.failure(404, "NOT_FOUND", "no such page; there are " + pages.keySet());
+      return HttpResponse.failure(
+          404, "NOT_FOUND", "no such page; the pages are " + pages.keySet());
     }
     try {
       return page.get(parameters(query));

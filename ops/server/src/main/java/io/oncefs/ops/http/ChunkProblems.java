@@ -23,9 +23,9 @@ final class ChunkProblems {
         NOT_COUNTED,
         1,
         Problem.DEGRADED,
-        "this master does not lead: only the leading one knows whether chunks lack anything",
+        "this master is not the leader, and only the leader knows the health of the chunks",
         leader == null
-            ? "ask again when one leads; see oncefs raft status"
+            ? "try again when there is a leader; see oncefs raft status"
             : "oncefs cluster health -m " + ShellWord.of(MasterPorts.grpcOfRaft(leader.address())));
   }
 
@@ -38,9 +38,9 @@ final class ChunkProblems {
               NOT_COUNTED,
               1,
               Problem.DEGRADED,
-              "a new leading master has yet to look through all chunks: what they lack is not"
-                  + " known",
-              "it does so by itself; ask again"));
+              "the new leader has not finished its pass over all chunks, so their health is"
+                  + " unknown",
+              "this finishes automatically; try again"));
     }
     add(
         problems,
@@ -54,21 +54,21 @@ final class ChunkProblems {
         "CHUNKS_DAMAGED",
         chunks.damaged(),
         Problem.UNHEALTHY,
-        "with a bad replica and no other that could be seen to be whole",
+        "with a bad replica and no other that is known to be intact",
         "start the servers that hold other replicas; to list the damaged chunks: oncefs fsck /");
     add(
         problems,
         "CHUNKS_WITH_ONE_REPLICA",
         chunks.oneReplica(),
         Problem.DEGRADED,
-        "that one more failure would take away; such chunks are copied first",
+        "with only one good replica; such chunks are re-replicated first",
         ServerProblems.startOrAdd(servers, fixes));
     add(
         problems,
         "CHUNKS_UNDER_REPLICATED",
         chunks.underGoal(),
         Problem.DEGRADED,
-        "with fewer good replicas than there should be; "
+        "with too few good replicas; "
             + Counted.of(chunks.copiesUnderWay(), "copy is", "copies are")
             + " under way"
             + ServerProblems.shortOfRoom(servers, room),
@@ -80,8 +80,8 @@ final class ChunkProblems {
         Problem.DEGRADED,
         "with two replicas in one rack and none in another; "
             + (chunks.balancing()
-                ? "one moves there while a server there is not much fuller than all together"
-                : "none moves there while balancing is stopped"),
+                ? "a replica moves there unless that rack's servers are much fuller than average"
+                : "no replica moves while balancing is stopped"),
         chunks.balancing()
             ? "replicas move automatically; if there is no room, in the rack with the fullest"
                 + " servers "

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Map;
 
-/** What goes back to a browser, a load balancer or a script. */
+/** Holds the status, content type and body of an admin HTTP response. */
 public record HttpResponse(int status, String contentType, String body) {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -63,7 +63,8 @@ public record QuorumStatus(
               leaders.size(),
               Problem.DEGRADED,
               "the masters name different leaders: " + leaders,
-              "ask again in a second; if it stays, look for a partition between them"));
+              "try again in a second; if this persists, check for a network partition between"
+                  + " them"));
     }
     return new QuorumStatus(
         SCHEMA,

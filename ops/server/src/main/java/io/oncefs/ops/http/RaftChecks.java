@@ -16,6 +16,8 @@ public final class RaftChecks {
             "log", log.lifecycle() == LogStatus.Lifecycle.RUNNING, log.lifecycle().toString()),
         new ReadinessCheck("leader", led, leader == null ? "none known" : leader.value()),
         new ReadinessCheck(
-            "disk", log.hasRoom(), log.hasRoom() ? "has room" : "full: make room for the log"));
+            "disk",
+            log.hasRoom(),
+            log.hasRoom() ? "has room" : "full: free disk space for the Raft log"));
   }
 }

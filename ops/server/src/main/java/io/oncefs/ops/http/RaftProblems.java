@@ -31,7 +31,8 @@ final class RaftProblems {
               "NO_LEADER",
               1,
               Problem.UNHEALTHY,
-              "this master knows no leader; appends to open chunks go on, metadata waits",
+              "this master knows no leader; appends to open chunks continue, but metadata"
+                  + " operations wait",
               status.votersRequired() + " masters must reach each other; " + fixes.startMasters()));
     }
     List<String> silent =
@@ -54,8 +55,8 @@ final class RaftProblems {
               "APPLY_LAG",
               status.log().applyLag(),
               Problem.DEGRADED,
-              "committed entries wait to be applied",
-              "look at the disk and the CPU of this master"));
+              "committed entries are waiting to be applied",
+              "check this master's disk and CPU"));
     }
     return problems;
   }
@@ -83,8 +84,9 @@ final class RaftProblems {
             + status.address()
             + ") is full: "
             + (leads
-                ? "it leads, and refuses every change of files and chunks"
-                : "it should not lead, and ends when it cannot write its log"),
-        "make room there; it goes on by itself, and if it has ended, start it again");
+                ? "it is the leader, and refuses all changes to files and chunks"
+                : "it should not become the leader, and exits if it cannot write its log"),
+        "free disk space there; the master resumes automatically, or start it again if it has"
+            + " exited");
   }
 }

@@ -39,13 +39,15 @@ final class RaftStatusPage implements Page {
       case "local" -> HttpResponse.json(OK, RaftStatus.of(master.log(), master));
       case "cluster" -> cluster();
       default ->
-          HttpResponse.failure(400, "BAD_SCOPE", "scope is local or cluster, not '" + scope + "'");
+          HttpResponse.failure(
+              400, "BAD_SCOPE", "scope must be local or cluster, not '" + scope + "'");
     };
   }
 
   private HttpResponse cluster() {
     if (!asking.tryAcquire()) {
-      return HttpResponse.failure(503, "BUSY", "the masters are being asked already; ask again");
+      return HttpResponse.failure(
+          503, "BUSY", "too many requests with scope=cluster are running; try again");
     }
     try {
       return HttpResponse.json(OK, askAll());

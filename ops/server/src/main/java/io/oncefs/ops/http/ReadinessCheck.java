@@ -1,4 +1,4 @@
 package io.oncefs.ops.http;
 
-/** One condition of being ready. */
+/** Holds the result of one check behind {@code /readyz}. */
 public record ReadinessCheck(String name, boolean holds, String detail) {}

@@ -5,9 +5,10 @@ import io.oncefs.master.policy.Placement;
 import io.oncefs.protocol.ServerInfo;
 
 /**
- * What a chunkserver can be given, by what it last told of its disk.
+ * Decides whether a chunkserver can take new chunks and copies, from the disk space it last
+ * reported.
  *
- * @param chunkBytes the size of chunks of files that are made without a size of their own
+ * @param chunkBytes the default chunk size
  */
 record ServerCapacity(long chunkBytes) {
   private static final long MIB = 1 << 20;
@@ -27,7 +28,7 @@ record ServerCapacity(long chunkBytes) {
   String shortage(ServerInfo server) {
     long lacking = lackingBytes(server);
     if (lacking > 0) {
-      return "takes no new chunks, lacks " + (lacking + MIB - 1) / MIB + " MiB";
+      return "takes no new chunks, needs " + (lacking + MIB - 1) / MIB + " MiB more";
     }
     boolean copies =
         !isKnown(server) || CopyRoom.forOneStep(server.capacityBytes(), server.freeBytes());

@@ -32,7 +32,7 @@ final class ServerProblems {
               Problem.UNHEALTHY,
               live.size()
                   + " live"
-                  + (going > 0 ? ", " + going + " of them to leave" : "")
+                  + (going > 0 ? ", " + going + " of them leaving" : "")
                   + ", and a new chunk needs "
                   + minimum,
               servers.isEmpty()

@@ -1,6 +1,6 @@
 /**
- * Admin HTTP: renders the plain status records and metric registries that servers expose; loopback
- * unless configured otherwise.
+ * The admin HTTP server and its client. It serves status, health and metrics, and accepts quorum
+ * changes. It listens on loopback unless configured otherwise.
  */
 @NullMarked
 package io.oncefs.ops.http;

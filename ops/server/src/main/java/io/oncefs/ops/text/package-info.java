@@ -1,4 +1,4 @@
-/** How numbers and words are put to people. */
+/** Formats counts and suggested commands for messages. */
 @NullMarked
 package io.oncefs.ops.text;
 

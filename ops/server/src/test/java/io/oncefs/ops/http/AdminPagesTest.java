@@ -248,7 +248,7 @@ class AdminPagesTest {
     JsonNode problem = json("/v1/cluster/health").at("/problems/0");
     assertEquals("TOO_FEW_CHUNKSERVERS", problem.get("code").asText());
     assertEquals(
-        "2 live, 1 of them to leave, and a new chunk needs 2", problem.get("message").asText());
+        "2 live, 1 of them leaving, and a new chunk needs 2", problem.get("message").asText());
     master.servers.set(0, SampleMaster.server(1, true, AdminState.MAINTENANCE));
     assertEquals(200, get("/v1/cluster/health").statusCode(), "it does while it runs");
   }
@@ -347,11 +347,11 @@ class AdminPagesTest {
     assertEquals("UNHEALTHY", health.get("health").asText(), "one is left, and two are needed");
     assertEquals("CHUNKSERVER_FULL", health.at("/problems/0/code").asText());
     assertEquals(
-        "10.0.1.2:9650 takes no new chunks, lacks 69 MiB;"
-            + " 10.0.1.3:9650 takes no new chunks, lacks 1 MiB",
+        "10.0.1.2:9650 takes no new chunks, needs 69 MiB more;"
+            + " 10.0.1.3:9650 takes no new chunks, needs 1 MiB more",
         health.at("/problems/0/message").asText());
     assertEquals(
-        "takes no new chunks, lacks 69 MiB", json("/v1/servers").at("/1/shortage").asText());
+        "takes no new chunks, needs 69 MiB more", json("/v1/servers").at("/1/shortage").asText());
   }
 
   @Test

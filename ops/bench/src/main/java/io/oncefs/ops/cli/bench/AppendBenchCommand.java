@@ -71,11 +71,10 @@ final class AppendBenchCommand implements Callable<Integer> {
     RangeCheck.check("--readers", readers, 0, READERS_MAX);
     RangeCheck.check("--random", readBytes, 1, READ_BYTES_MAX);
     if (readers > 0 && !appends.isOneFile()) {
-      throw new CommandFailure(ExitCode.USAGE, "--readers read one file: leave --files at 1");
+      throw new CommandFailure(ExitCode.USAGE, "--readers requires --files 1");
     }
     if (readers > 0 && appends.hasChunkBytes()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--readers and --chunk-bytes do not go together: measure one of them");
+      throw new CommandFailure(ExitCode.USAGE, "--readers and --chunk-bytes cannot be combined");
     }
   }
 

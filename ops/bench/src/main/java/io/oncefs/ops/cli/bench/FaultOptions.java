@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** What came of all strikes of one run. */
+/** Collects and summarizes the results of all faults in one failover benchmark. */
 final class FaultOptions {
   private final Map<String, List<Figures>> all = new LinkedHashMap<>();
   private ExitCode exitCode = ExitCode.OK;
@@ -42,7 +42,7 @@ final class FaultOptions {
     return what
         + ": appends "
         + spread(figures.stream().mapToLong(each -> Math.round(each.value())))
-        + "; before the strike "
+        + "; before the fault "
         + spread(noted(figures, Failover.CALM_MILLIS))
         + "; metadata "
         + spread(noted(figures, Failover.METADATA_MILLIS));

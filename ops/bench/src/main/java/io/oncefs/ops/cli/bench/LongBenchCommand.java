@@ -74,8 +74,7 @@ final class LongBenchCommand implements Callable<Integer> {
     RangeCheck.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
     for (int i = 1; i < chunks.size(); i++) {
       if (chunks.get(i) <= chunks.get(i - 1)) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "--chunks ascend, as the file only grows: " + chunks);
+        throw new CommandFailure(ExitCode.USAGE, "--chunks must be in ascending order: " + chunks);
       }
     }
   }

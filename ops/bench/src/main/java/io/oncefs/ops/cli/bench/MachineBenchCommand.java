@@ -38,7 +38,7 @@ final class MachineBenchCommand implements Callable<Integer> {
     times.check();
     if (!Files.isDirectory(directory)) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--dir " + directory + " is no directory; make it with mkdir");
+          ExitCode.USAGE, "--dir " + directory + " is not a directory; create it with mkdir");
     }
     Processes processes = new Processes(new RealHost(new HaltOnFault()).clock());
     for (Machine.Round each : Machine.ROUNDS) {
@@ -62,7 +62,7 @@ final class MachineBenchCommand implements Callable<Integer> {
           directory
               + " cannot be measured: "
               + why
-              + ". Give a --dir that takes direct writes and has 3 GiB free");
+              + ". Use a --dir that supports direct I/O and has 3 GiB free");
     }
   }
 }

@@ -128,7 +128,7 @@ final class ReadBenchCommand implements Callable<Integer> {
     if (cold.isPresent()) {
       report.add(cold.get());
     } else {
-      report.say("the page cache can only be emptied by root: no cold read");
+      report.say("skipping the cold read: only root can drop the page cache");
     }
   }
 

@@ -39,7 +39,7 @@ final class Report {
   void results(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory) || Files.isDirectory(file)) {
-      throw refusal("--results is a file in a directory that exists, not " + file);
+      throw refusal("--results must be a file in a directory that exists, not " + file);
     }
     results = file;
   }
@@ -52,7 +52,7 @@ final class Report {
               + " other systems.")
   void versus(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw refusal("--vs is a file that can be read, not " + file);
+      throw refusal("--vs must be a file that can be read, not " + file);
     }
     versus = file;
   }

@@ -77,7 +77,8 @@ final class Target {
   void requireLocal() throws CommandFailure {
     if (local == null) {
       throw new CommandFailure(
-          ExitCode.USAGE, "servers are killed only in a cluster of its own: give --local DIR");
+          ExitCode.USAGE,
+          "killing servers requires a cluster started by the benchmark: add --local DIR");
     }
   }
 
@@ -117,14 +118,14 @@ final class Target {
             inquiry.stat(path).file(), each -> starts.add(each.description().start()));
         return starts.build().toArray();
       } catch (ChunkInspector.Failed failed) {
-        throw new IOException("the masters do not name the chunks of " + path, failed);
+        throw new IOException("the masters did not list the chunks of " + path, failed);
       }
     }
 
     /** The cluster as processes that may be killed; only after {@link #requireLocal}. */
     ProcessCluster own() {
       if (started == null) {
-        throw new IllegalStateException("this cluster is somebody's");
+        throw new IllegalStateException("the benchmark did not start this cluster");
       }
       return started;
     }

@@ -1,4 +1,4 @@
-/** The verbs that measure a cluster and that hold it to its promise. */
+/** The {@code bench} commands: benchmarks and exactly-once checks of a cluster. */
 @NullMarked
 package io.oncefs.ops.cli.bench;
 

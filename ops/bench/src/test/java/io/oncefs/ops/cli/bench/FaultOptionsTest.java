@@ -27,7 +27,7 @@ class FaultOptionsTest {
     strikes.add("leader", result(20));
     assertEquals(
         List.of(
-            "leader: appends 10 20 30 ms, median 20; before the strike 5 5 5 ms, median 5;"
+            "leader: appends 10 20 30 ms, median 20; before the fault 5 5 5 ms, median 5;"
                 + " metadata 7 7 7 ms, median 7"),
         strikes.summary());
     assertEquals(ExitCode.OK, strikes.exitCode());

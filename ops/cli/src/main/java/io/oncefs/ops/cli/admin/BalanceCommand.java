@@ -42,7 +42,7 @@ public final class BalanceCommand {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE, String.valueOf(failed.getMessage()), "oncefs raft status", failed);
     }
-    options.say(on ? "replicas are moved where it is worth it" : "no more replicas are moved");
+    options.say(on ? "balancing is enabled" : "balancing is disabled");
     return ExitCode.OK.number();
   }
 
@@ -61,7 +61,7 @@ public final class BalanceCommand {
             .orElseThrow(
                 () ->
                     new CommandFailure(
-                        ExitCode.UNAVAILABLE, "no master leads now", "oncefs raft status"));
+                        ExitCode.UNAVAILABLE, "the masters have no leader", "oncefs raft status"));
     JsonNode summary = leading.getValue();
     JsonNode servers = masters.ask("/v1/servers").get(leading.getKey());
     double least = 1;

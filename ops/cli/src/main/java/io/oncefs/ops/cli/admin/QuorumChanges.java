@@ -77,9 +77,9 @@ public final class QuorumChanges {
   private CommandFailure noLeader(@Nullable Throwable cause) {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
-        "no master leads among " + String.join(", ", masters.addresses()),
-        "start masters until a majority runs; if it is lost for good: oncefs metadata restore"
-            + " --help",
+        "no leader among " + String.join(", ", masters.addresses()),
+        "start masters until a majority is running; if a majority is permanently lost, see oncefs"
+            + " metadata restore --help",
         cause);
   }
 
@@ -94,7 +94,7 @@ public final class QuorumChanges {
     }
     throw new CommandFailure(
         ExitCode.NOT_FOUND,
-        "no voter is " + named + "; there are " + voters(leader),
+        named + " is not a voter; the voters are " + voters(leader),
         "oncefs raft status");
   }
 
@@ -122,7 +122,7 @@ public final class QuorumChanges {
   public void transfer(String id) throws CommandFailure, InterruptedException {
     post(leader().at("/node/http").asText(), "/v1/raft/transfer?to=" + encoded(id));
     await(
-        id + " to lead",
+        id + " to become the leader",
         () -> leaderNow().filter(each -> each.at("/node/id").asText().equals(id)).isPresent());
   }
 
@@ -141,7 +141,7 @@ public final class QuorumChanges {
       }
     }
     throw new CommandFailure(
-        ExitCode.UNAVAILABLE, master + " does not finish its snapshot", "look into its log");
+        ExitCode.UNAVAILABLE, master + " did not finish its snapshot", "check its log");
   }
 
   /** Whether a change failed because the master did not answer at all. */
@@ -153,7 +153,8 @@ public final class QuorumChanges {
     try {
       return snapshot.json().path("index").asLong();
     } catch (IOException garbled) {
-      throw new CommandFailure(ExitCode.FAILED, master + " answers something else", null, garbled);
+      throw new CommandFailure(
+          ExitCode.FAILED, master + " sent an unexpected response", null, garbled);
     }
   }
 
@@ -175,7 +176,7 @@ public final class QuorumChanges {
     }
     List<CommandFailure> refusals = new ArrayList<>();
     await(
-        "the voters to be changed",
+        "the voters to change",
         () -> {
           try {
             return isDone(path.toString());

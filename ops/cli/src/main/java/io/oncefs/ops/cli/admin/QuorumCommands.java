@@ -99,7 +99,7 @@ abstract class QuorumCommands {
       throw new CommandFailure(
           ExitCode.USAGE,
           "this would leave "
-              + Counted.of(left, "master that votes", "masters that vote")
+              + Counted.of(left, "voting master", "voting masters")
               + "; nothing was done",
           "oncefs raft remove --yes " + node);
     }

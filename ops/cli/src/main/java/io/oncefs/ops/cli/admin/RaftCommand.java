@@ -108,7 +108,7 @@ public final class RaftCommand extends QuorumCommands {
     JsonNode leader = status.path("leader");
     if (leader.isNull()) {
       throw new CommandFailure(
-          ExitCode.UNAVAILABLE, "no master leads right now", "oncefs raft status");
+          ExitCode.UNAVAILABLE, "the masters have no leader", "oncefs raft status");
     }
     options
         .output()

@@ -48,7 +48,10 @@ public final class ServerCommand {
           boolean undo)
       throws CommandFailure, InterruptedException {
     assign(cluster, store, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
-    options.say(undo ? "it takes replicas again" : "it is being emptied; see oncefs server ls");
+    options.say(
+        undo
+            ? "the chunkserver is back in service"
+            : "decommissioning has started; see oncefs server ls");
     return ExitCode.OK.number();
   }
 
@@ -81,7 +84,7 @@ public final class ServerCommand {
         Duration.ofMinutes(minutes));
     options.say(
         end
-            ? "it takes replicas again"
+            ? "the chunkserver is back in service"
             : "stop it once `oncefs server ls` shows that this is safe");
     return ExitCode.OK.number();
   }
@@ -103,11 +106,11 @@ public final class ServerCommand {
     if (!yes) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "what " + store + " has would not count any more, and it could not come back",
+          "this would discard the replicas on " + store + ", and that chunkserver could not rejoin",
           "oncefs server forget --yes " + store);
     }
     assign(cluster, store, AdminState.FORGOTTEN, Duration.ZERO);
-    options.say("it is forgotten; see oncefs cluster health");
+    options.say("the chunkserver is forgotten; see oncefs cluster health");
     return ExitCode.OK.number();
   }
 
@@ -118,7 +121,7 @@ public final class ServerCommand {
       id = StoreId.parse(store);
     } catch (IllegalArgumentException malformed) {
       throw new CommandFailure(
-          ExitCode.USAGE, store + " is no store's id", "oncefs server ls", malformed);
+          ExitCode.USAGE, store + " is not a store id", "oncefs server ls", malformed);
     }
     try (ChunkInspector inquiry = cluster.inquire()) {
       inquiry.assign(id, duty, length);
@@ -195,8 +198,8 @@ public final class ServerCommand {
         switch (server.path("duty").asText()) {
           case "LEFT" ->
               server.path("live").asBoolean()
-                  ? "safe to stop for good"
-                  : "gone for good; it stays on this list until it is forgotten";
+                  ? "safe to stop permanently"
+                  : "permanently stopped; listed until it is forgotten";
           case "LEAVING" -> left;
           case "MAINTENANCE" ->
               (depending == 0 ? "safe to stop" : left)

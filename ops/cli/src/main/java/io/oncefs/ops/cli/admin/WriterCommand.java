@@ -135,11 +135,11 @@ public final class WriterCommand {
       WriterInfo found = find(fs, path, name);
       require(
           yes,
-          "this would end the writer "
+          "this would permanently retire the writer "
               + name
-              + " for ever; its last sequence is "
+              + "; its last sequence is "
               + found.lastSequence()
-              + " and it can not be resolved any more",
+              + ", and its appends could no longer be resolved",
           "oncefs writer rm --yes " + ShellQuote.of(path) + " " + ShellQuote.of(name));
       fs.writers(path).remove(name);
       options.output().print(parts(find(fs, path, name)));

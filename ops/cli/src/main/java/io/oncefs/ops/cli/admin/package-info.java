@@ -1,4 +1,7 @@
-/** The verbs for the cluster itself: its quorum, its servers, its health. */
+/**
+ * Commands that administer the quorum, the chunkservers and writers, and report the cluster's
+ * health.
+ */
 @NullMarked
 package io.oncefs.ops.cli.admin;
 

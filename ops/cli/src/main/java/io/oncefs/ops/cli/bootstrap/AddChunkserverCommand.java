@@ -139,8 +139,8 @@ public final class AddChunkserverCommand implements Callable<Integer> {
           Counted.of(count, "chunkserver is", "chunkservers are")
               + " missing in "
               + where.home().directory()
-              + ": lost, never made, or the disk is not mounted",
-          "only if they are lost: the same line without --existing");
+              + ": lost, never created, or the disk is not mounted",
+          "only if they are lost, repeat this command without --existing");
     }
     Integer asked = firstPort;
     if (asked != null && count > 0) {

@@ -124,7 +124,8 @@ final class Bootstrap {
     for (String each : invitation.here()) {
       OwnAddresses.requireReachable(
           Quorum.host(each),
-          "name its address in the line, on every host; or mend /etc/hosts here");
+          "use this machine's address in the list of masters on every host, or correct /etc/hosts"
+              + " here");
     }
   }
 
@@ -149,9 +150,9 @@ final class Bootstrap {
         local.missing()
             + " of "
             + invitation.masters().size()
-            + " masters are missing: none can lead, and none can be replaced, before a majority"
-            + " runs",
-        "bring the missing masters back; if a majority is lost for good, see oncefs metadata"
+            + " masters are missing: a majority must be running to elect a leader or replace a"
+            + " master",
+        "bring the missing masters back; if a majority is permanently lost, see oncefs metadata"
             + " restore --help; after a restore, see oncefs replace-master --help");
   }
 

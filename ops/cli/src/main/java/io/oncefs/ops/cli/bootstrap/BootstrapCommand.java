@@ -94,7 +94,7 @@ public final class BootstrapCommand implements Callable<Integer> {
     RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
     BootstrapRequest invitation = new BootstrapRequest(called, masters(home));
     if (invitation.masters().size() == 2) {
-      options.say("warning: two masters tolerate no failure, as one does; three tolerate one");
+      options.say("warning: two masters tolerate no failure; use three to tolerate one");
     }
     new Bootstrap(home, invitation, options, Duration.ofSeconds(seconds)).run();
     return 0;
@@ -119,7 +119,7 @@ public final class BootstrapCommand implements Callable<Integer> {
     }
     throw new CommandFailure(
         ExitCode.USAGE,
-        "either --local N, or --cluster NAME and the list of masters, or --existing",
+        "give either --local N, or --cluster NAME and the list of masters, or --existing",
         EXAMPLE);
   }
 

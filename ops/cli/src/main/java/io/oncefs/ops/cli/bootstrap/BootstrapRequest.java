@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The line an operator runs on every host of a quorum that is to be made.
+ * Holds the arguments of {@code bootstrap-quorum}, which are the same on every host of a new
+ * quorum.
  *
- * @param masters host:port of their gRPC services
+ * @param masters the masters' gRPC addresses, as host:port
  */
 record BootstrapRequest(String name, List<String> masters) {
   BootstrapRequest {

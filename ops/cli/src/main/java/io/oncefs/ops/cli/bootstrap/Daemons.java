@@ -59,7 +59,7 @@ final class Daemons {
                 + " of "
                 + host
                 + " is in use by "
-                + PortOwner.of(each).orElse("a process that cannot be seen from here"),
+                + PortOwner.of(each).orElse("an unknown process"),
             "ss -ltnp 'sport = :" + each + "'");
       }
     }
@@ -152,7 +152,7 @@ final class Daemons {
       home.pid(name).delete();
       throw new CommandFailure(
           ExitCode.FAILED,
-          name + " ended with " + process.exitValue() + ": " + lastLine(home.output(name)),
+          name + " exited with " + process.exitValue() + ": " + lastLine(home.output(name)),
           "tail " + ShellQuote.of(home.output(name)) + " " + ShellQuote.of(home.log(name)));
     }
     noteOrEnd(starting);

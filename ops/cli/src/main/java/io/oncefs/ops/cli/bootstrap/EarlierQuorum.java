@@ -52,7 +52,7 @@ record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
 
   static EarlierQuorum running(String master, ClusterId cluster) {
     return new EarlierQuorum(
-        cluster, "the master at " + master + " of cluster " + cluster + " runs");
+        cluster, "the master at " + master + " of cluster " + cluster + " is running");
   }
 
   /** Whether a directory that was made for this cluster is none of its own. */

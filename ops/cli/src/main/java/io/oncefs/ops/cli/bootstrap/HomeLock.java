@@ -11,8 +11,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command at a time starts and ends the servers of a directory: what another one is making
- * looks like something that was left unfinished.
+ * Lets only one command at a time start or stop the servers of a deployment directory. Otherwise a
+ * command could mistake another command's work in progress for an interrupted run.
  */
 final class HomeLock {
   private HomeLock() {}
@@ -34,8 +34,8 @@ final class HomeLock {
   private static CommandFailure taken(DeploymentHome home, @Nullable Exception cause) {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
-        "another command starts or ends servers in " + home.directory(),
-        "the same line again when that one has ended",
+        "another command is starting or stopping servers in " + home.directory(),
+        "repeat this command when the other one has finished",
         cause);
   }
 }

@@ -44,7 +44,7 @@ final class HomeOptions {
                 new CommandFailure(
                     ExitCode.NOT_FOUND,
                     home.configuration()
-                        + " does not exist, or is empty: no quorum was made here, or the disk is"
+                        + " does not exist, or is empty: no quorum was created here, or the disk is"
                         + " not mounted",
                     "oncefs bootstrap-quorum --local 3 --dir "
                         + ShellQuote.of(home.directory())

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Steps that do not depend on each other: each is tried, and what failed is told at the end. */
+/**
+ * Runs steps that do not depend on each other. Every step is tried, and failures are reported at
+ * the end.
+ */
 final class IndependentSteps {
   private final List<CommandFailure> failures = new ArrayList<>();
 

@@ -74,9 +74,10 @@ final class KnownQuorums {
                   new CommandFailure(
                       ExitCode.EXISTS,
                       data
-                          + " is of the quorum that was given up when that of "
+                          + " belongs to the old quorum, which a restore replaced with the quorum"
+                          + " of "
                           + each.where()
-                          + " was begun: this master must not vote again",
+                          + ": this master must not vote again",
                       replace));
     }
     // Which of two later ones came first nothing says.
@@ -86,10 +87,11 @@ final class KnownQuorums {
                 new CommandFailure(
                     ExitCode.EXISTS,
                     data
-                        + " is of another quorum than "
+                        + " belongs to another quorum than "
                         + each.where()
-                        + ", which leads: one of the two was given up",
-                    "if it is the one that leads, stop its masters, then this again; if not: "
+                        + ", which is the leader: one of the two quorums was replaced by a restore",
+                    "if the running quorum is the old one, stop its masters and repeat this"
+                        + " command; otherwise: "
                         + replace));
   }
 

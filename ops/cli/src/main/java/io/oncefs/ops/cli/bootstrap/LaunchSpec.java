@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * How a server of this machine is started, whichever command does it.
+ * Describes how to start a server on this machine. All commands that start servers use it.
  *
- * @param name of its directory
- * @param flags for its Java VM, besides those that are always chosen
- * @param http host:port of its admin HTTP
+ * @param name the name of the server's directory
+ * @param flags JVM flags in addition to the launcher's
+ * @param http the admin HTTP address, as host:port
  */
 record LaunchSpec(String name, String flags, List<String> arguments, String http) {
 

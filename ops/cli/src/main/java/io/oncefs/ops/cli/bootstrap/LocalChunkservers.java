@@ -157,7 +157,9 @@ final class LocalChunkservers {
     OwnAddresses.requireOne(told);
     if (!quorum.masters().stream().allMatch(each -> Quorum.loopback(each).isPresent())) {
       OwnAddresses.requireReachable(
-          told, "say with --host ADDRESS how others reach this machine; hostname -I lists them");
+          told,
+          "use --host ADDRESS to give this machine's reachable address; hostname -I lists its"
+              + " addresses");
     }
     return told;
   }
@@ -173,8 +175,8 @@ final class LocalChunkservers {
                     ExitCode.USAGE,
                     "none of the masters "
                         + quorum.line()
-                        + " lives here, whose address the chunkservers would have too",
-                    "say with --host ADDRESS how others reach this machine"));
+                        + " is on this machine, so the chunkservers have no default address",
+                    "use --host ADDRESS to give this machine's reachable address"));
   }
 
   /**

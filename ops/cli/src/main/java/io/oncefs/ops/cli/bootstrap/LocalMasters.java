@@ -123,7 +123,7 @@ final class LocalMasters {
               : identity(each)
                   .map(MasterIdentity::cluster)
                   .filter(earlier::isAnother)
-                  .map(another -> "was made for cluster " + another);
+                  .map(another -> "was formatted for cluster " + another);
       if (found.isPresent()) {
         attempts.failed(lost(data(each), found.get(), earlier.proof()));
         states.put(each, State.LOST);
@@ -142,8 +142,8 @@ final class LocalMasters {
             + ": this master lost its directory and must not vote again under its old id",
         "put "
             + data
-            + " back if it was only moved or not mounted, never an older copy; or bring it back"
-            + " under a new id: oncefs replace-master --dir "
+            + " back if it was only moved or not mounted, but never use an older copy; or replace"
+            + " the master under a new id: oncefs replace-master --dir "
             + ShellQuote.of(data));
   }
 

@@ -56,14 +56,13 @@ final class LocalPorts {
           "port "
               + taken.getAsInt()
               + " is in use by "
-              + PortOwner.of(taken.getAsInt()).orElse("a process that cannot be seen from here")
-              + ": trying the ports from "
-              + (first + STEP)
-              + " on");
+              + PortOwner.of(taken.getAsInt()).orElse("an unknown process")
+              + ": trying ports from "
+              + (first + STEP));
     }
     throw new CommandFailure(
         ExitCode.EXISTS,
-        "no " + count + " ports in a row are free at " + USUAL + " or above",
+        "no " + count + " consecutive ports are free at " + USUAL + " or above",
         "oncefs bootstrap-quorum --local " + masters + " --port PORT");
   }
 

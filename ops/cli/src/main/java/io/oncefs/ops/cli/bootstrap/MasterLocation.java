@@ -19,10 +19,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one master of a cluster lives on this machine, whatever is left of it.
+ * Locates one master on this machine, even if its directory is lost or damaged.
  *
- * @param data its directory
- * @param master host:port of its gRPC service
+ * @param data the master's directory
+ * @param master the master's gRPC address, as host:port
  */
 record MasterLocation(
     Path data, String master, Path configuration, Quorum quorum, OutputOptions options) {
@@ -72,8 +72,8 @@ record MasterLocation(
     }
     throw new CommandFailure(
         ExitCode.USAGE,
-        "it is not clear which of " + quorum.line() + " lived in " + data,
-        "say so with --self HOST:PORT");
+        "cannot tell which of " + quorum.line() + " used " + data,
+        "name the master with --self HOST:PORT");
   }
 
   private static Optional<String> writtenAddress(Path data) {

@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Backs up and restores the masters' metadata.")
 public final class MetadataCommand {
-  private static final String OLD_SNAPSHOT = "no fresh snapshot, the newest there is will do: ";
+  private static final String OLD_SNAPSHOT =
+      "could not take a fresh snapshot, using the latest one: ";
 
   /** Beyond any that masters have given, and far from where numbers end. */
   private static final long CHUNK_MAX = 1L << 61;
@@ -114,8 +115,8 @@ public final class MetadataCommand {
     if (index < 0) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          place.master() + " takes no snapshot before it has caught up with the log",
-          "this again in a moment; if no master leads, stop this one first");
+          place.master() + " cannot take a snapshot until it has caught up with the log",
+          "repeat this command in a moment; if there is no leader, stop this master first");
     }
   }
 
@@ -175,9 +176,9 @@ public final class MetadataCommand {
     if (!yes) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "this would begin a new quorum with what is in "
+          "this would create a new quorum from "
               + source
-              + "; what only other masters held would be missing; nothing was done",
+              + ", and lose any changes that only other masters had; nothing was done",
           "repeat this command with --yes");
     }
     return HomeLock.in(place.home(), () -> restore(options, place, source, beyondChunk));
@@ -213,15 +214,17 @@ public final class MetadataCommand {
     if (running.values().stream().anyMatch(each -> each.path("leaderReady").asBoolean())) {
       throw new CommandFailure(
           ExitCode.EXISTS,
-          "a master leads: the majority is not lost",
+          "the masters have a leader, so the majority is not lost",
           "oncefs replace-master --dir " + ShellQuote.of(place.data()) + place.moreOptions());
     }
     for (String each : running.keySet()) {
       if (!each.equals(place.master())) {
         throw new CommandFailure(
             ExitCode.EXISTS,
-            "the master at " + each + " runs: it could lead the old quorum beside the new one",
-            "if the majority is lost for good, stop it on its host: oncefs stop --dir "
+            "the master at "
+                + each
+                + " is running: it could lead the old quorum alongside the new one",
+            "if the majority is permanently lost, stop it on its host: oncefs stop --dir "
                 + ShellQuote.of(place.home().directory())
                 + " "
                 + Bootstrap.name(each)
@@ -241,12 +244,12 @@ public final class MetadataCommand {
     parts.put("replayed", restored.replayed());
     options.output().print(parts);
     options.say(
-        "the state ends with entry "
+        "restored up to entry "
             + restored.position().index()
-            + " of the masters' log. Missing is what lost masters had logged after it: files made,"
-            + " renamed or deleted, and appends to chunks opened since. Their bytes are still on"
-            + " the chunkservers: chunks that no file names are kept.");
-    options.say("next, on the host of each other master, which must not run:");
+            + " of the masters' log. Later changes are missing: files created, renamed or deleted,"
+            + " and appends to chunks opened since then. Their bytes are still on the chunkservers,"
+            + " which keep chunks that belong to no file.");
+    options.say("next, on the host of each other master, which must be stopped:");
     for (String each : place.quorum().masters()) {
       if (!each.equals(place.master())) {
         String name = Bootstrap.name(each);

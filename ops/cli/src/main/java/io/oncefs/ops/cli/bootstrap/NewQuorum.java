@@ -91,7 +91,7 @@ final class NewQuorum {
     if (!others.contains(first)) {
       return Optional.of(new ClusterId(new RealHost(new HaltOnFault()).entropy().nextId()));
     }
-    say.accept("waiting for " + first + " to choose the cluster's id: run the same line there");
+    say.accept("waiting for " + first + " to choose the cluster's id: run the same command there");
     await(first + " to choose the cluster's id", this::isChosen);
     return Optional.ofNullable(chosen);
   }
@@ -125,9 +125,9 @@ final class NewQuorum {
     }
     try (Rendezvous rendezvous = Rendezvous.open(invitation, quorum.cluster(), stopped, masters)) {
       String missing = String.join(", ", rendezvous.missing(others));
-      say.accept("waiting for " + missing + ": run the same line there");
+      say.accept("waiting for " + missing + ": run the same command there");
       await(
-          "the same line to be run for " + String.join(", ", others),
+          "the same command to be run for " + String.join(", ", others),
           () -> rendezvous.missing(others).isEmpty() || rendezvous.isInVain());
       rendezvous.requireAgreement();
       earlier = rendezvous.earlier().orElse(null);
@@ -142,7 +142,7 @@ final class NewQuorum {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           String.valueOf(late.getMessage()),
-          "run the same line there, and here again",
+          "run the same command there, then repeat it here",
           late);
     }
   }

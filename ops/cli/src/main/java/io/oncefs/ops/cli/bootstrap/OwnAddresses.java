@@ -84,7 +84,10 @@ final class OwnAddresses {
     if (loopback.isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          host + " is " + loopback.get() + " on this machine, where no other host reaches it",
+          host
+              + " resolves to "
+              + loopback.get()
+              + " on this machine, which other hosts cannot reach",
           next);
     }
   }

@@ -100,9 +100,9 @@ final class Rendezvous implements AutoCloseable {
     if (disputed != null) {
       throw new CommandFailure(
           ExitCode.EXISTS,
-          "the directories here are made for cluster "
+          "the directories here were formatted for cluster "
               + cluster
-              + ", those of "
+              + ", but those of "
               + disputed
               + "; no master has run in either",
           "empty the master directories on one of the two hosts, then repeat this command on both");

@@ -72,7 +72,7 @@ final class Replacement {
     }
     String id = runningId(leader).orElseThrow(this::silent);
     String former = formerVoter(voters, id);
-    options.say("letting " + id + " in" + (former == null ? "" : " in the place of " + former));
+    options.say("adding " + id + " as a voter" + (former == null ? "" : " in place of " + former));
     changes.change(former, id, MasterPorts.raft(place.master()));
     int count = QuorumChanges.voters(changes.leader()).size();
     return new Done(id, former, count, quarantined, true);
@@ -92,7 +92,7 @@ final class Replacement {
           ExitCode.DENIED,
           "the masters at "
               + place.quorum().line()
-              + " are of another cluster (expected "
+              + " belong to another cluster (expected "
               + place.quorum().cluster()
               + ", found "
               + found
@@ -185,6 +185,6 @@ final class Replacement {
             Id128.parse(leader.path("groupId").asText()),
             MasterPorts.raft(place.master()),
             new RealHost(new HaltOnFault()).entropy().nextId());
-    options.say("formatted " + place.data() + " for " + made.node() + ", which has no vote yet");
+    options.say("formatted " + place.data() + " for " + made.node() + ", which is not a voter yet");
   }
 }

@@ -132,12 +132,12 @@ public final class RollingRestartCommand implements Callable<Integer> {
             + directory;
     if (chosen.isEmpty() && down.size() == wanted.size()) {
       throw new CommandFailure(
-          ExitCode.NOT_FOUND, "no server runs in " + where.home().directory(), start);
+          ExitCode.NOT_FOUND, "no server is running in " + where.home().directory(), start);
     }
     if (!down.isEmpty()) {
       throw new CommandFailure(
           chosen.isEmpty() ? ExitCode.UNHEALTHY : ExitCode.NOT_FOUND,
-          "nothing was restarted: " + String.join(", ", down) + " does not run here",
+          "nothing was restarted: " + String.join(", ", down) + " is not running here",
           start + "; or name the servers to restart");
     }
   }
@@ -166,7 +166,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
           if (refused.code() != ExitCode.DENIED) {
             throw refused;
           }
-          say.accept(master + " leads until it ends: " + refused.getMessage());
+          say.accept(master + " stays the leader until it stops: " + refused.getMessage());
         }
       }
     }
@@ -190,11 +190,11 @@ public final class RollingRestartCommand implements Callable<Integer> {
       if (each.getValue().path("leader").asBoolean()) {
         JsonNode servers = masters.ask("/v1/servers").get(each.getKey());
         return servers == null
-            ? "the leading master does not answer"
+            ? "the leader does not answer"
             : StopGate.chunkserver(each.getValue(), servers, address);
       }
     }
-    return "no master leads";
+    return "the masters have no leader";
   }
 
   /** Says what speaks against stopping a server; empty if nothing does. */
@@ -207,7 +207,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
     boolean[] told = {false};
     try {
       Await.untilSteady(
-          "the cluster to do without " + next,
+          "the cluster to tolerate a restart of " + next,
           limit,
           steady,
           () -> {

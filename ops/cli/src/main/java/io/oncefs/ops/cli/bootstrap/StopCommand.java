@@ -38,7 +38,7 @@ public final class StopCommand implements Callable<Integer> {
     if (!home.exists()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
-          "no servers live in " + home.directory(),
+          "no servers found in " + home.directory(),
           "name the directory that bootstrap-quorum printed: oncefs stop --dir DIR");
     }
     return HomeLock.in(home, () -> stop(home));
@@ -49,7 +49,8 @@ public final class StopCommand implements Callable<Integer> {
     for (String each : servers) {
       if (!started.contains(each)) {
         throw new CommandFailure(
-            ExitCode.NOT_FOUND, each + " was not started from here; there are " + started);
+            ExitCode.NOT_FOUND,
+            each + " was not started from this directory; its servers are " + started);
       }
     }
     Daemons daemons = new Daemons(home);

@@ -38,7 +38,7 @@ final class StopGate {
         silent.add(each.path("id").asText() + " (" + each.path("address").asText() + ")");
       }
     }
-    return "the other masters are needed, and the leader hears nothing from "
+    return "the other masters are needed for a majority, and the leader has no contact with "
         + String.join(", ", silent);
   }
 
@@ -51,17 +51,17 @@ final class StopGate {
    */
   static String chunkserver(JsonNode summary, JsonNode servers, String address) {
     if (!summary.path("counted").asBoolean(true)) {
-      return "the leading master has not looked through all chunks yet";
+      return "the leader has not finished its pass over all chunks";
     }
     long atRisk = summary.path("oneReplica").asLong() + summary.path("unavailable").asLong();
     if (atRisk > 0) {
       return Counted.of(atRisk, "chunk has", "chunks have")
-          + " one good replica or none: copies are made first";
+          + " at most one good replica: re-replication must finish first";
     }
     long openShort = summary.path("openShort").asLong();
     if (openShort > 0) {
-      return Counted.of(openShort, "open chunk goes", "open chunks go")
-          + " on with more replicas first: appends would wait";
+      return Counted.of(openShort, "open chunk needs", "open chunks need")
+          + " more replicas first, or appends would stall";
     }
     Set<String> answering = new HashSet<>();
     for (JsonNode each : servers) {
@@ -86,7 +86,7 @@ final class StopGate {
         ? ""
         : "a new chunk needs "
             + needed
-            + " other chunkservers, and nothing new can go to "
+            + " other chunkservers, and none can be placed on "
             + String.join(", ", missing);
   }
 

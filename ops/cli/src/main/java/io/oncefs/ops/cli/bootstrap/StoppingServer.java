@@ -7,7 +7,7 @@ import io.oncefs.ops.cluster.PidFile;
 import java.io.IOException;
 import java.time.Duration;
 
-/** A server that was asked to end. It is forgotten when it has, not before. */
+/** Waits for a server that was asked to stop. Its process is forgotten only after it has exited. */
 final class StoppingServer {
   private static final Duration GRACE = Duration.ofSeconds(15);
 
@@ -38,7 +38,7 @@ final class StoppingServer {
   /** In time, if it was told to. */
   private boolean hasEnded(boolean told) throws InterruptedException {
     try {
-      Await.until(name + " to end", told ? GRACE : Duration.ZERO, () -> noted.running().isEmpty());
+      Await.until(name + " to stop", told ? GRACE : Duration.ZERO, () -> noted.running().isEmpty());
       return true;
     } catch (Await.TookTooLong late) {
       return false;
@@ -48,15 +48,18 @@ final class StoppingServer {
   private CommandFailure stuck() {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
-        name + " runs on: process " + process.pid() + " was killed, but has not ended yet",
-        "the same line again");
+        name
+            + " is still running: process "
+            + process.pid()
+            + " was killed, but has not exited yet",
+        "repeat this command");
   }
 
   private CommandFailure denied() {
     String owner = process.info().user().orElse("another user");
     return new CommandFailure(
         ExitCode.DENIED,
-        name + " runs on: process " + process.pid() + " belongs to " + owner,
-        "the same line as " + owner);
+        name + " is still running: process " + process.pid() + " belongs to " + owner,
+        "repeat this command as " + owner);
   }
 }

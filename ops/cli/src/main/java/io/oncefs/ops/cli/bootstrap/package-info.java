@@ -1,6 +1,4 @@
-/**
- * Brings a quorum of masters and its chunkservers up as processes on this machine, and ends them.
- */
+/** Commands that start, stop, restart, replace, back up and restore the servers on this machine. */
 @NullMarked
 package io.oncefs.ops.cli.bootstrap;
 

@@ -77,7 +77,7 @@ public final class ChunkCommand {
     if (chunk == null || !holds(chunk, offset)) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
-          path + " has no byte " + offset,
+          path + " has no byte at offset " + offset,
           "oncefs chunk ls " + ShellQuote.of(path));
     }
     options.output().print(Grid.of(COLUMNS).row(cells(chunk)));
@@ -158,7 +158,7 @@ public final class ChunkCommand {
       if (chunk.isOpen()) {
         throw new CommandFailure(
             ExitCode.EXISTS,
-            "chunk " + number + " is open: there is nothing to hold it against yet",
+            "chunk " + number + " is open: only a sealed chunk can be verified",
             "oncefs chunk inspect " + number);
       }
       for (ReplicaCheck each : new ReplicaChecks(inquiry::begin).of(chunk)) {
@@ -175,7 +175,7 @@ public final class ChunkCommand {
       throws CommandFailure, InterruptedException {
     if (number < 1) {
       throw new CommandFailure(
-          ExitCode.USAGE, "a chunk's number is at least 1, not " + number, "oncefs chunk ls PATH");
+          ExitCode.USAGE, "a chunk id is at least 1, not " + number, "oncefs chunk ls PATH");
     }
     try {
       return inquiry.describe(new ChunkId(number));

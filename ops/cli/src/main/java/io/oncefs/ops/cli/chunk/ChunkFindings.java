@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What is wrong with chunks: as rows to print, and as what is to be mended. */
+/** Collects the problems found in chunks, as rows to print and as a list of repairs. */
 final class ChunkFindings {
   private final Grid grid = Grid.of("file", "chunk", "problem", "address", "detail");
   private final List<Trouble> troubles = new ArrayList<>();
@@ -60,7 +60,7 @@ final class ChunkFindings {
     }
     long whole = checked.wholeReplicas();
     if (whole < checked.goal()) {
-      row(checked, "UNDER_GOAL", "", Counted.of(whole, "whole replica") + " of " + checked.goal());
+      row(checked, "UNDER_GOAL", "", Counted.of(whole, "intact replica") + " of " + checked.goal());
     }
   }
 

@@ -69,7 +69,7 @@ public final class FsckCommand implements Callable<Integer> {
     options.output().print(findings.grid());
     boolean whole = findings.troubles().isEmpty();
     if (!whole && !repair) {
-      options.say("mend it with: oncefs fsck --repair " + ShellQuote.of(path));
+      options.say("to repair it: oncefs fsck --repair " + ShellQuote.of(path));
     }
     return (whole ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
@@ -85,7 +85,7 @@ public final class FsckCommand implements Callable<Integer> {
             + Counted.of(findings.replicas(), "replica")
             + " read, "
             + Counted.of(findings.open(), "open chunk")
-            + " passed over, "
+            + " skipped, "
             + Counted.of(problems, "problem")
             + (repair && problems > 0
                 ? ", " + Counted.of(findings.troubles().size(), "chunk") + " left"
@@ -93,7 +93,7 @@ public final class FsckCommand implements Callable<Integer> {
     if (check.passedOver() > 0) {
       options.say(
           Counted.of(check.passedOver(), "directory was", "directories were")
-              + " deleted or moved meanwhile; what was in there may not have been looked at");
+              + " deleted or moved during the check; the contents may not have been checked");
     }
   }
 
@@ -102,7 +102,7 @@ public final class FsckCommand implements Callable<Integer> {
     List<Trouble> troubles = check.findings().troubles();
     try {
       Await.until(
-          "every chunk to be at its goal",
+          "every chunk to be fully replicated",
           Duration.ofSeconds(seconds),
           () -> {
             for (Trouble each : List.copyOf(troubles)) {

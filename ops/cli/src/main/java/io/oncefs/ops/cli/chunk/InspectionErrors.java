@@ -5,7 +5,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cluster.ChunkInspector;
 
-/** Says how an inquiry failed. */
+/** Maps a failed chunk inspection to an exit code and a suggested command. */
 final class InspectionErrors {
   private InspectionErrors() {}
 

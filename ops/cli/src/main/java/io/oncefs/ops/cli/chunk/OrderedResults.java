@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Hands on the outcomes of what goes on at the same time, in the order in which it was begun. */
+/** Delivers the results of concurrent operations in the order in which they were started. */
 final class OrderedResults<T> {
   private final int max;
   private final Visitor<T> visitor;

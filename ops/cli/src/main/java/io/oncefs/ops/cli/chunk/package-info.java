@@ -1,4 +1,4 @@
-/** Commands that look at single chunks and their replicas, and at whole trees of them. */
+/** Commands that inspect and verify chunks and their replicas: {@code chunk} and {@code fsck}. */
 @NullMarked
 package io.oncefs.ops.cli.chunk;
 

@@ -3,7 +3,7 @@ package io.oncefs.ops.cli.command;
 import io.oncefs.common.Printable;
 import org.jspecify.annotations.Nullable;
 
-/** What stands in the cells of tables and plain lines. */
+/** Formats the values in table cells and plain output. */
 final class CellFormat {
   private CellFormat() {}
 

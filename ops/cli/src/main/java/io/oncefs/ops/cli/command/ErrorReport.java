@@ -35,7 +35,9 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
     PrintWriter err = command.getErr();
     print(failure, command);
     if (FailureMapper.START_SOME.equals(failure.next()) && asksDefaultMasters(command)) {
-      err.println("  no configuration was given (ONCEFS_CONFIG is unset): the defaults were asked");
+      err.println(
+          "  no configuration was given (ONCEFS_CONFIG is unset), so the default master addresses"
+              + " were used");
     }
     for (Throwable each : failure.getSuppressed()) {
       if (each instanceof CommandFailure another) {

@@ -31,25 +31,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Which exit code and which next command an exception stands for. */
+/** Maps an exception to an exit code and a suggested next command. */
 public final class FailureMapper {
   /** What to run when no master answers. */
   public static final String START_SOME =
-      "set --masters or ONCEFS_MASTERS; to start some: oncefs bootstrap-quorum --local 3";
+      "set --masters or ONCEFS_MASTERS; to start a cluster: oncefs bootstrap-quorum --local 3";
 
   /** What to run after a failure of the client, by its exit code. */
   private static final Map<ExitCode, String> NEXT =
       Map.of(
           ExitCode.NOT_FOUND, "oncefs ls /",
           ExitCode.UNAVAILABLE, "oncefs cluster health",
-          ExitCode.OUTCOME_UNKNOWN, "the same line again");
+          ExitCode.OUTCOME_UNKNOWN, "repeat this command");
 
   /**
    * After a change of names that may have happened: the same one again would be another, such as
    * {@code mv --force} of the file that took the moved one's place.
    */
   private static final String LOOK =
-      "look whether it happened before you repeat the command: oncefs ls DIR";
+      "check whether it happened before you repeat the command: oncefs ls DIR";
 
   /** In the words of the client. */
   private static final Pattern UNREACHABLE = Pattern.compile("master \\S+: UNREACHABLE");

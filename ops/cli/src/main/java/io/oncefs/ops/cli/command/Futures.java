@@ -5,7 +5,7 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for a future of the client and throws what it failed with as itself. */
+/** Waits for a client future, and rethrows its failure unwrapped. */
 public final class Futures {
   private Futures() {}
 

@@ -49,6 +49,6 @@ final class LocalFailures {
   }
 
   private static String user() {
-    return System.getProperty("user.name", "nobody known");
+    return System.getProperty("user.name", "an unknown user");
   }
 }

@@ -7,6 +7,6 @@ public final class OutputClosed extends IOException {
   private static final long serialVersionUID = 1L;
 
   public OutputClosed(IOException cause) {
-    super("nobody reads the output any more", cause);
+    super("broken pipe", cause);
   }
 }

@@ -2,14 +2,17 @@ package io.oncefs.ops.cli.command;
 
 import java.util.List;
 
-/** Refuses numbers that no run could do anything with, before a cluster is started for them. */
+/**
+ * Rejects option values that are out of range, before a command does costly work such as starting a
+ * cluster.
+ */
 public final class RangeCheck {
   private RangeCheck() {}
 
   public static void check(String option, long value, long min, long max) throws CommandFailure {
     if (value < min || value > max) {
       throw new CommandFailure(
-          ExitCode.USAGE, option + " is " + min + " to " + max + ", not " + value);
+          ExitCode.USAGE, option + " must be " + min + " to " + max + ", not " + value);
     }
   }
 

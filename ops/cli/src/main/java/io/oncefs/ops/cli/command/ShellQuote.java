@@ -3,7 +3,7 @@ package io.oncefs.ops.cli.command;
 import io.oncefs.common.ShellWord;
 import java.nio.file.Path;
 
-/** Makes one word of a shell's line out of a path or a name. */
+/** Quotes a path or name as one shell word. */
 public final class ShellQuote {
   private ShellQuote() {}
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 
-/** Keeps a server's command up until the process is asked to end (Ctrl-C, kill). */
+/** Blocks a server's command until the process is asked to stop, by Ctrl-C or {@code kill}. */
 public final class ShutdownSignal {
   private ShutdownSignal() {}
 

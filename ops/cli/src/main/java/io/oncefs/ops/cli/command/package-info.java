@@ -1,4 +1,4 @@
-/** What every command shares: exit codes, failures, output formats, the terminal. */
+/** Support for all commands: exit codes, error reports, output formats and the terminal. */
 @NullMarked
 package io.oncefs.ops.cli.command;
 

@@ -216,7 +216,7 @@ public final class Settings {
   /** What is known of one key: the words of its {@code reference.conf} above all. */
   public Map<String, String> explain(String key) throws CommandFailure {
     Config reference = ConfigFactory.defaultReferenceUnresolved();
-    KnownKeys.of(reference).check(key, "asked for");
+    KnownKeys.of(reference).check(key, "given as an argument");
     ConfigValue standard = Validated.leaves(reference).get(key);
     Map<String, String> parts = new LinkedHashMap<>();
     for (Value each : values()) {

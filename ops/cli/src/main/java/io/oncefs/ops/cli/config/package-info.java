@@ -1,4 +1,6 @@
-/** Configuration: where values come from, which keys there are, and what the values are now. */
+/**
+ * Loads, validates and explains the configuration from files, the environment and the command line.
+ */
 @NullMarked
 package io.oncefs.ops.cli.config;
 

@@ -54,7 +54,7 @@ public final class FormatCommand {
     } catch (IllegalArgumentException malformed) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "'" + cluster + "' is no cluster's id; bootstrap-quorum printed it",
+          "'" + cluster + "' is not a cluster id; use the one that bootstrap-quorum printed",
           "oncefs cluster status",
           malformed);
     }

@@ -79,7 +79,7 @@ public final class MasterCommand implements Callable<Integer> {
     try {
       masters = configuration.load(Section.MASTER).master().masters();
     } catch (CommandFailure | IllegalArgumentException unreadable) {
-      LOG.warn("going by the masters known before: {}", unreadable.getMessage());
+      LOG.warn("using the previous list of masters: {}", unreadable.getMessage());
     }
     return masters.stream().anyMatch(each -> Quorum.isAt(each, caller));
   }

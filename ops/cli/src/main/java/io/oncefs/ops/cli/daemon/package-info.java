@@ -1,4 +1,4 @@
-/** The verbs that make a server's directory and that run a server in the foreground. */
+/** Commands that format a server's directory or run a server in the foreground. */
 @NullMarked
 package io.oncefs.ops.cli.daemon;
 

@@ -85,7 +85,7 @@ public final class AppendCommand implements Callable<Integer> {
     if (sequence != null && writer == null) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "a sequence belongs to a writer's name",
+          "--sequence requires --writer",
           "oncefs append " + ShellQuote.of(path) + " --writer NAME --sequence " + sequence);
     }
     if (sequence != null) {
@@ -145,8 +145,8 @@ public final class AppendCommand implements Callable<Integer> {
       // Who was to write them may have failed: an empty record would keep their sequence for good.
       throw new CommandFailure(
           ExitCode.EXISTS,
-          "there are no bytes: nothing was appended, sequence " + sequence + " stays free",
-          "the same command again once there are some");
+          "the input is empty: nothing was appended, and sequence " + sequence + " is still unused",
+          "repeat this command when there is input");
     }
     return bytes;
   }

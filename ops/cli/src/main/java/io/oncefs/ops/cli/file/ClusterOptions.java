@@ -87,8 +87,8 @@ public final class ClusterOptions implements MastersOrigin {
                   + ", not to "
                   + expected
                   + " of oncefs.cluster; nothing was done",
-              "set --config or ONCEFS_CONFIG to the file of the cluster that is meant; or name its"
-                  + " masters with --masters");
+              "set --config or ONCEFS_CONFIG to the intended cluster's file; or name its masters"
+                  + " with --masters");
         }
       }
     }
@@ -111,7 +111,7 @@ public final class ClusterOptions implements MastersOrigin {
 
   private static void report(String problem, CommandLine line) {
     new ErrorReport()
-        .report(new Unavailable("waiting, and going on by itself once it can: " + problem), line);
+        .report(new Unavailable("waiting, and will continue automatically: " + problem), line);
     if (Terminal.isWatched()) {
       // A bar of progress is drawn again over the line above.
       line.getErr().println();

@@ -89,7 +89,7 @@ public final class GetCommand implements Callable<Integer> {
       if (Files.isSymbolicLink(target) && !Files.exists(target)) {
         throw new CommandFailure(
             ExitCode.EXISTS,
-            "local " + target + " is a link that leads to no file",
+            "local " + target + " is a broken link",
             "ls -l " + ShellQuote.of(target.toString()));
       }
       Path parent = target.toAbsolutePath().getParent();

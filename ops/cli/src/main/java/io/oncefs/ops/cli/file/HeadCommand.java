@@ -45,7 +45,7 @@ public final class HeadCommand implements Callable<Integer> {
     Long limit = bytes;
     long wanted = limit == null ? lines : limit;
     if (wanted < 0) {
-      throw new CommandFailure(ExitCode.USAGE, "head takes a number from 0 on, not " + wanted);
+      throw new CommandFailure(ExitCode.USAGE, "head takes a number of 0 or more, not " + wanted);
     }
     try (OnceFs fs = cluster.connect();
         InputStream in = new BufferedInputStream(fs.open(path))) {

@@ -4,7 +4,9 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.ops.cli.command.OutputOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Collects files whose end could not be asked, because too few of its chunkservers answer. */
+/**
+ * Collects the files whose exact length is unknown because too few of their chunkservers answer.
+ */
 final class InexactLengths {
   private @Nullable String first;
   private int count;

@@ -68,8 +68,8 @@ public final class PutCommand implements Callable<Integer> {
     if (force && writer != null) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "--force replaces a file in one step, --writer goes on with the one that is there:"
-              + " only one of them can be meant",
+          "--force and --writer cannot be combined: --force replaces the file, and --writer resumes"
+              + " it",
           anew());
     }
     try (InputStream in = Streams.source(local);
@@ -105,7 +105,7 @@ public final class PutCommand implements Callable<Integer> {
       // Whoever waited for the file has it: the next upload says what is left there.
       return;
     } catch (OnceFsException unknown) {
-      options.say("copied; what earlier uploads left there is not known: " + unknown.getMessage());
+      options.say("copied, but could not check for abandoned uploads: " + unknown.getMessage());
     }
   }
 

@@ -62,7 +62,7 @@ public final class TailCommand implements Callable<Integer> {
     TailRange wanted = bytes == null ? lines : bytes;
     if (wanted.number() < 0) {
       throw new CommandFailure(
-          ExitCode.USAGE, "tail takes a number from 0 on, not " + wanted.number());
+          ExitCode.USAGE, "tail takes a number of 0 or more, not " + wanted.number());
     }
     try (OnceFs fs = cluster.connect();
         ReadChannel channel = fs.channel(path)) {

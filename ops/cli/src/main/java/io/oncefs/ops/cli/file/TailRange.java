@@ -4,9 +4,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * How much of a file {@code tail} writes, in lines or bytes.
+ * Describes how much of a file {@code tail} prints, in lines or bytes.
  *
- * @param fromStart from the one of this number on, counted from 1; else so many before the end
+ * @param fromStart whether the number is a starting position, counted from 1, rather than a
+ *     distance from the end
  */
 record TailRange(long number, boolean fromStart) {
 

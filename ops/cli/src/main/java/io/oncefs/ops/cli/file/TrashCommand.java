@@ -50,9 +50,9 @@ public final class TrashCommand {
       long gone = yes ? fs.emptyTrash(path) : 0;
       options.say(
           gone == 0
-              ? "nothing that was deleted at " + path + " or below is in the trash"
+              ? "the trash holds nothing that was deleted at or below " + path
               : Counted.of(gone, "deletion")
-                  + " cannot be taken back any more; the space comes back soon");
+                  + " permanently removed; the space will be freed soon");
     }
     return ExitCode.OK.number();
   }
@@ -65,13 +65,13 @@ public final class TrashCommand {
     if (there.files + there.directories > 0) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "this would give up for good "
+          "this would permanently remove "
               + Counted.of(there.files, "deleted file")
               + " ("
               + Counted.of(there.bytes, "byte")
               + ") and "
               + Counted.of(there.directories, "deleted directory", "deleted directories")
-              + " with all that was in there; nothing was done",
+              + ", including all contents; nothing was done",
           path.equals("/")
               ? "oncefs trash empty --yes"
               : "oncefs trash empty --yes " + ShellQuote.of(path));

@@ -21,7 +21,7 @@ public final class TruncateCommand implements Callable<Integer> {
   public Integer call() throws CommandFailure {
     throw new CommandFailure(
         ExitCode.USAGE,
-        "not there yet: truncate " + String.join(" ", arguments) + "; files only grow",
+        "not supported: truncate " + String.join(" ", arguments) + "; files only grow",
         "replace the file with the part to keep: oncefs put --force LOCAL PATH");
   }
 }

@@ -47,8 +47,7 @@ public final class UndeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (list != path.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "name a path, or ask for the list", "oncefs undelete --list");
+      throw new CommandFailure(ExitCode.USAGE, "give a path, or --list", "oncefs undelete --list");
     }
     return list ? show() : takeBack();
   }
@@ -56,7 +55,7 @@ public final class UndeleteCommand implements Callable<Integer> {
   private int takeBack() throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       FileInfo back = fs.undelete(path, to.isEmpty() ? path : to);
-      options.say(back.path() + " is back");
+      options.say("restored " + back.path());
     }
     return ExitCode.OK.number();
   }

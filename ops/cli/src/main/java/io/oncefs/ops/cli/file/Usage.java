@@ -84,8 +84,8 @@ final class Usage {
   String remark() {
     return tooDeep == 0
         ? ""
-        : Counted.of(tooDeep, "directory lies", "directories lie")
-            + " deeper than a path can name and could not be looked into; to move the tree up, see"
-            + " oncefs mv --help";
+        : Counted.of(tooDeep, "directory is", "directories are")
+            + " beyond the path length limit and could not be read; to move the tree up, see oncefs"
+            + " mv --help";
   }
 }

@@ -1,6 +1,4 @@
-/**
- * The verbs for files: what {@code ls}, {@code cat} or {@code put} do with the paths of a cluster.
- */
+/** Commands for files and directories, such as {@code ls}, {@code cat} and {@code put}. */
 @NullMarked
 package io.oncefs.ops.cli.file;
 

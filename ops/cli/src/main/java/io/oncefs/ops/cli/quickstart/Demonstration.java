@@ -64,7 +64,7 @@ final class Demonstration {
         .ifPresent(
             bytes ->
                 findings.add(
-                    "memory of all seven",
+                    "total memory",
                     bytes < MEMORY_MAX,
                     (bytes >> 20) + " MiB resident: 3 masters, 3 chunkservers, this client"));
     return findings;
@@ -110,7 +110,7 @@ final class Demonstration {
               && !first.get(i).duplicate()
               && again.get(i).offset() == first.get(i).offset();
     }
-    findings.add("the same appends again", same, "added nothing, answered the original offsets");
+    findings.add("the same appends again", same, "added nothing, returned the original offsets");
   }
 
   private List<AppendResult> append(List<byte[]> lines) throws IOException {
@@ -160,7 +160,7 @@ final class Demonstration {
         "appends while the leader died",
         anomalies.isEmpty() && history.size() == NUMBERED_RECORDS,
         history.size() + " acknowledged, all there once and in order");
-    findings.add("longest pause in them", true, appends.longestPause().toMillis() + " ms");
+    findings.add("longest append pause", true, appends.longestPause().toMillis() + " ms");
     findings.add(
         "another master leads",
         next != leader,

@@ -2,7 +2,7 @@ package io.oncefs.ops.cli.quickstart;
 
 import io.oncefs.ops.cli.command.Grid;
 
-/** What was checked and how it came out. */
+/** Collects the quickstart's checks and their results. */
 final class QuickstartChecks {
   private final Grid grid = Grid.of("checked", "right", "detail");
   private boolean allRight = true;

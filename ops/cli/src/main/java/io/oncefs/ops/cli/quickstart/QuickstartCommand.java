@@ -70,7 +70,7 @@ public final class QuickstartCommand implements Callable<Integer> {
       if (marker.tryLock() == null) {
         throw new CommandFailure(
             ExitCode.EXISTS,
-            "a quickstart runs in " + home.directory() + " already",
+            "a quickstart is already running in " + home.directory(),
             "oncefs raft status --config " + ShellQuote.of(home.configuration()));
       }
       return run(home, before);
@@ -87,7 +87,9 @@ public final class QuickstartCommand implements Callable<Integer> {
     if (!entries.isEmpty()) {
       throw new CommandFailure(
           ExitCode.EXISTS,
-          own + " is not empty and no quickstart's: it holds " + entries.get(0).getFileName(),
+          own
+              + " is not empty and is not a quickstart directory: it contains "
+              + entries.get(0).getFileName(),
           "choose an empty or new directory: oncefs quickstart --dir DIR");
     }
     home.prepare();
@@ -139,7 +141,10 @@ public final class QuickstartCommand implements Callable<Integer> {
     options.output().print(grid);
     options.say("");
     if (exit) {
-      options.say("the log is " + log + "; all is down again; without --exit it stays up to try");
+      options.say(
+          "the log is "
+              + log
+              + "; the cluster has stopped; without --exit it stays up for you to try");
       return;
     }
     options.say("the log is " + log + "; next, in another terminal:");

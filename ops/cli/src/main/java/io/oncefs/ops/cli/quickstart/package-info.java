@@ -1,5 +1,6 @@
 /**
- * The first command of a newcomer: a whole cluster in one process, and a look at what it promises.
+ * The {@code quickstart} command, which runs a cluster in one process and demonstrates its
+ * guarantees.
  */
 @NullMarked
 package io.oncefs.ops.cli.quickstart;

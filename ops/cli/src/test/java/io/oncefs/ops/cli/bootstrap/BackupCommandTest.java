@@ -68,7 +68,7 @@ class BackupCommandTest {
 
   private void assertOldOneDoes(Ran ran) {
     assertEquals(0, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains("no fresh snapshot"), ran.toString());
+    assertTrue(ran.err().contains("could not take a fresh snapshot"), ran.toString());
     assertFalse(ran.err().contains("null"), ran.toString());
     assertTrue(Files.exists(to().resolve("snapshot-1-5")));
   }

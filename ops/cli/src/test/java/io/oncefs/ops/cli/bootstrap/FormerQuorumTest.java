@@ -82,7 +82,7 @@ class FormerQuorumTest {
     runs(quorum.members().group(), "LEADER");
     Ran refused = bootstrap();
     assertEquals(5, refused.exit(), refused.toString());
-    assertTrue(refused.err().contains("one of the two was given up"), refused.toString());
+    assertTrue(refused.err().contains("one of the two quorums was replaced"), refused.toString());
   }
 
   @Test
@@ -90,6 +90,6 @@ class FormerQuorumTest {
     runs(quorum.members().group(), "CANDIDATE");
     Ran refused = Ran.command("metadata", "restore", "--yes", "--dir", data().toString());
     assertEquals(5, refused.exit(), refused.toString());
-    assertTrue(refused.err().contains(quorum.masters().get(0) + " runs"), refused.toString());
+    assertTrue(refused.err().contains(quorum.masters().get(0) + " is running"), refused.toString());
   }
 }

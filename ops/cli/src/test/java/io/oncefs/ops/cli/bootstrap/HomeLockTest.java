@@ -20,7 +20,7 @@ class HomeLockTest {
     String[] stop = {"stop", "--dir", directory.toString()};
     Ran early = HomeLock.in(new DeploymentHome(directory), () -> Ran.command(stop));
     assertEquals(11, early.exit(), early.toString());
-    assertTrue(early.err().contains("next: the same line again"), early.toString());
+    assertTrue(early.err().contains("next: repeat this command"), early.toString());
     assertEquals(0, Ran.command(stop).exit());
   }
 }

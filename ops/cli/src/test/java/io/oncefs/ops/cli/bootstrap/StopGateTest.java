@@ -85,7 +85,7 @@ class StopGateTest {
     server(2, 100, "IN_SERVICE");
     server(3, 5_000, "IN_SERVICE");
     String why = againstStoppingTheFirst();
-    assertTrue(why.endsWith("nothing new can go to s3"), "its lease runs, but it is gone: " + why);
+    assertTrue(why.endsWith("none can be placed on s3"), "its lease runs, but it is gone: " + why);
     server(4, 100, "MAINTENANCE");
     assertTrue(againstStoppingTheFirst().endsWith("s3, s4"));
     server(5, 100, "IN_SERVICE");

@@ -136,7 +136,7 @@ public final class ChaosCommand implements Callable<Integer> {
   private ChaosPlan plan() {
     if (work == null || report == null) {
       throw new ParameterException(
-          spec.commandLine(), "--work and --report are needed; ops/chaos/run gives them");
+          spec.commandLine(), "--work and --report are required; ops/chaos/run supplies them");
     }
     List<ChaosFault> named = new ArrayList<>();
     for (String each : faults) {

@@ -1,4 +1,4 @@
-/** The part of {@code ops/chaos/run} that is Java. */
+/** The commands behind {@code ops/chaos/run}. */
 @NullMarked
 package io.oncefs.ops.cli.chaos;
 

@@ -129,9 +129,9 @@ public final class ExploreCommand implements Callable<Integer> {
             .row("states", outcome.states(), scope.toString())
             .row("part-states", outcome.partStates(), "of single servers, masters and the oracle")
             .row("steps", outcome.steps(), "each followed by all checks")
-            .row("ends", outcome.ends(), "states in which nothing can happen any more")
-            .row("endings", outcome.endings(), "of them that differ on disks and in the log")
-            .row("depth", outcome.depthMax(), "the longest way to a state")
+            .row("ends", outcome.ends(), "terminal states")
+            .row("endings", outcome.endings(), "terminal states that differ on disk or in the log")
+            .row("depth", outcome.depthMax(), "the longest path to a state")
             .row("seconds", (clock.nanos() - begun) / SECOND, null);
     for (CoverageGoal each : CoverageGoal.values()) {
       String name = each.name().toLowerCase(Locale.ROOT).replace('_', '-');

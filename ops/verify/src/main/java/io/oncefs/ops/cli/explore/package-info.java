@@ -1,4 +1,4 @@
-/** The command that explores every order in a small scope. */
+/** The {@code explore} command, which model-checks the append protocol. */
 @NullMarked
 package io.oncefs.ops.cli.explore;
 

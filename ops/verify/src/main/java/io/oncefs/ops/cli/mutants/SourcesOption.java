@@ -28,6 +28,7 @@ public final class SourcesOption {
       }
     }
     throw new CommandFailure(
-        ExitCode.USAGE, "no sources here or above; name them with --sources DIR");
+        ExitCode.USAGE,
+        "no source tree found in or above this directory; name it with --sources DIR");
   }
 }

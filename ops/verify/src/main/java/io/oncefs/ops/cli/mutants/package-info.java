@@ -1,4 +1,6 @@
-/** The command that shows that the evidence can fail. */
+/**
+ * The {@code mutants} command, which checks that the simulator and the explorer detect seeded bugs.
+ */
 @NullMarked
 package io.oncefs.ops.cli.mutants;
 

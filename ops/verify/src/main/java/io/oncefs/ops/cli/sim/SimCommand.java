@@ -150,10 +150,7 @@ public final class SimCommand implements Callable<Integer> {
   private ExitCode judge(Campaign campaign) {
     campaign
         .unrepeated()
-        .forEach(
-            each ->
-                options.say(
-                    "seed " + each + " did not repeat: its run depends on more than its seed"));
+        .forEach(each -> options.say("seed " + each + " is not deterministic: two runs differed"));
     boolean allSeen = true;
     if (seeds >= Campaign.SEEDS_FOR_ALL_SIGHTINGS && workload == null && faults == null) {
       for (CoverageProbe each : campaign.unseen()) {
@@ -175,7 +172,7 @@ public final class SimCommand implements Callable<Integer> {
             .row("ms-per-seed", seconds * 1_000 / Math.max(1, campaign.seeds()), null)
             .row("events", campaign.events(), "after each of which the invariants held")
             .row("acknowledged", campaign.acknowledged(), "appends")
-            .row("unknown", campaign.unknown(), "appends whose writer was not told")
+            .row("unknown", campaign.unknown(), "appends whose outcome the writer never learned")
             .row("recorded-again", campaign.recordedAgain(), "appends that a cut undid before")
             .row("reads", campaign.reads(), "of whole files")
             .row("chunks", campaign.chunks(), null);

@@ -1,4 +1,4 @@
-/** The simulator on the command line. */
+/** The {@code sim} command, which runs the deterministic simulator. */
 @NullMarked
 package io.oncefs.ops.cli.sim;
 

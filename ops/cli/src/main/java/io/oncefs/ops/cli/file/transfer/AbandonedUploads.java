@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** Collects what uploads that were killed left behind: nobody else would ever remove it. */
+/**
+ * Collects the temporary files of killed uploads in order to report them, because nothing removes
+ * them automatically.
+ */
 public final class AbandonedUploads {
   private static final Pattern NAME =
       Pattern.compile(Pattern.quote(TemporaryUpload.PREFIX) + "[0-9a-f]{1,16}");
@@ -77,7 +80,7 @@ public final class AbandonedUploads {
       options.say(
           first
               + (paths.size() > 1 ? " and " + (paths.size() - 1) + " more" : "")
-              + " was last written more than a day ago; unless that upload still runs, next:"
+              + " was last written more than a day ago; unless that upload is still running, next:"
               + " oncefs rm "
               + ShellQuote.of(first));
     }

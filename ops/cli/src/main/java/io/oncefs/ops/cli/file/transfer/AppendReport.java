@@ -79,10 +79,10 @@ public final class AppendReport {
     return new CommandFailure(
         inDoubt > 0 ? ExitCode.OUTCOME_UNKNOWN : code,
         known.getMessage()
-            + "; appends that were made: "
+            + "; appends committed: "
             + made
-            + (inDoubt > 0 ? ", that may have been: " + inDoubt : "")
-            + "; without --sequence the same command makes them once more",
+            + (inDoubt > 0 ? ", with unknown outcome: " + inDoubt : "")
+            + "; without --sequence, repeating the command appends them again",
         "oncefs tail " + ShellQuote.of(path),
         cut);
   }

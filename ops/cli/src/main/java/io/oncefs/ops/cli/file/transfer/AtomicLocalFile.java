@@ -22,7 +22,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A local file that is written under another name, and gets its own when it is whole. */
+/** Writes a local file under a temporary name, and renames it when it is complete. */
 public final class AtomicLocalFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicLocalFile.class);
 
@@ -93,7 +93,7 @@ public final class AtomicLocalFile implements AutoCloseable {
       fresh.setGroup(old.group());
       fresh.setOwner(old.owner());
     } catch (FileSystemException notRoot) {
-      LOG.debug("{} stays with who wrote it", target, notRoot);
+      LOG.debug("could not preserve the owner of {}", target, notRoot);
     }
   }
 

@@ -40,15 +40,15 @@ public final class LineRecords {
                 + number
                 + " is longer than "
                 + Limits.RECORD_BYTES_MAX
-                + " bytes, what one append holds",
+                + " bytes, the limit of one append",
             "to copy a whole file, see oncefs put --help");
       }
     }
     if (onlyWhole && line.size() > 0) {
       throw new CommandFailure(
           ExitCode.EXISTS,
-          "line " + number + " has no end yet: not appended",
-          "the same command again once it has one");
+          "line " + number + " has no newline yet: not appended",
+          "repeat this command when the line is complete");
     }
     return line.size() == 0 ? null : line.toByteArray();
   }

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends records under sequences that count up, some of which may be on record since an earlier run.
+ * Sends records with consecutive sequence numbers. An earlier run may already have committed some
+ * of them.
  */
 public final class SequencedSender implements AppendFeed.Sending {
   private final Appender appender;

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A file that stands beside another one until it is complete and takes its name. If it never is, it
- * goes: also when the process is asked to end meanwhile. Only {@code kill -9} leaves it behind; it
- * is {@linkplain AbandonedUploads named} to whoever comes by a day later.
+ * Holds an upload under a temporary name beside its target, and renames it when it is complete. An
+ * incomplete upload is deleted, also when the process is asked to stop. Only {@code kill -9} leaves
+ * it behind, and {@link AbandonedUploads} reports it once it is a day old.
  */
 public final class TemporaryUpload {
   /** What the names of such files begin with. */

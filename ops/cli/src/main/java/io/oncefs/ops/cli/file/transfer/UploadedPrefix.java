@@ -13,9 +13,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an earlier run of a resumable upload left in a file. The writer's last sequence says how
- * many records that are, and where the last one is whether they are all there is; only reading them
- * back says whose bytes they hold.
+ * Verifies the part of a file that an earlier run of a resumable upload stored. The writer's last
+ * sequence number gives the number of records, and the last record's offset shows whether the file
+ * holds anything else. Only reading the records back shows that they came from the same local file.
  */
 public final class UploadedPrefix implements AutoCloseable {
   private final String path;
@@ -70,11 +70,11 @@ public final class UploadedPrefix implements AutoCloseable {
           path
               + " has "
               + Counted.of(length, "byte")
-              + ": not what the writer "
+              + ", which does not match what the writer "
               + appender.writer()
               + " uploaded ("
               + Counted.of(records, "record")
-              + "), or not only that",
+              + ")",
           next.elsewhere());
     }
     return new UploadedPrefix(path, appender.writer(), next, records, length, fs.open(path));
@@ -103,8 +103,7 @@ public final class UploadedPrefix implements AutoCloseable {
     if (differs >= 0) {
       boolean grown = differs == stored.length && compared + differs == length;
       throw differs(
-          compared + differs,
-          grown ? "where it ends in the cluster: the local file has grown since" : "");
+          compared + differs, grown ? "where the stored file ends: the local file has grown" : "");
     }
     compared += localLength;
   }
@@ -113,7 +112,7 @@ public final class UploadedPrefix implements AutoCloseable {
   void requireNoMore() throws CommandFailure {
     if (compared < length) {
       throw differs(
-          compared, "where it ends locally: in the cluster it has " + Counted.of(length, "byte"));
+          compared, "where the local file ends: the stored file has " + Counted.of(length, "byte"));
     }
   }
 
@@ -124,7 +123,7 @@ public final class UploadedPrefix implements AutoCloseable {
         path
             + " has "
             + Counted.of(lengthNow, "byte")
-            + ", not what this upload put there: others append to it",
+            + ", which does not match this upload: another writer is appending to it",
         next == null ? null : next.elsewhere());
   }
 
@@ -133,7 +132,7 @@ public final class UploadedPrefix implements AutoCloseable {
         ExitCode.EXISTS,
         String.format(
             Locale.ROOT,
-            "%s is another file than the one the writer %s began: they differ from byte %d on%s",
+            "%s is not the file that the writer %s began to upload: they differ from byte %d on%s",
             path,
             writer,
             offset,

@@ -59,7 +59,7 @@ class AppendReportTest {
     CompletableFuture<AppendResult> unavailable = failed(new Unavailable("nobody there"));
     assertEquals(ExitCode.UNAVAILABLE, after(List.of(unavailable)).code());
     CommandFailure second = after(List.of(MADE, unavailable));
-    assertSays(ExitCode.FAILED, "made: 1; without --sequence", second);
+    assertSays(ExitCode.FAILED, "committed: 1; without --sequence", second);
     assertEquals("oncefs tail /f", second.next());
   }
 
@@ -67,7 +67,9 @@ class AppendReportTest {
   void whatMayHaveBeenAppendedIsCounted() {
     CompletableFuture<AppendResult> unknown = failed(new OutcomeUnknown("no answer", "w", 2));
     assertSays(
-        ExitCode.OUTCOME_UNKNOWN, "made: 1, that may have been: 1;", after(List.of(MADE, unknown)));
+        ExitCode.OUTCOME_UNKNOWN,
+        "committed: 1, with unknown outcome: 1;",
+        after(List.of(MADE, unknown)));
   }
 
   @ParameterizedTest
@@ -97,6 +99,6 @@ class AppendReportTest {
     StringWriter err = new StringWriter();
     CommandLine line = new CommandLine(CommandSpec.create()).setErr(new PrintWriter(err));
     assertEquals(exit, new ErrorReport().report(report.notRepeatable(cut, "/f"), line));
-    assertTrue(err.toString().contains("made: " + sent + "; without"), err.toString());
+    assertTrue(err.toString().contains("committed: " + sent + "; without"), err.toString());
   }
 }

@@ -34,6 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,9 @@ import org.junit.jupiter.api.Timeout;
 /** Calls to chunkservers over real sockets. */
 @Timeout(60)
 class ChunkTransportTest {
+  /** Logs a stack trace for every name that does not resolve. */
+  private static final Logger GRPC_LOG = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+
   private final Loopback loopback = new Loopback();
 
   /** Answers that a test gives later. */
@@ -285,6 +290,7 @@ class ChunkTransportTest {
 
   @Test
   void aNameThatIsNoneIsUnreachable() throws Exception {
+    GRPC_LOG.setLevel(Level.SEVERE);
     for (String address :
         List.of("", "nobody", "nobody:0", "nobody:x", "::1:9", "a b:1", "no-such-host.invalid:1")) {
       Destination to = new Destination(SampleValues.STORE, address);
@@ -412,7 +418,9 @@ class ChunkTransportTest {
     eventually().until(() -> held.size() == Limits.STREAM_UNANSWERED_MAX + 1);
     assertEquals(Limits.STREAM_UNANSWERED_MAX + 1, held.size());
 
-    while (!CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new)).isDone()) {
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new));
+    while (!all.isDone()) {
       held.removeIf(
           answer -> {
             answer.accept(new Done());

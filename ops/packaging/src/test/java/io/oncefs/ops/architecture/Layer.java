@@ -24,7 +24,7 @@ enum Layer {
   WIRE("wire.*", "runtime.real", "runtime", "protocol", "common"),
 
   CLIENT_CORE("protocol", "common"),
-  CLIENT_FLOW("common"),
+  CLIENT_FLOW("runtime", "common"),
   CLIENT_SESSION("client.core", "runtime", "protocol", "common"),
   CLIENT(
       "client.session",

@@ -5,7 +5,6 @@ import static io.oncefs.common.Checks.invariant;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.chunk.store.StoredReplica;
-import io.oncefs.chunk.store.StoredReplica.Phase;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Generation;
@@ -110,14 +109,6 @@ public final class MemoryDisk {
           }
         });
     return damaged;
-  }
-
-  /** Overwrites a replica's phase, to simulate a lost fence or seal. */
-  public synchronized void setPhase(ChunkId chunk, Phase phase) {
-    MemoryReplica replica = held(chunk);
-    StoredReplica was = replica.state();
-    replica.become(
-        new StoredReplica(chunk, phase, was.description(), was.prepared(), was.committed()));
   }
 
   /** Returns whether a store is open on this disk. */

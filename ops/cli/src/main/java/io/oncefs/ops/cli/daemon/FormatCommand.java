@@ -29,7 +29,6 @@ import picocli.CommandLine.Option;
 /** {@code format}. */
 @Command(
     name = "format",
-    mixinStandardHelpOptions = true,
     description =
         "Creates the data directory of a new server. The directory must be empty or absent.")
 public final class FormatCommand {
@@ -62,7 +61,6 @@ public final class FormatCommand {
 
   @Command(
       name = "master",
-      mixinStandardHelpOptions = true,
       description =
           "Creates the directory of a master. For a whole quorum, see `oncefs bootstrap-quorum"
               + " --help`. That command also keeps a master that lost its directory from returning"
@@ -120,7 +118,6 @@ public final class FormatCommand {
 
   @Command(
       name = "chunkserver",
-      mixinStandardHelpOptions = true,
       description = "Creates the directory of a chunkserver, with a random store id.")
   int chunkserver(
       @Option(

@@ -11,7 +11,6 @@ import picocli.CommandLine.Parameters;
 /** {@code mkdir}. */
 @Command(
     name = "mkdir",
-    mixinStandardHelpOptions = true,
     description =
         "Creates directories and any missing parents. An existing directory is not an error.")
 public final class MakeDirectoryCommand implements Callable<Integer> {

@@ -83,7 +83,7 @@ public record HostPort(String host, int port) {
       InetAddress address = InetAddresses.forString(bare);
       Checks.argument(
           !address.isAnyLocalAddress(),
-          "%s is a wildcard address, which other hosts cannot connect to",
+          "%s is a wildcard address, which other hosts cannot reach",
           text);
       Checks.argument(
           !address.isMulticastAddress() && !InetAddresses.isMaximum(address),

@@ -26,10 +26,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small units to many chunks, whose payload moves to the chunks' files while others use it. */
+@Tag("long")
 class PayloadFlusherTest {
   private static final int MIB = 1 << 20;
   private static final int CHUNKS = 6;

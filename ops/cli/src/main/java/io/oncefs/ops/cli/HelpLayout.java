@@ -5,6 +5,7 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIS
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER;
 
 import io.oncefs.ops.text.Hints;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,7 +56,8 @@ final class HelpLayout {
                   UsageMessageSpec usage = command.commandSpec().usageMessage();
                   String[] summary =
                       usage.header().length > 0 ? usage.header() : usage.description();
-                  text.append("  %-18s%s\n".formatted(Commands.name(each), summary[0]));
+                  text.append(
+                      String.format(Locale.ROOT, "  %-18s%s\n", Commands.name(each), summary[0]));
                 }
               }
             });

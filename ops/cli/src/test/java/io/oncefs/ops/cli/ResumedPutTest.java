@@ -68,7 +68,7 @@ class ResumedPutTest {
 
   /** What is there is not the writer's, or not all of it: nobody is told to replace it. */
   private void assertLeftAlone(Ran ran, String says, String path, byte[] stays) throws IOException {
-    assertRefused(ran, says, path + ".new\n", path, stays);
+    assertRefused(ran, says, path + ".new --masters ", path, stays);
     assertFalse(ran.err().contains("--force"), ran.err());
   }
 

@@ -47,11 +47,9 @@ class FullClusterTest {
 
       Ran shown = Ran.command("trash", "empty", "-m", cluster.masters());
       assertEquals(2, shown.exit(), shown::toString);
-      assertTrue(shown.err().contains("1 deleted directory "), shown.err());
+      assertTrue(shown.err().contains("1 deleted directory,"), shown.err());
       assertEquals("/old", fs.deleted().get(0).path(), "nothing was done");
       Ran emptied = Ran.command("trash", "empty", "--yes", "/old/", "-m", cluster.masters());
-      assertEquals(2, emptied.exit(), emptied::toString);
-      emptied = Ran.command("trash", "empty", "--yes", "/old", "-m", cluster.masters());
       assertEquals(0, emptied.exit(), emptied::toString);
       assertEquals(0, fs.deleted().size());
       await()

@@ -292,7 +292,7 @@ class FullDiskTest {
       Map<Path, Long> before = DirectoryImage.sizes(directory);
       StoreUnusable refused =
           assertThrows(StoreUnusable.class, () -> PROVIDER.open(directory, settings).close());
-      assertTrue(refused.getMessage().contains("to start takes 7"), refused.getMessage());
+      assertTrue(refused.getMessage().contains("starting needs 7"), refused.getMessage());
       assertEquals(before, DirectoryImage.sizes(directory));
       disk.free();
       try (ChunkStore store = PROVIDER.open(directory, settings)) {

@@ -28,7 +28,7 @@ class DiskSwitchTest {
     assumeTrue(Shell.find("cc").isPresent(), "cc is not installed");
     assertTrue(new SyncFaultSwitch(directory).missing().isPresent());
     Path library = directory.resolve("disk.so");
-    Shell.must("cc", "-shared", "-fPIC", "-o", library.toString(), "chaos/disk.c", "-ldl");
+    Shell.must("cc", "-shared", "-fPIC", "-o", library.toString(), "../chaos/disk.c", "-ldl");
     disks = new SyncFaultSwitch(directory);
     assertTrue(disks.missing().isEmpty());
   }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Two others hold the chunk and give it away batch by batch. */
-class CopyingTest {
+class CopyTaskTest {
   private static final int BATCH_BYTES = 1_000;
 
   /** One copy at a time, one batch a second. */

@@ -1,4 +1,4 @@
-package io.oncefs.master.context;
+package io.oncefs.master.service;
 
 import static io.oncefs.master.service.FakeServers.at;
 import static io.oncefs.master.service.World.store;
@@ -12,9 +12,8 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
-import io.oncefs.master.service.FakeServers;
-import io.oncefs.master.service.World;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;

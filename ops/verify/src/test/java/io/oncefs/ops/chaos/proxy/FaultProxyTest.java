@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class DetourTest {
+class FaultProxyTest {
   private static final int MUCH = 256 << 10;
   private static final Duration DELAY = Duration.ofMillis(60);
 

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class DamageReportsTest {
+class DamageReporterTest {
   private static final StoreId STORE = new StoreId(new Id128(0, 1));
   private static final ChunkId CHUNK = new ChunkId(12);
 

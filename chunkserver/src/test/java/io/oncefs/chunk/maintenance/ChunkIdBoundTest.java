@@ -16,7 +16,7 @@ import io.oncefs.runtime.sim.SimScheduler;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class KnownIdsTest {
+class ChunkIdBoundTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
   private int asked;

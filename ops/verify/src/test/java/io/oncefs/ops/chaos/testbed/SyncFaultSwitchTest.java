@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ops/chaos/disk.c} under {@code dd}. */
-class DiskSwitchTest {
+class SyncFaultSwitchTest {
   private static final String SERVER = "a-server";
   private static final String SYNC_AFTERWARDS = "conv=fsync";
   private static final String SYNCED_WRITES = "oflag=dsync";

@@ -41,7 +41,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class OrderDeskTest {
+class ReplicaCommandExecutorTest {
   private static final ChunkId FIRST = new ChunkId(1);
   private static final ChunkId SECOND_PAGE = new ChunkId(5_001);
   private static final ChunkId THIRD_PAGE = new ChunkId(9_001);

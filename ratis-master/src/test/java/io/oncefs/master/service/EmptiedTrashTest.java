@@ -1,10 +1,10 @@
-package io.oncefs.master.context;
+package io.oncefs.master.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
-import io.oncefs.master.service.World;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-class ReclaimingTest {
+class SpaceReclaimerTest {
   /** Real loops interrupt what runs when they are closed. */
   @Test
   void closingLetsARunComeToItsEnd() {
@@ -48,7 +48,7 @@ class ReclaimingTest {
   private static ChunkStore storeThatReclaims(BooleanSupplier run) {
     return (ChunkStore)
         Proxy.newProxyInstance(
-            ReclaimingTest.class.getClassLoader(),
+            SpaceReclaimerTest.class.getClassLoader(),
             new Class<?>[] {ChunkStore.class},
             (self, method, arguments) -> {
               assertEquals("reclaim", method.getName());

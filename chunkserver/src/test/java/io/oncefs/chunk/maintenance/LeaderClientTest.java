@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class LeaderLinkTest {
+class LeaderClientTest {
   private static final MasterRequest ANY = new MasterRequest.ConfirmLeader(new ChunkId(1));
   private static final NotLeader KNOWS_NONE = new NotLeader(null);
 

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class UndoTest {
+class CleanupLogTest {
   @TempDir private Path directory;
 
   @Test

@@ -42,7 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class ScrubTest {
+class ScrubberTest {
   private static final StoreId STORE = new StoreId(new Id128(0, 1));
   private static final int CHUNKS = 50;
 
@@ -190,7 +190,7 @@ class ScrubTest {
     ChunkStore store =
         (ChunkStore)
             Proxy.newProxyInstance(
-                ScrubTest.class.getClassLoader(),
+                ScrubberTest.class.getClassLoader(),
                 new Class<?>[] {ChunkStore.class},
                 (self, method, arguments) -> {
                   scrub[0].close(closed::incrementAndGet);

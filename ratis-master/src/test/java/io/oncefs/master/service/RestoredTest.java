@@ -1,4 +1,4 @@
-package io.oncefs.master.context;
+package io.oncefs.master.service;
 
 import static io.oncefs.master.service.FakeServers.at;
 import static io.oncefs.master.service.World.store;
@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.context.MaintenanceSettings;
+import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
@@ -18,8 +20,6 @@ import io.oncefs.master.log.codec.EntryCodec;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.LogEntry;
 import io.oncefs.master.model.Stamp;
-import io.oncefs.master.service.FakeQuorum;
-import io.oncefs.master.service.World;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;

@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "rehearse",
     hidden = true,
+    mixinStandardHelpOptions = true,
     description =
         "Runs a small cluster to train class data sharing. The launcher calls this command.")
 final class CdsTraining implements Callable<Integer> {

@@ -17,6 +17,7 @@ import picocli.CommandLine.RunLast;
     name = "oncefs",
     description = "A distributed file system with exactly-once append.",
     footer = {"oncefs quickstart", "oncefs help append"},
+    mixinStandardHelpOptions = true,
     versionProvider = Version.class)
 public final class Main {
   private static final char REPLACEMENT = '\uFFFD';
@@ -61,7 +62,6 @@ public final class Main {
     ErrorReport errors = new ErrorReport();
     CommandLine line = new CommandLine(new Main());
     commands.forEach(line::addSubcommand);
-    addHelpOptions(line);
     HelpLayout.apply(line);
     return line.setExecutionExceptionHandler(errors)
         .setParameterExceptionHandler(errors)
@@ -69,13 +69,5 @@ public final class Main {
         // A file or a writer may be called @name.
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true);
-  }
-
-  /** Gives every command {@code --help} and {@code --version}. */
-  private static void addHelpOptions(CommandLine line) {
-    if (!line.getCommandSpec().helpCommand()) {
-      line.getCommandSpec().mixinStandardHelpOptions(true);
-    }
-    line.getSubcommands().values().forEach(Main::addHelpOptions);
   }
 }

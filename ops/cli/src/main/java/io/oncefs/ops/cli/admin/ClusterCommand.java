@@ -16,11 +16,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code cluster}: the whole of it. */
-@Command(name = "cluster", description = "Shows the status and health of the cluster.")
+@Command(
+    name = "cluster",
+    mixinStandardHelpOptions = true,
+    description = "Shows the status and health of the cluster.")
 public final class ClusterCommand {
   private static final int SECONDS_MAX = 604_800;
 
-  @Command(name = "status", description = "Summarizes the masters, chunkservers and chunks.")
+  @Command(
+      name = "status",
+      mixinStandardHelpOptions = true,
+      description = "Summarizes the masters, chunkservers and chunks.")
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
@@ -51,6 +57,7 @@ public final class ClusterCommand {
 
   @Command(
       name = "health",
+      mixinStandardHelpOptions = true,
       description =
           "Lists the cluster's problems and how to fix them. Exits with 10 if there are any.",
       footer = "oncefs cluster health --exit-when-healthy --timeout 120")

@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code server}: the chunkservers. */
-@Command(name = "server", description = "Lists, decommissions and maintains chunkservers.")
+@Command(
+    name = "server",
+    mixinStandardHelpOptions = true,
+    description = "Lists, decommissions and maintains chunkservers.")
 public final class ServerCommand {
   /** Thirty days: masters take no longer one. */
   private static final int MINUTES_MAX = 43_200;
@@ -28,6 +31,7 @@ public final class ServerCommand {
   @Command(
       name = "decommission",
       aliases = "drain",
+      mixinStandardHelpOptions = true,
       description =
           "Moves all replicas off a chunkserver. It gets no new chunks, and its replicas are"
               + " re-replicated elsewhere. The output of `oncefs server ls` shows the progress, and"
@@ -53,6 +57,7 @@ public final class ServerCommand {
 
   @Command(
       name = "maintenance",
+      mixinStandardHelpOptions = true,
       description =
           "Puts a chunkserver into maintenance for a limited time. It gets no new chunks. Its"
               + " chunks are not re-replicated as long as they keep their minimum number of"
@@ -86,6 +91,7 @@ public final class ServerCommand {
 
   @Command(
       name = "forget",
+      mixinStandardHelpOptions = true,
       description =
           "Permanently removes a lost chunkserver. Its chunks are re-replicated immediately, and it"
               + " cannot rejoin. This is refused if the chunkserver is alive or has the only"
@@ -133,7 +139,10 @@ public final class ServerCommand {
     };
   }
 
-  @Command(name = "ls", description = "Lists the registered chunkservers as the leader sees them.")
+  @Command(
+      name = "ls",
+      mixinStandardHelpOptions = true,
+      description = "Lists the registered chunkservers as the leader sees them.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());

@@ -21,11 +21,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code writer}: those who append to a file under a name. */
-@Command(name = "writer", description = "Inspects, fences and removes the writers of a file.")
+@Command(
+    name = "writer",
+    mixinStandardHelpOptions = true,
+    description = "Inspects, fences and removes the writers of a file.")
 public final class WriterCommand {
 
   @Command(
       name = "ls",
+      mixinStandardHelpOptions = true,
       description =
           "Lists a file's writers and their minimum idle times. An unnamed writer expires an hour"
               + " after it closes, or after seven idle days.")
@@ -60,6 +64,7 @@ public final class WriterCommand {
 
   @Command(
       name = "show",
+      mixinStandardHelpOptions = true,
       description = "Shows one writer of a file. Exits with 3 if there is no such writer.")
   int show(
       @Mixin ClusterOptions cluster,
@@ -80,6 +85,7 @@ public final class WriterCommand {
 
   @Command(
       name = "fence",
+      mixinStandardHelpOptions = true,
       description =
           "Fences the appender that is using a writer name. That appender gets WriterFenced. The"
               + " next appender to open the name continues after the last committed append.")
@@ -108,6 +114,7 @@ public final class WriterCommand {
 
   @Command(
       name = "rm",
+      mixinStandardHelpOptions = true,
       description =
           "Permanently retires a writer name in a file. Any appender that uses the name gets"
               + " WriterExpired. The appended data stays, but the writer's sequence numbers are"
@@ -170,6 +177,7 @@ public final class WriterCommand {
 
   @Command(
       name = "resolve",
+      mixinStandardHelpOptions = true,
       description =
           "Shows the final outcome of one append. It is either committed at an offset, or will"
               + " never be committed. This opens the writer, which fences any running appender of"

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code bootstrap-quorum}. */
 @Command(
     name = "bootstrap-quorum",
+    mixinStandardHelpOptions = true,
     description =
         "Formats and starts the masters of a new cluster. Run the same command on every host."
             + " Running it again only starts the masters that are stopped.",

@@ -31,7 +31,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code metadata}: copies of what the masters know, and the way back when most are lost. */
-@Command(name = "metadata", description = "Backs up and restores the masters' metadata.")
+@Command(
+    name = "metadata",
+    mixinStandardHelpOptions = true,
+    description = "Backs up and restores the masters' metadata.")
 public final class MetadataCommand {
   private static final String OLD_SNAPSHOT =
       "could not take a fresh snapshot, using the latest one: ";
@@ -41,6 +44,7 @@ public final class MetadataCommand {
 
   @Command(
       name = "backup",
+      mixinStandardHelpOptions = true,
       description =
           "Copies a snapshot of a master on this machine. A running master is asked for a fresh"
               + " snapshot first; a stopped one works too. The copy is verified before it gets its"
@@ -126,6 +130,7 @@ public final class MetadataCommand {
 
   @Command(
       name = "restore",
+      mixinStandardHelpOptions = true,
       description =
           "Recovers from the permanent loss of a majority of the masters. It creates a new"
               + " one-master quorum from a surviving master's directory or from a backup. Add the"

@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code stop}. */
 @Command(
     name = "stop",
+    mixinStandardHelpOptions = true,
     description =
         "Stops the servers on this machine and keeps their data. It stops what bootstrap-quorum and"
             + " add-chunkserver started, chunkservers first. Only processes that were started on"

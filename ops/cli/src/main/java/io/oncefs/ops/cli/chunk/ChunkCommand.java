@@ -23,13 +23,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code chunk}: what files are made of. */
-@Command(name = "chunk", description = "Inspects the chunks of a file and their replicas.")
+@Command(
+    name = "chunk",
+    mixinStandardHelpOptions = true,
+    description = "Inspects the chunks of a file and their replicas.")
 public final class ChunkCommand {
   private static final String[] COLUMNS = {
     "chunk", "start", "length", "state", "lsn", "digest", "replicas"
   };
 
-  @Command(name = "ls", description = "Lists the chunks of a file in order.")
+  @Command(
+      name = "ls",
+      mixinStandardHelpOptions = true,
+      description = "Lists the chunks of a file in order.")
   int list(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -48,6 +54,7 @@ public final class ChunkCommand {
 
   @Command(
       name = "locate",
+      mixinStandardHelpOptions = true,
       description = "Shows the chunk that holds a byte offset, and its replicas.")
   int locate(
       @Mixin ClusterOptions cluster,
@@ -98,7 +105,10 @@ public final class ChunkCommand {
     };
   }
 
-  @Command(name = "inspect", description = "Shows the state of each replica of a chunk.")
+  @Command(
+      name = "inspect",
+      mixinStandardHelpOptions = true,
+      description = "Shows the state of each replica of a chunk.")
   int inspect(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -131,6 +141,7 @@ public final class ChunkCommand {
 
   @Command(
       name = "verify",
+      mixinStandardHelpOptions = true,
       description =
           "Verifies every replica of a sealed chunk. Exits with 10 if one does not match the seal"
               + " decision.")

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code fsck}: holds what the masters say against what every server has. */
 @Command(
     name = "fsck",
+    mixinStandardHelpOptions = true,
     description =
         "Verifies the replicas of all sealed chunks under a path. Each replica is read and compared"
             + " with the masters' records. Open chunks are counted but skipped. Exits with 10 if"

@@ -19,6 +19,7 @@ import picocli.CommandLine.Mixin;
 /** {@code chunkserver}. */
 @Command(
     name = "chunkserver",
+    mixinStandardHelpOptions = true,
     description =
         "Runs a chunkserver in the foreground. It runs until it is stopped or the masters reject"
             + " it. Requires oncefs.masters, oncefs.chunkserver.address and"

@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 /** {@code format}. */
 @Command(
     name = "format",
+    mixinStandardHelpOptions = true,
     description =
         "Creates the data directory of a new server. The directory must be empty or absent.")
 public final class FormatCommand {
@@ -61,6 +62,7 @@ public final class FormatCommand {
 
   @Command(
       name = "master",
+      mixinStandardHelpOptions = true,
       description =
           "Creates the directory of a master. For a whole quorum, see `oncefs bootstrap-quorum"
               + " --help`. That command also keeps a master that lost its directory from returning"
@@ -118,6 +120,7 @@ public final class FormatCommand {
 
   @Command(
       name = "chunkserver",
+      mixinStandardHelpOptions = true,
       description = "Creates the directory of a chunkserver, with a random store id.")
   int chunkserver(
       @Option(

@@ -23,6 +23,7 @@ import picocli.CommandLine.Mixin;
 /** {@code master}. */
 @Command(
     name = "master",
+    mixinStandardHelpOptions = true,
     description =
         "Runs a master in the foreground. Requires oncefs.cluster, oncefs.masters,"
             + " oncefs.master.address and oncefs.master.dir.")

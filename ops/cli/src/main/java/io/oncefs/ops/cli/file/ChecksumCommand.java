@@ -16,7 +16,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code checksum}. */
-@Command(name = "checksum", description = "Prints the SHA-256 checksums of files, like sha256sum.")
+@Command(
+    name = "checksum",
+    mixinStandardHelpOptions = true,
+    description = "Prints the SHA-256 checksums of files, like sha256sum.")
 public final class ChecksumCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();

@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
 /** {@code get}. */
 @Command(
     name = "get",
+    mixinStandardHelpOptions = true,
     description =
         "Copies a file from the cluster to the local disk. All checksums are verified, and the"
             + " local file appears only when it is complete.",

@@ -15,6 +15,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ls}. */
 @Command(
     name = "ls",
+    mixinStandardHelpOptions = true,
     description = "Lists a directory, or shows one file.",
     footer = {"oncefs ls /logs", "oncefs ls /logs -o json"})
 public final class ListCommand implements Callable<Integer> {

@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code mkdir}. */
 @Command(
     name = "mkdir",
+    mixinStandardHelpOptions = true,
     description =
         "Creates directories and any missing parents. An existing directory is not an error.")
 public final class MakeDirectoryCommand implements Callable<Integer> {

@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code mv}. */
 @Command(
     name = "mv",
+    mixinStandardHelpOptions = true,
     description = "Moves or renames a file or directory. Open appenders continue to work.")
 public final class MoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();

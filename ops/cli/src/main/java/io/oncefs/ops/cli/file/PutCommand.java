@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
 /** {@code put}. */
 @Command(
     name = "put",
+    mixinStandardHelpOptions = true,
     description =
         "Copies a local file into the cluster. The file appears only when it is complete. With"
             + " --writer, the file is written in place, and repeating the command verifies the"

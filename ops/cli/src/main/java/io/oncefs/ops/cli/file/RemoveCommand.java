@@ -16,6 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code rm}. */
 @Command(
     name = "rm",
+    mixinStandardHelpOptions = true,
     description =
         "Moves a file or directory to the trash. A non-empty directory requires -r. Deleted files"
             + " can be restored, and use disk space, until they expire or you run `oncefs trash"

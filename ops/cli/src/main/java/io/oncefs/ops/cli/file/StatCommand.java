@@ -13,7 +13,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code stat}. */
-@Command(name = "stat", description = "Shows the metadata of a file or directory.")
+@Command(
+    name = "stat",
+    mixinStandardHelpOptions = true,
+    description = "Shows the metadata of a file or directory.")
 public final class StatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 /** {@code tail}. */
 @Command(
     name = "tail",
+    mixinStandardHelpOptions = true,
     description =
         "Writes the end of a file to standard output. With -f, it then prints appended data, each"
             + " byte once and in order, until it is interrupted or the file is deleted. It keeps"

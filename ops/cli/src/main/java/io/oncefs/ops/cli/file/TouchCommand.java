@@ -9,7 +9,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code touch}. */
-@Command(name = "touch", description = "Creates empty files, or updates their modification time.")
+@Command(
+    name = "touch",
+    mixinStandardHelpOptions = true,
+    description = "Creates empty files, or updates their modification time.")
 public final class TouchCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 

@@ -16,10 +16,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code trash}: what was deleted and still takes space. */
-@Command(name = "trash", description = "Frees the space that deleted files use.")
+@Command(
+    name = "trash",
+    mixinStandardHelpOptions = true,
+    description = "Frees the space that deleted files use.")
 public final class TrashCommand {
   @Command(
       name = "empty",
+      mixinStandardHelpOptions = true,
       description =
           "Permanently removes deleted files and frees their space. To see what is in the trash,"
               + " run `oncefs undelete --list`.")

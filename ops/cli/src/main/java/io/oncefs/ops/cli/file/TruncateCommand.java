@@ -9,7 +9,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 
 /** {@code truncate}, which people look for. */
-@Command(name = "truncate", hidden = true, description = "Not supported: files only grow.")
+@Command(
+    name = "truncate",
+    hidden = true,
+    mixinStandardHelpOptions = true,
+    description = "Not supported: files only grow.")
 public final class TruncateCommand implements Callable<Integer> {
   @Unmatched private List<String> arguments = new ArrayList<>();
 

@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code undelete}. */
 @Command(
     name = "undelete",
+    mixinStandardHelpOptions = true,
     description =
         "Restores a deleted file or directory from the trash. If the path was deleted several"
             + " times, the latest deletion is restored.",

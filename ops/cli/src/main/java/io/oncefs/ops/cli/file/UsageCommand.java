@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code du}. */
 @Command(
     name = "du",
+    mixinStandardHelpOptions = true,
     description =
         "Counts the files, directories, bytes and chunks of a tree. Bytes are counted once, not per"
             + " replica.")

@@ -34,6 +34,7 @@ import picocli.CommandLine.Option;
 /** {@code quickstart}. */
 @Command(
     name = "quickstart",
+    mixinStandardHelpOptions = true,
     description =
         "Starts a demonstration cluster and verifies it. It runs 3 masters and 3 chunkservers in"
             + " this process, stores a file, kills the leader during appends, and checks the"

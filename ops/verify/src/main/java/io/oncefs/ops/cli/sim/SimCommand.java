@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** {@code sim}. */
 @Command(
     name = "sim",
+    mixinStandardHelpOptions = true,
     description =
         "Runs deterministic simulations of a whole cluster. Each run uses one seed and one thread"
             + " for 3 masters, 4 chunkservers, writers and readers. It injects faults and checks"

@@ -6,7 +6,7 @@ import io.oncefs.master.core.chunks.ReplicaCommands;
 import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.Namespace;
-import io.oncefs.master.core.namespace.NamespaceOperations;
+import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;

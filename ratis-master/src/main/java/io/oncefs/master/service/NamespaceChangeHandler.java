@@ -1,7 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.master.context.Proposer;
-import io.oncefs.master.core.namespace.NamespaceOperations;
+import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.model.Command;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;

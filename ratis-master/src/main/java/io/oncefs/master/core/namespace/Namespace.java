@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The tables of the namespace, and the steps that each {@link NamespaceOperation} builds on. Every
- * path in it stays within the limits; see {@link PathLimits} for trees that are moved.
+ * The tables of the namespace, and the steps that each operation builds on. Every path in it stays
+ * within the limits; see {@link PathLimits} for trees that are moved.
  */
 public final class Namespace {
   private static final int CLEARED_MAX = 1_024;
@@ -54,11 +54,11 @@ public final class Namespace {
     return tree;
   }
 
-  Trash trash() {
+  public Trash trash() {
     return trash;
   }
 
-  PathLimits reaches() {
+  public PathLimits reaches() {
     return reaches;
   }
 
@@ -68,7 +68,7 @@ public final class Namespace {
   }
 
   /** Adds what the walk did not find, with the directories above it if they may be made. */
-  Result add(
+  public Result add(
       PathWalk walk, boolean parents, boolean directory, FileOptions options, long nowMillis) {
     if (walk.isBlocked() || !(parents || walk.reachesParent())) {
       return walk.refusal();
@@ -91,7 +91,7 @@ public final class Namespace {
   }
 
   /** Puts a row, new or moved here, under its name into its directory. */
-  void settle(FileRow row, FileRow directory, long nowMillis) {
+  public void settle(FileRow row, FileRow directory, long nowMillis) {
     put(row);
     children.put(new ChildKey(directory.id(), row.name()), row.id());
     FileRow modified = directory.modified(nowMillis);
@@ -100,13 +100,13 @@ public final class Namespace {
   }
 
   /** Takes a row's name out of its directory. */
-  void cutOff(FileRow row, long nowMillis) {
+  public void cutOff(FileRow row, long nowMillis) {
     FileId parent = parentOf(row);
     children.delete(new ChildKey(parent, row.name()));
     put(tree.existing(parent).modified(nowMillis));
   }
 
-  static FileId parentOf(FileRow row) {
+  public static FileId parentOf(FileRow row) {
     FileId parent = row.parent();
     if (parent == null) {
       throw new InvariantBroken(row.id() + " was reached by a path but has no parent");
@@ -114,7 +114,7 @@ public final class Namespace {
     return parent;
   }
 
-  void discard(FileRow row, FilePath path, Stamp now) {
+  public void discard(FileRow row, FilePath path, Stamp now) {
     cutOff(row, now.wallMillis());
     put(row.moved(null, row.name()));
     trash.add(new TrashRow(row.id(), path.text(), now.wallMillis(), now.ledMillis()));
@@ -125,7 +125,7 @@ public final class Namespace {
     return letGo(trash.takeOlder(command.keptMillis(), ledMillis, command.rows()));
   }
 
-  Result letGo(List<TrashRow> taken) {
+  public Result letGo(List<TrashRow> taken) {
     taken.forEach(row -> detached.put(row.file(), row.deletedMillis()));
     return new Result.Cleared(taken.size());
   }
@@ -175,7 +175,7 @@ public final class Namespace {
     return 1;
   }
 
-  static Result entry(FilePath path, FileRow row) {
+  public static Result entry(FilePath path, FileRow row) {
     return new Result.Entry(FileTree.status(path.text(), row));
   }
 }

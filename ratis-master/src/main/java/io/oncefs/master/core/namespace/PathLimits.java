@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * its bounds are corrected. Only a subtree with more than {@link #COUNTED_ROWS_MAX} rows is refused
  * on its bound alone, which can happen only if it was once nearly as deep as the limit.
  */
-final class PathLimits {
+public final class PathLimits {
   /** Rows that are looked at before a move is refused. */
   static final int COUNTED_ROWS_MAX = 10_000;
 
@@ -54,7 +54,7 @@ final class PathLimits {
   }
 
   /** Why what is called {@code from} may not come to lie at {@code to}; null if it may. */
-  @Nullable Refused refusal(FileRow moving, FilePath from, FilePath to) {
+  public @Nullable Refused refusal(FileRow moving, FilePath from, FilePath to) {
     if (moving.below().fitsBelow(to)) {
       return null;
     }

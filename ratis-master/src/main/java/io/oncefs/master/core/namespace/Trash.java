@@ -41,7 +41,7 @@ public final class Trash {
   }
 
   /** What was deleted last under this path; null if nothing is there. */
-  @Nullable Deletion latest(String path) {
+  public @Nullable Deletion latest(String path) {
     for (TrashKey latest :
         Scans.keys(byPath.scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)), 1)) {
       TrashRow row = rows.get(latest.number());
@@ -51,7 +51,7 @@ public final class Trash {
   }
 
   /** Takes one out. */
-  void remove(Deletion deletion) {
+  public void remove(Deletion deletion) {
     remove(deletion.key());
   }
 
@@ -70,7 +70,7 @@ public final class Trash {
   }
 
   /** Takes out those of these that are here. */
-  List<TrashRow> take(List<Long> numbers) {
+  public List<TrashRow> take(List<Long> numbers) {
     List<TrashRow> taken = new ArrayList<>();
     for (long number : numbers) {
       TrashRow row = rows.get(number);
@@ -88,5 +88,5 @@ public final class Trash {
   }
 
   /** One entry of the trash. */
-  record Deletion(TrashKey key, TrashRow row) {}
+  public record Deletion(TrashKey key, TrashRow row) {}
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
+import io.oncefs.master.core.operations.NamespaceOperations;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;

@@ -1,5 +1,7 @@
-package io.oncefs.master.core.namespace;
+package io.oncefs.master.core.operations;
 
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;

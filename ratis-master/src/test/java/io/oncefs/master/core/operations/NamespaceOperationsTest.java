@@ -1,4 +1,4 @@
-package io.oncefs.master.core.namespace;
+package io.oncefs.master.core.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

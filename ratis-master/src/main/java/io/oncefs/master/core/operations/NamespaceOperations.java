@@ -1,5 +1,6 @@
-package io.oncefs.master.core.namespace;
+package io.oncefs.master.core.operations;
 
+import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;

@@ -1,6 +1,8 @@
-package io.oncefs.master.core.namespace;
+package io.oncefs.master.core.operations;
 
 import io.oncefs.common.FileId;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.namespace.Trash.Deletion;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;

@@ -42,6 +42,12 @@ final class ExceptionMapper {
       case CORRUPT -> new Corrupt(message);
       case ROLLED_BACK -> new RolledBack(message);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message);
+      case FINISHED -> new FileFinished(message);
+      case READ_ONLY -> new ReadOnly(message);
+      case QUOTA_EXCEEDED -> new QuotaExceeded(message, detail);
+      case TRUNCATED -> new Truncated(message, detail);
+      case TRIMMED -> new Trimmed(message, detail);
+      case RECORD_TRIMMED -> new RecordTrimmed(message, detail);
       case CLOSED -> new ClientClosed(message);
     };
   }

@@ -57,6 +57,20 @@ public final class Limits {
    */
   public static final int TABLE_RESULTS_MAX = 1 << 17;
 
+  /** Attributes of one file or directory. */
+  public static final int ATTRIBUTES_MAX = 64;
+
+  /** Bytes of the names and values of all attributes of one file or directory. */
+  public static final int ATTRIBUTE_BYTES_MAX = 64 << 10;
+
+  /** Sources of one concat. */
+  public static final int CONCAT_SOURCES_MAX = 10_000;
+
+  /**
+   * Extents that one truncate, concat or clone may move, because it is applied as one log entry.
+   */
+  public static final int EXTENTS_PER_CHANGE_MAX = 65_536;
+
   /** Entries of one directory page, one chunk list page, one record search. */
   public static final int PAGE_MAX = 1_000;
 

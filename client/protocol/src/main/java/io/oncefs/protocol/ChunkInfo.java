@@ -1,16 +1,57 @@
 package io.oncefs.protocol;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chunk as the master has it.
+ * A chunk as the masters record it. In a file's chunk list, it also says which bytes of the file
+ * the chunk holds.
  *
- * @param description its replicas are, for a sealed chunk, those that are valid
+ * @param description for a sealed chunk, its replicas are the valid ones. Its file and start say
+ *     where the chunk was written, which differs from where it is used if it is shared.
  * @param sealedAt null while it is open
+ * @param extent null if the file uses the whole chunk, at the offset where it was written
  */
-public record ChunkInfo(ChunkDescription description, @Nullable Position sealedAt) {
+public record ChunkInfo(
+    ChunkDescription description, @Nullable Position sealedAt, @Nullable Extent extent) {
+  public ChunkInfo(ChunkDescription description, @Nullable Position sealedAt) {
+    this(description, sealedAt, null);
+  }
+
+  /**
+   * Maps {@code length} bytes at the file offset {@code start} to the bytes at {@code
+   * offsetInChunk}.
+   */
+  public record Extent(long start, long offsetInChunk, long length) {}
+
   public boolean isOpen() {
     return sealedAt == null;
+  }
+
+  /** Returns the file offset of the first byte that the file uses. */
+  public long start() {
+    return extent == null ? description.start() : extent.start();
+  }
+
+  /** Returns the offset of that byte in the chunk. */
+  public long offsetInChunk() {
+    return extent == null ? 0 : extent.offsetInChunk();
+  }
+
+  /**
+   * Returns the file offset after the last byte that the file uses; for an open chunk, its start.
+   */
+  public long end() {
+    return start() + (extent != null ? extent.length() : sealedAt == null ? 0 : sealedAt.length());
+  }
+
+  /**
+   * Returns whether these bytes were appended to the given file, at the offset where it has them.
+   */
+  public boolean wasAppendedTo(FileId file) {
+    return description.file().equals(file)
+        && description.start() == start()
+        && offsetInChunk() == 0;
   }
 }

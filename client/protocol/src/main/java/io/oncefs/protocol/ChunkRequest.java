@@ -215,7 +215,7 @@ public sealed interface ChunkRequest {
    * Next primary to a valid replica: the writer table as of {@code sealedAt}. The replica first
    * makes the seal durable.
    */
-  @SentBy(CHUNKSERVER)
+  @SentBy({CHUNKSERVER, CLIENT})
   record FetchWriters(ChunkId chunk, Position sealedAt) implements ChunkRequest {
     @Override
     public Lane lane() {

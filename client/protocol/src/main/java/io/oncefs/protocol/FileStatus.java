@@ -10,6 +10,7 @@ import io.oncefs.common.FileId;
  * @param openTail whether there is one
  * @param chunks how many, the tail included
  * @param options with defaults filled in; meaningless for a directory
+ * @param firstOffset the first readable offset; above 0 after a trim
  */
 public record FileStatus(
     String path,
@@ -20,4 +21,40 @@ public record FileStatus(
     long chunks,
     long createdMillis,
     long modifiedMillis,
-    FileOptions options) {}
+    FileOptions options,
+    long firstOffset,
+    Access access) {
+  /** The status of a directory, or of a file that was only appended to. */
+  public FileStatus(
+      String path,
+      FileId file,
+      boolean directory,
+      long sealedLength,
+      boolean openTail,
+      long chunks,
+      long createdMillis,
+      long modifiedMillis,
+      FileOptions options) {
+    this(
+        path,
+        file,
+        directory,
+        sealedLength,
+        openTail,
+        chunks,
+        createdMillis,
+        modifiedMillis,
+        options,
+        0,
+        Access.WRITABLE);
+  }
+
+  /** Says whether a file or directory can be changed. */
+  public enum Access {
+    WRITABLE,
+    /** A final file, which cannot be appended to or truncated. */
+    FINISHED,
+    /** A snapshot, or part of one. */
+    SNAPSHOT
+  }
+}

@@ -2,6 +2,7 @@ package io.oncefs.protocol;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** What a master answers. */
 public sealed interface MasterReply {
 
-  /** To CreateFile, MakeDirectory, Rename, Undelete, Touch, Stat, StatFile. */
+  /** To Stat, StatFile, and every change that deletes nothing. */
   record Status(FileStatus status) implements MasterReply {}
 
   /**
@@ -28,12 +29,53 @@ public sealed interface MasterReply {
     }
   }
 
-  /** To ListChunks. */
-  record Chunks(List<ChunkInfo> chunks, boolean complete) implements MasterReply {
+  /**
+   * To ListChunks.
+   *
+   * @param layout null for a file that was only appended to
+   */
+  record Chunks(List<ChunkInfo> chunks, boolean complete, @Nullable FileLayout layout)
+      implements MasterReply {
     public Chunks {
       chunks = List.copyOf(chunks);
     }
+
+    public Chunks(List<ChunkInfo> chunks, boolean complete) {
+      this(chunks, complete, null);
+    }
+
+    /**
+     * Returns the file's layout. If the page is not complete, its length and last chunk are not
+     * reliable.
+     */
+    public FileLayout layoutOrPlain() {
+      return layout != null
+          ? layout
+          : FileLayout.endingWith(chunks.isEmpty() ? null : chunks.get(chunks.size() - 1));
+    }
   }
+
+  /** To GetProperties. */
+  record Properties(FileStatus status, FileProperties properties) implements MasterReply {}
+
+  /**
+   * To ListSnapshots.
+   *
+   * @param next where the next page starts; 0 if this is the last one
+   */
+  record Snapshots(List<Snapshot> snapshots, long next) implements MasterReply {
+    public Snapshots {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
+
+  /**
+   * A snapshot.
+   *
+   * @param root the id of its top directory
+   * @param source the path of the directory that it was taken of
+   */
+  record Snapshot(FileId root, String path, String source, long createdMillis, boolean complete) {}
 
   /** Answers {@code ConfirmLeader}: a majority still follows this master. */
   record LeaderConfirmed() implements MasterReply {}
@@ -171,7 +213,11 @@ public sealed interface MasterReply {
   record NotLeader(@Nullable String leaderAddress) implements MasterReply {}
 
   /** Not done, for good reason; asking again without a change gets the same. */
-  record Failed(Code code, String message) implements MasterReply {
+  record Failed(Code code, String message, long detail) implements MasterReply {
+    public Failed(Code code, String message) {
+      this(code, message, 0);
+    }
+
     /** Why. */
     public enum Code {
       NOT_FOUND,
@@ -189,7 +235,15 @@ public sealed interface MasterReply {
       WRONG_CLUSTER,
       STALE_GENERATION,
       /** It may or may not have happened: repeat with the same request id. */
-      OUTCOME_UNKNOWN
+      OUTCOME_UNKNOWN,
+      /** The file is final. */
+      FINISHED,
+      /** The path lies in a snapshot. */
+      READ_ONLY,
+      /** The detail is the quota. */
+      QUOTA_EXCEEDED,
+      /** The detail is the length of the file at the path, or -1 if it is another file or none. */
+      PRECONDITION_FAILED
     }
   }
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface MasterRequest {
 
   /** A change that carries the request id under which its result is remembered. */
-  sealed interface Change extends MasterRequest {
+  sealed interface Change extends MasterRequest
+      permits CreateFile, MakeDirectory, Rename, Delete, Undelete, Expunge, Touch, FileChange {
     RequestId request();
   }
 
@@ -109,14 +110,32 @@ public sealed interface MasterRequest {
    * @param offset {@link Long#MAX_VALUE} for the last chunk only
    * @param deletedToo also of a file in the trash, for who reads it. Who appends has to hear that
    *     it was deleted.
+   * @param extents whether the caller understands extents; clients of release 09ea0a7b do not
    */
   @SentBy(CLIENT)
-  record ListChunks(FileId file, long offset, int max, boolean deletedToo) implements Look {
+  record ListChunks(FileId file, long offset, int max, boolean deletedToo, boolean extents)
+      implements Look {
+    public ListChunks(FileId file, long offset, int max, boolean deletedToo) {
+      this(file, offset, max, deletedToo, true);
+    }
+
     /** Of a file that was not deleted. */
     public ListChunks(FileId file, long offset, int max) {
       this(file, offset, max, false);
     }
   }
+
+  /** Reads the attributes, retention and quota of what is at a path. */
+  @SentBy(CLIENT)
+  record GetProperties(String path) implements Look {}
+
+  /**
+   * Lists the snapshots, oldest first.
+   *
+   * @param startAfter {@link MasterReply.Snapshots#next} of the previous page; 0 for the first page
+   */
+  @SentBy(CLIENT)
+  record ListSnapshots(long startAfter, int max) implements Look {}
 
   /** Where a chunk lies, and where it is sealed if it is. */
   @SentBy({CLIENT, CHUNKSERVER})

@@ -51,6 +51,24 @@ public record Failure(
     ROLLED_BACK,
     /** Time ran out, and it may have happened all the same. */
     DEADLINE_EXCEEDED,
+    /** The file is final. Not written. */
+    FINISHED,
+    /** The path lies in a snapshot. */
+    READ_ONLY,
+    /** Not done; detail: the quota. */
+    QUOTA_EXCEEDED,
+    /**
+     * The file was truncated below what this reader has read or asks for; detail: the length it was
+     * cut to.
+     */
+    TRUNCATED,
+    /** The bytes were trimmed; detail: the first readable offset. */
+    TRIMMED,
+    /**
+     * The writer is past the sequence, and its record, if any, was dropped with its chunk; detail:
+     * the sequence.
+     */
+    RECORD_TRIMMED,
     /** This client or appender was closed. */
     CLOSED
   }

@@ -101,9 +101,13 @@ public final class Failures {
           case INVALID, WRONG_CLUSTER, STALE_GENERATION -> Kind.INVALID_ARGUMENT;
           case LIMIT -> Kind.LIMIT_EXCEEDED;
           case STALE -> Kind.STALE;
+          case FINISHED -> Kind.FINISHED;
+          case READ_ONLY -> Kind.READ_ONLY;
+          case QUOTA_EXCEEDED -> Kind.QUOTA_EXCEEDED;
+          case PRECONDITION_FAILED -> Kind.PRECONDITION_FAILED;
           case UNAVAILABLE, OUTCOME_UNKNOWN -> Kind.UNAVAILABLE;
         };
-    return Failure.of(kind, failed.message());
+    return Failure.of(kind, failed.message(), failed.detail());
   }
 
   /**

@@ -7,10 +7,18 @@ import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.FileLayout.Cut;
+import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.ServerInfo;
 import io.oncefs.wire.proto.ChunkInfoProto;
+import io.oncefs.wire.proto.CutProto;
+import io.oncefs.wire.proto.FileAccessProto;
+import io.oncefs.wire.proto.FileExtentProto;
+import io.oncefs.wire.proto.FileLayoutProto;
 import io.oncefs.wire.proto.FileOptionsProto;
 import io.oncefs.wire.proto.FileStatusProto;
 import io.oncefs.wire.proto.ServerDutyProto;
@@ -20,6 +28,9 @@ import io.oncefs.wire.proto.ServerInfoProto;
 final class FileCodec {
   static final EnumMapping<AdminState, ServerDutyProto> DUTY =
       new EnumMapping<>("server duty", AdminState.class, ServerDutyProto.class, "SERVER_DUTY_");
+
+  private static final EnumMapping<Access, FileAccessProto> ACCESS =
+      new EnumMapping<>("file access", Access.class, FileAccessProto.class, "FILE_ACCESS_");
 
   /** Of a server no heartbeat was ever heard of. */
   private static final long NEVER_HEARD = -1;
@@ -55,6 +66,8 @@ final class FileCodec {
         .setCreatedMillis(status.createdMillis())
         .setModifiedMillis(status.modifiedMillis())
         .setOptions(write(status.options()))
+        .setFirstOffset(status.firstOffset())
+        .setAccess(write(status.access()))
         .build();
   }
 
@@ -68,7 +81,62 @@ final class FileCodec {
         FieldChecks.notNegative("status.chunks", status.getChunks()),
         status.getCreatedMillis(),
         status.getModifiedMillis(),
-        read(status.getOptions()));
+        read(status.getOptions()),
+        FieldChecks.notNegative("status.first_offset", status.getFirstOffset()),
+        read(status.getAccess()));
+  }
+
+  static FileAccessProto write(Access access) {
+    return access == Access.WRITABLE
+        ? FileAccessProto.FILE_ACCESS_UNSPECIFIED
+        : ACCESS.write(access);
+  }
+
+  static Access read(FileAccessProto access) {
+    return access == FileAccessProto.FILE_ACCESS_UNSPECIFIED
+        ? Access.WRITABLE
+        : ACCESS.read(access);
+  }
+
+  static FileLayoutProto write(FileLayout layout) {
+    FileLayoutProto.Builder message =
+        FileLayoutProto.newBuilder()
+            .setFirstOffset(layout.firstOffset())
+            .setSealedLength(layout.sealedLength())
+            .setFinished(layout.finished());
+    for (Cut cut : layout.truncations().cuts()) {
+      message.addCuts(CutProto.newBuilder().setNumber(cut.number()).setLength(cut.length()));
+    }
+    ChunkInfo last = layout.lastChunk();
+    if (last != null) {
+      message.setLastChunk(write(last));
+    }
+    return message.build();
+  }
+
+  static FileLayout read(FileLayoutProto layout) {
+    return new FileLayout(
+        FieldChecks.notNegative("layout.first_offset", layout.getFirstOffset()),
+        FieldChecks.notNegative("layout.sealed_length", layout.getSealedLength()),
+        layout.getFinished(),
+        new Truncations(
+            FieldChecks.list(
+                0,
+                Truncations.CUTS_MAX,
+                "cuts",
+                layout.getCutsList(),
+                cut ->
+                    new Cut(
+                        cut.getNumber(), FieldChecks.notNegative("cut.length", cut.getLength())))),
+        layout.hasLastChunk() ? read(layout.getLastChunk()) : null);
+  }
+
+  private static ChunkInfo.Extent read(FileExtentProto extent) {
+    return new ChunkInfo.Extent(
+        FieldChecks.notNegative("extent.start", extent.getStart()),
+        FieldChecks.within(
+            0, Limits.CHUNK_BYTES_MAX, "extent.offset_in_chunk", extent.getOffsetInChunk()),
+        FieldChecks.within(0, Limits.CHUNK_BYTES_MAX, "extent.length", extent.getLength()));
   }
 
   static ChunkInfoProto write(ChunkInfo chunk) {
@@ -77,6 +145,14 @@ final class FileCodec {
     Position sealedAt = chunk.sealedAt();
     if (sealedAt != null) {
       message.setSealedAt(ValueCodec.write(sealedAt));
+    }
+    ChunkInfo.Extent extent = chunk.extent();
+    if (extent != null) {
+      message.setExtent(
+          FileExtentProto.newBuilder()
+              .setStart(extent.start())
+              .setOffsetInChunk(extent.offsetInChunk())
+              .setLength(extent.length()));
     }
     return message.build();
   }
@@ -87,7 +163,8 @@ final class FileCodec {
         ValueCodec.readChunk(replicasMin, chunk.hasDescription(), chunk.getDescription()),
         chunk.hasSealedAt()
             ? ValueCodec.readPosition("chunk.sealed_at", true, chunk.getSealedAt())
-            : null);
+            : null,
+        chunk.hasExtent() ? read(chunk.getExtent()) : null);
   }
 
   static ServerInfoProto write(ServerInfo server) {

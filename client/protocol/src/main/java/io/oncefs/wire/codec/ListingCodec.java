@@ -4,6 +4,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Page;
 import io.oncefs.wire.proto.ListingReply;
 import java.util.ArrayList;
@@ -40,11 +41,21 @@ final class ListingCodec {
           .addModifiedMillis(entry.modifiedMillis())
           .addOptions(place);
     }
+    if (page.entries().stream()
+        .anyMatch(each -> each.firstOffset() > 0 || each.access() != Access.WRITABLE)) {
+      page.entries()
+          .forEach(
+              each ->
+                  columns
+                      .addFirstOffsets(each.firstOffset())
+                      .addAccesses(FileCodec.write(each.access())));
+    }
     return columns.build();
   }
 
   static Page read(ListingReply columns) {
     int count = entriesOf(columns);
+    boolean plain = columns.getFirstOffsetsCount() == 0;
     List<FileOptions> options =
         FieldChecks.list(
             0, count, "listing's options", columns.getDistinctOptionsList(), FileCodec::read);
@@ -62,7 +73,11 @@ final class ListingCodec {
               FieldChecks.notNegative("listing.chunks", columns.getChunks(i)),
               columns.getCreatedMillis(i),
               columns.getModifiedMillis(i),
-              options.get(place)));
+              options.get(place),
+              plain
+                  ? 0
+                  : FieldChecks.notNegative("listing.first_offsets", columns.getFirstOffsets(i)),
+              plain ? Access.WRITABLE : FileCodec.read(columns.getAccesses(i))));
     }
     return new Page(entries, columns.getComplete());
   }
@@ -77,7 +92,9 @@ final class ListingCodec {
             columns.getChunksCount(),
             columns.getCreatedMillisCount(),
             columns.getModifiedMillisCount(),
-            columns.getOptionsCount())
+            columns.getOptionsCount(),
+            columns.getFirstOffsetsCount() == 0 ? count : columns.getFirstOffsetsCount(),
+            columns.getFirstOffsetsCount() == 0 ? count : columns.getAccessesCount())
         .forEach(
             length -> FieldChecks.within(count, count, "length of a listing's column", length));
     return count;

@@ -6,6 +6,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Chunk;
 import io.oncefs.protocol.MasterReply.Chunks;
@@ -82,6 +83,10 @@ public final class MasterReplyCodec {
       answer.setNoted(NotedReply.getDefaultInstance());
     } else if (reply instanceof Trash trash) {
       answer.setTrash(TrashCodec.write(trash));
+    } else if (reply instanceof MasterReply.Properties properties) {
+      answer.setProperties(PropertiesCodec.write(properties));
+    } else if (reply instanceof MasterReply.Snapshots snapshots) {
+      answer.setSnapshots(PropertiesCodec.write(snapshots));
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
@@ -119,6 +124,8 @@ public final class MasterReplyCodec {
       case ORDERS -> ReplicaCommandCodec.read(answer.getOrders());
       case NOTED -> new Noted();
       case TRASH -> TrashCodec.read(answer.getTrash());
+      case PROPERTIES -> PropertiesCodec.read(answer.getProperties());
+      case SNAPSHOTS -> PropertiesCodec.read(answer.getSnapshots());
       case SERVERS -> read(answer.getServers());
       case IDENTITY -> IdentityCodec.read(answer.getIdentity());
       case NOT_LEADER -> read(answer.getNotLeader());
@@ -136,13 +143,18 @@ public final class MasterReplyCodec {
   private static ChunksReply write(Chunks chunks) {
     ChunksReply.Builder message = ChunksReply.newBuilder().setComplete(chunks.complete());
     chunks.chunks().forEach(chunk -> message.addChunks(FileCodec.write(chunk)));
+    FileLayout layout = chunks.layout();
+    if (layout != null) {
+      message.setLayout(FileCodec.write(layout));
+    }
     return message.build();
   }
 
   private static Chunks read(ChunksReply chunks) {
     return new Chunks(
         FieldChecks.list(0, Limits.PAGE_MAX, "chunks", chunks.getChunksList(), FileCodec::read),
-        chunks.getComplete());
+        chunks.getComplete(),
+        chunks.hasLayout() ? FileCodec.read(chunks.getLayout()) : null);
   }
 
   private static SealDecidedReply write(SealDecided decided) {
@@ -232,16 +244,32 @@ public final class MasterReplyCodec {
             : null);
   }
 
+  /** A code that wire version 1 lacks is sent beside the closest one that it has. */
   private static FailedReply write(Failed failed) {
-    return FailedReply.newBuilder()
-        .setCode(FAILURE.write(failed.code()))
-        .setMessage(FieldChecks.clipped(failed.message()))
-        .build();
+    Failed.Code general =
+        switch (failed.code()) {
+          case FINISHED, READ_ONLY, PRECONDITION_FAILED -> Failed.Code.INVALID;
+          case QUOTA_EXCEEDED -> Failed.Code.LIMIT;
+          default -> failed.code();
+        };
+    FailedReply.Builder message =
+        FailedReply.newBuilder()
+            .setCode(FAILURE.write(general))
+            .setMessage(FieldChecks.clipped(failed.message()))
+            .setDetail(failed.detail());
+    if (general != failed.code()) {
+      message.setSpecificCode(FAILURE.write(failed.code()));
+    }
+    return message.build();
   }
 
   private static Failed read(FailedReply failed) {
     return new Failed(
-        FAILURE.read(failed.getCode()),
-        FieldChecks.text(Limits.TEXT_BYTES_MAX, "failure's message", failed.getMessage()));
+        FAILURE.read(
+            failed.hasSpecificCode() && failed.getSpecificCode() != FailureCodeProto.UNRECOGNIZED
+                ? failed.getSpecificCode()
+                : failed.getCode()),
+        FieldChecks.text(Limits.TEXT_BYTES_MAX, "failure's message", failed.getMessage()),
+        failed.getDetail());
   }
 }

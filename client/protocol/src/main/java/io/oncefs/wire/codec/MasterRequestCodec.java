@@ -40,6 +40,7 @@ import io.oncefs.wire.proto.IdentifyRequest;
 import io.oncefs.wire.proto.ListChunksRequest;
 import io.oncefs.wire.proto.ListDirectoryRequest;
 import io.oncefs.wire.proto.ListServersRequest;
+import io.oncefs.wire.proto.ListSnapshotsRequest;
 import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.OpenTailRequest;
 import io.oncefs.wire.proto.PlanTailRequest;
@@ -112,6 +113,11 @@ public final class MasterRequestCodec {
           ReportDamageRequest.newBuilder()
               .setChunk(report.chunk().value())
               .setStore(ValueCodec.write(report.store().id())));
+    } else if (request instanceof MasterRequest.GetProperties get) {
+      call.setGetProperties(StatRequest.newBuilder().setPath(get.path()));
+    } else if (request instanceof MasterRequest.ListSnapshots list) {
+      call.setListSnapshots(
+          ListSnapshotsRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
     } else if (request instanceof ListTrash list) {
       call.setListTrash(TrashCodec.write(list));
     } else if (request instanceof ListServers) {
@@ -157,6 +163,17 @@ public final class MasterRequestCodec {
       case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
       case REPORT_DAMAGE -> read(call.getReportDamage());
       case LIST_TRASH -> TrashCodec.read(call.getListTrash());
+      case GET_PROPERTIES ->
+          new MasterRequest.GetProperties(FieldChecks.path(call.getGetProperties().getPath()));
+      case LIST_SNAPSHOTS ->
+          new MasterRequest.ListSnapshots(
+              FieldChecks.within(
+                  0,
+                  Long.MAX_VALUE - 1,
+                  "list_snapshots.start_after",
+                  call.getListSnapshots().getStartAfter()),
+              FieldChecks.within(
+                  1, Limits.PAGE_MAX, "list_snapshots.max", call.getListSnapshots().getMax()));
       case LIST_SERVERS -> new ListServers();
       case IDENTIFY -> new Identify();
       default -> NamespaceChangeCodec.read(call);
@@ -184,6 +201,7 @@ public final class MasterRequestCodec {
         .setOffset(list.offset())
         .setMax(list.max())
         .setDeletedToo(list.deletedToo())
+        .setExtents(list.extents())
         .build();
   }
 
@@ -192,7 +210,8 @@ public final class MasterRequestCodec {
         new FileId(list.getFile()),
         FieldChecks.notNegative("list_chunks.offset", list.getOffset()),
         FieldChecks.within(1, Limits.PAGE_MAX, "list_chunks.max", list.getMax()),
-        list.getDeletedToo());
+        list.getDeletedToo(),
+        list.getExtents());
   }
 
   private static OpenTailRequest write(OpenTail open) {

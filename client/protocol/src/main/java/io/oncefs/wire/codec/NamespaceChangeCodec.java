@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CreateFile;
 import io.oncefs.protocol.MasterRequest.Delete;
@@ -16,6 +17,7 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.wire.proto.CreateFileRequest;
 import io.oncefs.wire.proto.DeleteRequest;
 import io.oncefs.wire.proto.ExpungeRequest;
+import io.oncefs.wire.proto.FileChangeRequest;
 import io.oncefs.wire.proto.MakeDirectoryRequest;
 import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.MasterCall.RequestCase;
@@ -121,11 +123,19 @@ public final class NamespaceChangeCodec {
   private NamespaceChangeCodec() {}
 
   static void write(Change change, MasterCall.Builder call) {
-    Objects.requireNonNull(BY_TYPE.get(change.getClass())).writeAny(change, call);
+    if (change instanceof FileChange fileChange) {
+      call.setFileChange(FileChangeCodec.write(write(change.request()), fileChange));
+    } else {
+      Objects.requireNonNull(BY_TYPE.get(change.getClass())).writeAny(change, call);
+    }
   }
 
   /** Reads the change in a call, or throws {@link IllegalArgumentException} if it has none. */
   static Change read(MasterCall call) {
+    if (call.hasFileChange()) {
+      FileChangeRequest change = call.getFileChange();
+      return FileChangeCodec.read(read(change.hasRequest(), change.getRequest()), change);
+    }
     Codec<?> codec = BY_CASE.get(call.getRequestCase());
     if (codec == null) {
       throw new IllegalArgumentException("the request is missing or newer than this process");

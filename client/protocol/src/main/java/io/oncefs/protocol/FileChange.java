@@ -1,0 +1,133 @@
+package io.oncefs.protocol;
+
+import static io.oncefs.protocol.CallContext.Role.CLIENT;
+
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Retention;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change to the content or properties of a file or directory. Masters of release 09ea0a7b do not
+ * know these changes. See ops/docs/files.md for their semantics.
+ */
+public sealed interface FileChange extends MasterRequest.Change {
+  /** The file or directory that is changed or created. */
+  String path();
+
+  /** Shortens a file. */
+  @SentBy(CLIENT)
+  record Truncate(RequestId request, String path, long length) implements FileChange {}
+
+  /** Drops the bytes before an offset. An offset that is already trimmed changes nothing. */
+  @SentBy(CLIENT)
+  record Trim(RequestId request, String path, long offset) implements FileChange {}
+
+  /**
+   * Moves the readable bytes of the sources to the end of a file, and removes the sources.
+   *
+   * @param finish whether the file becomes final in the same step; only then may there be no
+   *     sources
+   */
+  @SentBy(CLIENT)
+  record Concat(RequestId request, String path, List<String> sources, boolean finish)
+      implements FileChange {
+    public Concat {
+      sources = List.copyOf(sources);
+    }
+  }
+
+  /**
+   * Creates a file that shares the chunks of {@code source}, and copies its options and attributes.
+   */
+  @SentBy(CLIENT)
+  record Clone(RequestId request, String path, String source) implements FileChange {}
+
+  /**
+   * Starts a snapshot of the directory {@code source}. The leader completes it in the background.
+   * Until then, reads of it are answered with {@code UNAVAILABLE}.
+   */
+  @SentBy(CLIENT)
+  record CreateSnapshot(RequestId request, String path, String source) implements FileChange {}
+
+  /** Removes a snapshot permanently, whether or not it is complete. */
+  @SentBy(CLIENT)
+  record DeleteSnapshot(RequestId request, String path) implements FileChange {}
+
+  /** Creates an empty file, which must not exist, together with its attributes. */
+  @SentBy(CLIENT)
+  record CreateWithAttributes(
+      RequestId request,
+      String path,
+      FileOptions options,
+      boolean parents,
+      List<Attribute> attributes)
+      implements FileChange {
+    public CreateWithAttributes {
+      attributes = List.copyOf(attributes);
+    }
+  }
+
+  /** Removes some attributes, which need not exist, and then sets others. */
+  @SentBy(CLIENT)
+  record SetAttributes(RequestId request, String path, List<Attribute> set, List<String> remove)
+      implements FileChange {
+    public SetAttributes {
+      set = List.copyOf(set);
+      remove = List.copyOf(remove);
+    }
+  }
+
+  /** Sets the modification time, in milliseconds since the Unix epoch. */
+  @SentBy(CLIENT)
+  record SetModified(RequestId request, String path, long millis) implements FileChange {}
+
+  /**
+   * Changes the replication of a file.
+   *
+   * @param minimumReplicas 0 for the cluster's default, or the replication if that is smaller
+   */
+  @SentBy(CLIENT)
+  record SetReplication(RequestId request, String path, int replication, int minimumReplicas)
+      implements FileChange {}
+
+  /**
+   * Sets the retention of a file, or of the files below a directory.
+   *
+   * @param retention null to inherit it from the parent directory again
+   */
+  @SentBy(CLIENT)
+  record SetRetention(RequestId request, String path, @Nullable Retention retention)
+      implements FileChange {}
+
+  /**
+   * Sets the quota of a directory tree.
+   *
+   * @param quota null to remove it
+   */
+  @SentBy(CLIENT)
+  record SetQuota(RequestId request, String path, @Nullable Quota quota) implements FileChange {}
+
+  /** Like {@link MasterRequest.Delete}, if the path meets the condition. */
+  @SentBy(CLIENT)
+  record DeleteIf(RequestId request, String path, boolean recursive, Condition condition)
+      implements FileChange {}
+
+  /**
+   * Replaces the file at the path with {@code source}, if the path exists and meets the condition.
+   */
+  @SentBy(CLIENT)
+  record ReplaceIf(RequestId request, String path, String source, Condition condition)
+      implements FileChange {}
+
+  /**
+   * What must be at a path for a change to take effect.
+   *
+   * @param length its length, or {@link #ANY_LENGTH}
+   */
+  record Condition(FileId file, long length) {
+    public static final long ANY_LENGTH = -1;
+  }
+}

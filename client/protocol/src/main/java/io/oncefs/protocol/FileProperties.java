@@ -1,0 +1,61 @@
+package io.oncefs.protocol;
+
+import io.oncefs.common.Slice;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The properties of a file or directory that its {@link FileStatus} does not include.
+ *
+ * @param attributes sorted by name
+ * @param retention the retention that applies to it; null if none does
+ * @param retentionPath where that retention is set: at this path or at an ancestor; empty if none
+ *     applies
+ * @param quota null if it has no quota of its own
+ * @param usage what lies below it; null unless it is a directory whose usage the masters count,
+ *     which they do in every tree with a quota
+ */
+public record FileProperties(
+    List<Attribute> attributes,
+    @Nullable Retention retention,
+    String retentionPath,
+    @Nullable Quota quota,
+    @Nullable Usage usage) {
+  public FileProperties {
+    attributes = List.copyOf(attributes);
+  }
+
+  /** A named value on a file or directory. */
+  public record Attribute(String name, Slice value) {}
+
+  /**
+   * Says when the head of a file is trimmed. A value of 0 means no limit.
+   *
+   * @param maxAgeMillis chunks that were sealed longer ago are dropped
+   * @param maxBytes chunks are dropped as long as this many bytes remain
+   */
+  public record Retention(long maxAgeMillis, long maxBytes) {}
+
+  /** Limits the {@link Usage} of a directory tree. */
+  public record Quota(long names, long bytes) {
+    public static final long UNLIMITED = Long.MAX_VALUE;
+  }
+
+  /**
+   * What lies below a directory.
+   *
+   * @param names the number of files and directories, not counting the directory itself
+   * @param bytes the readable bytes of the files, with each open chunk counted at its capacity
+   */
+  public record Usage(long names, long bytes) {
+    public static final Usage NONE = new Usage(0, 0);
+
+    public Usage plus(Usage other) {
+      return new Usage(names + other.names, bytes + other.bytes);
+    }
+
+    public Usage negated() {
+      return new Usage(-names, -bytes);
+    }
+  }
+}

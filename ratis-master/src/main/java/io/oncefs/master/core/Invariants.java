@@ -6,23 +6,32 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
+import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.MaxSubtreePath;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.TrashRow;
+import io.oncefs.master.model.UsageRow;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.FileProperties.Usage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +45,7 @@ public final class Invariants {
   private final ChunkIndex chunks;
   private final Set<FileId> trashed = new HashSet<>();
   private final Set<Copy> valid = new HashSet<>();
+  private final Map<Reference, Long> references = new HashMap<>();
   private final List<String> broken = new ArrayList<>();
 
   private Invariants(RowSource rows) {
@@ -50,6 +60,7 @@ public final class Invariants {
     check.trash();
     check.names();
     check.files();
+    check.references();
     check.everyChunk();
     check.validByStore();
     check.orders();
@@ -111,36 +122,123 @@ public final class Invariants {
               file,
               " reaches further down than its directory knows");
         }
-        tiles(file, detached);
+        tiles(file, rows.rows(NamespaceTables.DETACHED).get(file.id()) != null);
+        usage(file);
       }
     }
   }
 
-  /** Its chunks lie back to back, all sealed but maybe the last, and the row sums them up. */
-  private void tiles(FileRow file, boolean detached) {
-    long end = 0;
-    long count = 0;
+  /** Its extents lie back to back, only the last may be open, and the row sums them up. */
+  private void tiles(FileRow file, boolean beingCleared) {
+    FileEdits edits = file.edits();
+    List<FileExtent> extents = chunks.firstExtents(file.id(), Integer.MAX_VALUE);
+    long end = extents.isEmpty() ? edits.firstOffset() : extents.get(0).start();
+    require(beingCleared || end <= edits.firstOffset(), file, " starts at ", end);
     ChunkRow last = null;
-    for (ChunkId id : chunks.idsOf(file.id())) {
-      ChunkRow chunk = chunks.row(id);
-      if (chunk == null) {
-        broken.add(file.id() + " has " + id + ", which does not exist");
-        continue;
-      }
-      require(chunk.start() == end, chunk, " does not start at ", end);
+    for (FileExtent extent : extents) {
+      ChunkRow chunk = extent.chunk();
+      references.merge(new Reference(chunk.id(), file.id()), 1L, Long::sum);
+      require(extent.start() == end, extent, " does not start at ", end);
+      require(
+          extent.span().offset() + extent.end() - extent.start() <= chunk.sealedLength(),
+          extent,
+          " is longer than its chunk");
       require(last == null || !last.isOpen(), last, " is open but not the last");
       require(!chunk.isRemoved(), chunk, " was removed but is in its file");
       ChunkId predecessor = last == null ? null : last.id();
-      require(equal(chunk.predecessor(), predecessor), chunk, " does not follow ", predecessor);
-      ChunkRow.Decision decision = chunk.decision();
-      end += decision == null ? 0 : decision.at().length();
+      require(
+          !edits.equals(FileEdits.NONE) || equal(chunk.predecessor(), predecessor),
+          chunk,
+          " does not follow ",
+          predecessor);
+      end = extent.end();
       last = chunk;
-      count++;
     }
-    require(count == file.chunks(), file, " has ", count, " chunks");
-    require(equal(file.lastChunk(), last == null ? null : last.id()), file, " ends with ", last);
-    require(file.openTail() == (last != null && last.isOpen()), file, " ends with ", last);
-    require(detached || file.sealedLength() == end, file, " is sealed up to ", end);
+    ChunkId pinned = edits.pinned();
+    if (pinned != null) {
+      references.merge(new Reference(pinned, file.id()), 1L, Long::sum);
+    }
+    require(extents.size() == file.chunks(), file, " has ", extents.size(), " extents");
+    require(
+        equal(file.tail(), last != null && last.isOpen() ? last.id() : null),
+        file,
+        " ends with ",
+        last);
+    require(
+        !edits.equals(FileEdits.NONE) || equal(file.lastChunk(), last == null ? null : last.id()),
+        file,
+        " ends with ",
+        last);
+    if (!beingCleared) {
+      require(file.sealedLength() == end, file, " is sealed up to ", end);
+      ChunkId inherited = last != null && last.isOpen() ? last.predecessor() : file.lastChunk();
+      require(
+          inherited == null || references.containsKey(new Reference(inherited, file.id())),
+          file,
+          " has lost the writer table in ",
+          inherited);
+    }
+  }
+
+  /**
+   * Exactly the chunks that some file refers to exist, and the references to shared ones are
+   * counted correctly.
+   */
+  private void references() {
+    Set<ChunkId> referenced = new HashSet<>();
+    Map<Reference, Long> toShared = new HashMap<>();
+    references.forEach(
+        (reference, count) -> {
+          ChunkRow chunk = chunks.existing(reference.chunk());
+          referenced.add(chunk.id());
+          if (chunk.shared()) {
+            toShared.put(reference, count);
+          } else {
+            require(
+                count == 1 && chunk.file().equals(reference.file()),
+                chunk,
+                " is not shared, but has ",
+                reference);
+          }
+        });
+    Map<Reference, Long> counted = new HashMap<>();
+    try (Cursor<Reference, Long> cursor = rows.rows(ChunkTables.REFERENCES).scan(null, null)) {
+      while (cursor.next()) {
+        counted.put(cursor.key(), cursor.value());
+      }
+    }
+    require(counted.equals(toShared), "the references ", toShared, " are counted as ", counted);
+    for (ChunkRow chunk :
+        Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), Integer.MAX_VALUE)) {
+      require(
+          chunk.isRemoved() || referenced.contains(chunk.id()),
+          chunk,
+          " is in no file but was not freed");
+    }
+  }
+
+  /** A directory's usage is the sum of the entries that it includes. */
+  private void usage(FileRow directory) {
+    UsageRow row = rows.rows(NamespaceTables.USAGE).get(directory.id());
+    require(
+        rows.rows(NamespaceTables.QUOTAS).get(directory.id()) == null
+            || (row != null && row.isComplete()),
+        directory,
+        " has a quota but is not counted");
+    if (row == null || rows.rows(NamespaceTables.DETACHED).get(directory.id()) != null) {
+      return;
+    }
+    Usage sum = Usage.NONE;
+    for (FileRow entry : tree.children(directory.id(), "", Integer.MAX_VALUE)) {
+      if (row.includes(entry.name())) {
+        Usage below = entry.directory() ? new PropertyIndex(rows).usage(entry.id()) : Usage.NONE;
+        require(below != null, entry, " is included but not counted");
+        sum =
+            sum.plus(new Usage(1, entry.chargedBytes()))
+                .plus(Objects.requireNonNullElse(below, Usage.NONE));
+      }
+    }
+    require(sum.equals(row.usage()), directory, " uses ", sum, ", not ", row);
   }
 
   private static boolean equal(@Nullable ChunkId one, @Nullable ChunkId other) {

@@ -7,6 +7,7 @@ import io.oncefs.master.core.chunks.Seals;
 import io.oncefs.master.core.chunks.Tails;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.requests.Requests;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -38,6 +39,7 @@ public final class MasterState {
   private final Tails tails;
   private final ReplicaCommands orders;
   private final Seals seals;
+  private final OperationContext operations;
   private final Registration registration;
 
   public MasterState(TableStore store) {
@@ -48,7 +50,8 @@ public final class MasterState {
     this.chunks = new ChunkRows(tables, counters);
     this.tails = new Tails(tables, chunks, namespace, counters);
     this.orders = new ReplicaCommands(tables, chunks, counters);
-    this.seals = new Seals(tables, chunks, namespace, tails, orders);
+    this.operations = OperationContext.of(tables, counters, namespace);
+    this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), orders);
     this.registration = new Registration(tables, counters);
   }
 
@@ -71,7 +74,12 @@ public final class MasterState {
       return new Outcome(before, true);
     }
     Result result = command.choose(step);
-    requests.remember(request, result, ledMillis);
+    boolean isFinal =
+        !(result instanceof Result.Blocked)
+            && !(result instanceof Result.Refused refused && refused.code() == Code.UNAVAILABLE);
+    if (isFinal) {
+      requests.remember(request, result, ledMillis);
+    }
     return new Outcome(result, false);
   }
 
@@ -119,7 +127,7 @@ public final class MasterState {
     @Override
     public Result change(Command.Change command) {
       return NamespaceOperations.apply(
-          command.change(), namespace, new Stamp(nowMillis, ledMillis));
+          command.change(), operations, new Stamp(nowMillis, ledMillis));
     }
 
     @Override
@@ -190,10 +198,28 @@ public final class MasterState {
     }
 
     @Override
+    public Result trimExpired(Command.TrimExpired command) {
+      return operations.trimExpired(command);
+    }
+
+    @Override
+    public Result releaseExtents(Command.ReleaseExtents command) {
+      return operations.releaseExtents(command);
+    }
+
+    @Override
+    public Result continueSnapshot(Command.ContinueSnapshot command) {
+      return operations.snapshots().step(command.rows());
+    }
+
+    @Override
     public Result reclaim(Command.Reclaim command) {
       FileRow root = namespace.tree().row(command.root());
       if (root == null || !namespace.isDetached(root.id())) {
         return new Result.Cleared(0);
+      }
+      if (operations.snapshots().progress().isCopying()) {
+        return new Result.Refused(Code.STALE, "a snapshot may still have to copy " + root.id());
       }
       if (root.directory()) {
         return new Result.Cleared(namespace.reclaimDirectory(root, command.rows(), nowMillis));

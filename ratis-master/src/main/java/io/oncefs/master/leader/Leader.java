@@ -14,6 +14,7 @@ import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.leader.allocation.ChunkAllocator;
 import io.oncefs.master.leader.allocation.OpenChunkMonitor;
 import io.oncefs.master.leader.allocation.ServerLoad;
+import io.oncefs.master.leader.gc.FileMaintenance;
 import io.oncefs.master.leader.gc.GarbageCollector;
 import io.oncefs.master.leader.replication.ChunkReportReconciler;
 import io.oncefs.master.leader.replication.ReplicationMonitor;
@@ -80,6 +81,7 @@ public final class Leader implements SealContext {
   private final DamageSealLimiter damageSeals = new DamageSealLimiter();
   private final ChunkReportReconciler census;
   private final GarbageCollector clearance;
+  private final FileMaintenance files;
   private final ClusterTime time;
   private long clearanceDueNanos;
 
@@ -113,6 +115,12 @@ public final class Leader implements SealContext {
         new ReplicationMonitor(
             upkeep, proposer, views, liveness, loop, clock, this::isSeen, doubts::speakAgainst);
     this.clearance = new GarbageCollector(proposer, views, upkeep.trashMillis());
+    this.files =
+        new FileMaintenance(
+            proposer,
+            views,
+            chunk -> seal(chunk, SealReason.REQUESTED),
+            file -> tails.openAny(file, tail -> {}));
     this.time = new ClusterTime(proposer, views);
   }
 
@@ -147,10 +155,12 @@ public final class Leader implements SealContext {
     census.tick();
     doubts.tick();
     sealOverdue();
+    files.buildSnapshot();
     long now = clock.nanos();
     if (now - clearanceDueNanos >= 0) {
       clearanceDueNanos = now + CLEARANCE_NANOS;
       clearance.tick();
+      files.tick();
       time.tick();
     }
   }
@@ -177,6 +187,11 @@ public final class Leader implements SealContext {
     if (row != null && row.isOpen()) {
       sealer.seal(row, reason);
     }
+  }
+
+  /** See {@link ChunkAllocator#hold}. */
+  public Runnable holdTail(FileId file) {
+    return tails.hold(file);
   }
 
   public void openTail(OpenTail open, Consumer<ProposalResult> answer) {

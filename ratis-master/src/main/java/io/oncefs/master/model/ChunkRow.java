@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  *     is valid, where the decision has yet to be carried out, and where a copy is being made
  * @param predecessor the chunk before it in the file, whose writer table it inherits
  * @param decision null while it is open
+ * @param ledMillis when it was sealed or, while it is open, opened, in {@linkplain Stamp#ledMillis
+ *     cluster time}; 0 if release 09ea0a7b did that. Masters may disagree about it, so applying a
+ *     command must not depend on it.
+ * @param shared whether the files that refer to it are listed in a table; otherwise {@code file} is
+ *     the only one
  */
 public record ChunkRow(
     ChunkId id,
@@ -24,9 +29,23 @@ public record ChunkRow(
     long capacity,
     List<Replica> replicas,
     @Nullable ChunkId predecessor,
-    @Nullable Decision decision) {
+    @Nullable Decision decision,
+    long ledMillis,
+    boolean shared) {
   public ChunkRow {
     replicas = List.copyOf(replicas);
+  }
+
+  /** A chunk that only its own file refers to, without a time. */
+  public ChunkRow(
+      ChunkId id,
+      FileId file,
+      long start,
+      long capacity,
+      List<Replica> replicas,
+      @Nullable ChunkId predecessor,
+      @Nullable Decision decision) {
+    this(id, file, start, capacity, replicas, predecessor, decision, 0, false);
   }
 
   /**
@@ -61,7 +80,7 @@ public record ChunkRow(
   public ChunkRow with(Replica replica) {
     List<Replica> more = new ArrayList<>(replicas);
     more.add(replica);
-    return new ChunkRow(id, file, start, capacity, more, predecessor, decision);
+    return new ChunkRow(id, file, start, capacity, more, predecessor, decision, ledMillis, shared);
   }
 
   /** Of a sealed chunk: without any trace of this store. */
@@ -74,7 +93,7 @@ public record ChunkRow(
             : new Decision(
                 decision.at(),
                 decision.valid().stream().filter(each -> !each.equals(store)).toList());
-    return new ChunkRow(id, file, start, capacity, left, predecessor, still);
+    return new ChunkRow(id, file, start, capacity, left, predecessor, still, ledMillis, shared);
   }
 
   /** Of a sealed chunk: the store's replica is a valid one from now on. */
@@ -90,6 +109,21 @@ public record ChunkRow(
   }
 
   public ChunkRow decided(Decision made) {
-    return new ChunkRow(id, file, start, capacity, replicas, predecessor, made);
+    return new ChunkRow(id, file, start, capacity, replicas, predecessor, made, ledMillis, shared);
+  }
+
+  public ChunkRow stamped(long nowLedMillis) {
+    return new ChunkRow(
+        id, file, start, capacity, replicas, predecessor, decision, nowLedMillis, shared);
+  }
+
+  public ChunkRow asShared() {
+    return new ChunkRow(
+        id, file, start, capacity, replicas, predecessor, decision, ledMillis, true);
+  }
+
+  /** Returns its length if it is sealed, and otherwise 0. */
+  public long sealedLength() {
+    return decision == null ? 0 : decision.at().length();
   }
 }

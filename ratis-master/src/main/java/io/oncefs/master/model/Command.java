@@ -7,6 +7,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 import java.util.List;
@@ -225,6 +226,34 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Trims a file for its retention, unless the retention or the number of truncations has changed
+   * since the leader chose the offset.
+   */
+  record TrimExpired(FileId file, long offset, long truncations, Retention retention)
+      implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.trimExpired(this);
+    }
+  }
+
+  /** Drops at most {@code rows} extents that lie before the first readable offset of a file. */
+  record ReleaseExtents(FileId file, int rows) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.releaseExtents(this);
+    }
+  }
+
+  /** Copies about {@code rows} more rows into the snapshot that is being built, or completes it. */
+  record ContinueSnapshot(int rows) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.continueSnapshot(this);
+    }
+  }
+
   /** One method for each kind of command. */
   interface Cases<R> {
     R change(Change command);
@@ -256,5 +285,11 @@ public sealed interface Command {
     R dropOrphans(DropOrphans command);
 
     R reclaim(Reclaim command);
+
+    R trimExpired(TrimExpired command);
+
+    R releaseExtents(ReleaseExtents command);
+
+    R continueSnapshot(ContinueSnapshot command);
   }
 }

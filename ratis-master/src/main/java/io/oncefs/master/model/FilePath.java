@@ -103,6 +103,11 @@ public record FilePath(String text) {
     return isRoot() ? List.of() : split(text);
   }
 
+  /** Returns the last component. The path must not be the root. */
+  public String name() {
+    return text.substring(text.lastIndexOf('/') + 1);
+  }
+
   /** The path of the first {@code depth} names. */
   public String prefix(int depth) {
     return depth == 0 ? "/" : "/" + String.join("/", names().subList(0, depth));

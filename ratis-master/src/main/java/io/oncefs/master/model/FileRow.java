@@ -3,6 +3,7 @@ package io.oncefs.master.model;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileStatus.Access;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param parent the directory it lies in; null for the root, and for what was cut off the tree by a
  *     delete and waits to be cleared away
  * @param options meaningless for a directory
- * @param sealedLength bytes in sealed chunks
- * @param chunks how many make up the file, an open tail included
- * @param lastChunk the last of them; null if there is none
+ * @param sealedLength the length without the open tail
+ * @param chunks the number of extents, including an open tail
+ * @param lastChunk the last chunk that was appended to; null if there is none
  * @param openTail whether that one is open
  * @param below how far the tree below a directory goes on
  */
@@ -29,7 +30,8 @@ public record FileRow(
     long chunks,
     @Nullable ChunkId lastChunk,
     boolean openTail,
-    MaxSubtreePath below) {
+    MaxSubtreePath below,
+    FileEdits edits) {
   /** The directory that has always been there. */
   public static final FileId ROOT = new FileId(1);
 
@@ -53,7 +55,8 @@ public record FileRow(
         0,
         null,
         false,
-        MaxSubtreePath.NONE);
+        MaxSubtreePath.NONE,
+        FileEdits.NONE);
   }
 
   public FileRow modified(long nowMillis) {
@@ -69,7 +72,8 @@ public record FileRow(
         chunks,
         lastChunk,
         openTail,
-        below);
+        below,
+        edits);
   }
 
   public FileRow moved(@Nullable FileId newParent, String newName) {
@@ -85,7 +89,8 @@ public record FileRow(
         chunks,
         lastChunk,
         openTail,
-        below);
+        below,
+        edits);
   }
 
   public FileRow reaching(MaxSubtreePath newBelow) {
@@ -101,7 +106,8 @@ public record FileRow(
         chunks,
         lastChunk,
         openTail,
-        newBelow);
+        newBelow,
+        edits);
   }
 
   /** With a new open tail. */
@@ -118,7 +124,8 @@ public record FileRow(
         chunks + 1,
         tail,
         true,
-        below);
+        below,
+        edits);
   }
 
   /** With the tail sealed and part of the file for good. */
@@ -135,7 +142,8 @@ public record FileRow(
         chunks,
         lastChunk,
         false,
-        below);
+        below,
+        edits);
   }
 
   /** With the tail taken out again, as if it had never been. */
@@ -152,6 +160,76 @@ public record FileRow(
         chunks - 1,
         newLast,
         false,
-        below);
+        below,
+        edits);
+  }
+
+  /** With another list of extents, which holds no open tail unless the old one did. */
+  public FileRow withExtents(long length, long count) {
+    return new FileRow(
+        id,
+        parent,
+        name,
+        directory,
+        createdMillis,
+        modifiedMillis,
+        options,
+        length,
+        count,
+        lastChunk,
+        openTail,
+        below,
+        edits);
+  }
+
+  public FileRow with(FileEdits newEdits) {
+    return new FileRow(
+        id,
+        parent,
+        name,
+        directory,
+        createdMillis,
+        modifiedMillis,
+        options,
+        sealedLength,
+        chunks,
+        lastChunk,
+        openTail,
+        below,
+        newEdits);
+  }
+
+  public FileRow with(FileOptions newOptions) {
+    return new FileRow(
+        id,
+        parent,
+        name,
+        directory,
+        createdMillis,
+        modifiedMillis,
+        newOptions,
+        sealedLength,
+        chunks,
+        lastChunk,
+        openTail,
+        below,
+        edits);
+  }
+
+  /** Returns the open tail, or null if there is none. */
+  public @Nullable ChunkId tail() {
+    return openTail ? lastChunk : null;
+  }
+
+  /**
+   * Returns the bytes that count against a quota: the readable ones, and the capacity of an open
+   * tail.
+   */
+  public long chargedBytes() {
+    return sealedLength - edits.firstOffset() + (openTail ? options.chunkBytes() : 0);
+  }
+
+  public boolean isInSnapshot() {
+    return edits.access() == Access.SNAPSHOT;
   }
 }

@@ -5,6 +5,7 @@ import io.oncefs.common.Generation;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What applying a command came to: the same on every master. */
@@ -41,5 +42,24 @@ public sealed interface Result {
   record Cleared(int rows) implements Result {}
 
   /** Of any command: nothing was changed. */
-  record Refused(Failed.Code code, String message) implements Result {}
+  record Refused(Failed.Code code, String message, long detail) implements Result {
+    public Refused(Failed.Code code, String message) {
+      this(code, message, 0);
+    }
+  }
+
+  /**
+   * Of a change that cannot take effect yet. It is not remembered, and the leader proposes the
+   * change again.
+   *
+   * @param openChunks tails that must be sealed first; empty if the change has only done one step
+   *     of a longer count
+   */
+  record Blocked(List<ChunkId> openChunks) implements Result {
+    public static final Blocked COUNTING = new Blocked(List.of());
+
+    public Blocked {
+      openChunks = List.copyOf(openChunks);
+    }
+  }
 }

@@ -5,7 +5,6 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
-import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.CopyPlan;
@@ -62,7 +61,7 @@ final class CopyPlanner {
    */
   boolean plan(ChunkId chunk) {
     ChunkRow row = new ChunkIndex(view.rows()).row(chunk);
-    FileRow file = row == null ? null : new FileTree(view.rows()).row(row.file());
+    FileRow file = row == null ? null : new ChunkIndex(view.rows()).owner(row);
     ChunkRow.Decision decision = row == null ? null : row.decision();
     if (row == null
         || file == null

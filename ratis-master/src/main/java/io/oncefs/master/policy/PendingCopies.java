@@ -5,7 +5,6 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
-import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileRow;
@@ -84,7 +83,7 @@ public final class PendingCopies {
 
   private static boolean isOneTooMany(RowSource rows, Copy copy) {
     ChunkRow row = new ChunkIndex(rows).row(new ChunkId(copy.chunk()));
-    FileRow file = row == null ? null : new FileTree(rows).row(row.file());
+    FileRow file = row == null ? null : new ChunkIndex(rows).owner(row);
     return row != null
         && file != null
         && row.isReplica(copy.store())

@@ -5,7 +5,6 @@ import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
-import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkRow;
@@ -204,12 +203,11 @@ public final class RepairRound {
 
   /** Chunks of lost servers do not wait until the round comes by. */
   private void findLost(View view) {
-    FileTree tree = new FileTree(view.rows());
     ChunkIndex index = new ChunkIndex(view.rows());
     int room = Math.min(LOST_PER_CALL, backlog.room());
     for (ChunkId each : losses.step(view, room)) {
       ChunkRow row = index.existing(each);
-      FileRow file = row.isRemoved() ? null : tree.row(row.file());
+      FileRow file = row.isRemoved() ? null : index.owner(row);
       if (file != null) {
         backlog.remember(each, view.need(row, file));
       }
@@ -226,14 +224,14 @@ public final class RepairRound {
     }
     dutyWatch.look(view);
     countingHoldings.look(view.states());
-    FileTree tree = new FileTree(view.rows());
+    ChunkIndex index = new ChunkIndex(view.rows());
     Set<String> racks = view.racks();
     int looked = 0;
     boolean goesOn = true;
     try (Cursor<ChunkId, ChunkRow> rows = view.rows().rows(ChunkTables.CHUNKS).scan(next, null)) {
       while (goesOn && rows.next()) {
         ChunkRow row = rows.value();
-        FileRow file = row.isRemoved() ? null : tree.row(row.file());
+        FileRow file = row.isRemoved() ? null : index.owner(row);
         if (file != null) {
           count(view, row, file, racks);
           judge(view, row, file, moves, commands);
@@ -268,7 +266,7 @@ public final class RepairRound {
 
   private void count(View view, ChunkRow row, FileRow file, Set<String> racks) {
     countingHoldings.add(row, file.options().minimumReplicas(), view);
-    if (view.rows().rows(NamespaceTables.DETACHED).get(row.file()) == null) {
+    if (view.rows().rows(NamespaceTables.DETACHED).get(file.id()) == null) {
       countingHoldings.addReadable(row, view);
     }
     ChunkRow.Decision decision = row.decision();

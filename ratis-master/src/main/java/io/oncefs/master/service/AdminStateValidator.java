@@ -15,6 +15,7 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +122,8 @@ final class AdminStateValidator {
     return row != null
         && decision != null
         && (row.isValid(store) || index.isUnconfirmed(store, chunk))
-        && rows.rows(NamespaceTables.DETACHED).get(row.file()) == null
+        && rows.rows(NamespaceTables.DETACHED).get(Objects.requireNonNull(index.owner(row)).id())
+            == null
         && decision.valid().stream()
             .filter(each -> liveness.isLive(each, nowNanos))
             .allMatch(each -> leader.doubts().speakAgainst(chunk, each));

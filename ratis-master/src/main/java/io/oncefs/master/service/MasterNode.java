@@ -93,7 +93,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
             proposer,
             calls,
             metrics);
-    this.changes = new NamespaceChangeHandler(proposer, settings.defaults(), replies);
+    this.changes = new NamespaceChangeHandler(proposer, leader, settings.defaults(), replies);
     this.servers =
         new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, metrics);
     this.reads = new ReadHandler(settings, host, log, views, replies);

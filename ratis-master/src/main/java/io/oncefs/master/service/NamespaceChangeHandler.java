@@ -1,23 +1,38 @@
 package io.oncefs.master.service;
 
+import io.oncefs.common.ChunkId;
+import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.leader.Leader;
+import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.seal.SealOutcome;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Validates a client's namespace change, and turns it into a command or an error. */
+/**
+ * Validates a client's change and proposes it. If the change needs sealed tails or a counted tree,
+ * the handler sees to that and proposes it again.
+ */
 final class NamespaceChangeHandler {
   private final Proposer proposer;
+  private final Leader leader;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
-  NamespaceChangeHandler(Proposer proposer, FileOptions defaults, ReplyFactory replies) {
+  NamespaceChangeHandler(
+      Proposer proposer, Leader leader, FileOptions defaults, ReplyFactory replies) {
     this.proposer = proposer;
+    this.leader = leader;
     this.defaults = defaults;
     this.replies = replies;
   }
@@ -28,8 +43,78 @@ final class NamespaceChangeHandler {
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
     } else {
+      new PendingChange(new Command.Change(change), answer).propose();
+    }
+  }
+
+  private final class PendingChange {
+    private final Command.Change command;
+    private final Consumer<MasterReply> answer;
+    private final List<Runnable> holds = new ArrayList<>();
+    private int sealsLeft;
+    private @Nullable MasterReply failure;
+
+    PendingChange(Command.Change command, Consumer<MasterReply> answer) {
+      this.command = command;
+      this.answer = answer;
+    }
+
+    void propose() {
       proposer.propose(
-          new Command.Change(change), applied -> answer.accept(replies.toChange(applied)));
+          command,
+          outcome -> {
+            if (outcome instanceof ProposalResult.Applied applied
+                && applied.result() instanceof Result.Blocked blocked) {
+              seal(blocked.openChunks());
+            } else {
+              finish(replies.toChange(outcome));
+            }
+          });
+    }
+
+    private void seal(List<ChunkId> chunks) {
+      sealsLeft = 1;
+      for (ChunkId each : proposer.leads() ? chunks : List.<ChunkId>of()) {
+        ChunkRow row = leader.chunk(each);
+        if (row != null) {
+          holds.add(leader.holdTail(row.file()));
+          sealsLeft++;
+          leader.seal(
+              row,
+              MasterRequest.SealReason.REQUESTED,
+              null,
+              false,
+              outcome -> sealed(each, outcome));
+        }
+      }
+      countDown();
+    }
+
+    private void sealed(ChunkId chunk, SealOutcome outcome) {
+      if (!(outcome instanceof SealOutcome.Decided)) {
+        String waitingFor =
+            outcome instanceof SealOutcome.UnderWay underWay
+                ? "; waiting for: " + underWay.awaited()
+                : "";
+        failure = new Failed(Code.UNAVAILABLE, chunk + " must be sealed first" + waitingFor);
+      }
+      countDown();
+    }
+
+    private void countDown() {
+      if (--sealsLeft > 0) {
+        return;
+      }
+      if (failure == null) {
+        propose();
+      } else {
+        finish(failure);
+      }
+    }
+
+    private void finish(MasterReply reply) {
+      holds.forEach(Runnable::run);
+      answer.accept(reply);
     }
   }
 }

@@ -58,7 +58,7 @@ final class ReplyFactory {
   }
 
   static Failed failed(Result.Refused refused) {
-    return new Failed(refused.code(), clipped(refused.message()));
+    return new Failed(refused.code(), clipped(refused.message()), refused.detail());
   }
 
   /** A message may quote a path as long as a message may be: its beginning says enough. */

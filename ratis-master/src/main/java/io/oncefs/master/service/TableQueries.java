@@ -9,15 +9,20 @@ import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.TrashKey;
 import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.namespace.Trash;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.SnapshotRow;
 import io.oncefs.master.model.TrashRow;
+import io.oncefs.master.tables.Rows;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
@@ -28,6 +33,8 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.TrashMark;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Answers read requests from the tables. Thread-safe. */
@@ -44,7 +51,8 @@ final class TableQueries {
 
   MasterReply of(RowSource rows, MasterRequest.Look look) {
     if (look instanceof MasterRequest.Stat stat) {
-      return stat(rows, stat);
+      return atPath(
+          rows, stat.path(), row -> new MasterReply.Status(FileTree.status(stat.path(), row)));
     } else if (look instanceof MasterRequest.StatFile stat) {
       return statFile(rows, stat);
     } else if (look instanceof MasterRequest.ListDirectory list) {
@@ -55,20 +63,51 @@ final class TableQueries {
       return describeChunk(rows, describe.chunk());
     } else if (look instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
+    } else if (look instanceof MasterRequest.GetProperties get) {
+      return atPath(
+          rows,
+          get.path(),
+          row ->
+              new MasterReply.Properties(
+                  FileTree.status(get.path(), row), new PropertyIndex(rows).of(row)));
+    } else if (look instanceof MasterRequest.ListSnapshots list) {
+      return listSnapshots(rows, list);
     }
     throw new InvariantBroken("unknown kind of read: " + look);
   }
 
-  private static MasterReply stat(RowSource rows, MasterRequest.Stat request) {
-    String problem = FilePath.problemWith(request.path());
+  /** Answers from the row at a path, or says why it cannot be read. */
+  private static MasterReply atPath(
+      RowSource rows, String path, Function<FileRow, MasterReply> reply) {
+    String problem = FilePath.problemWith(path);
     if (problem != null) {
       return new Failed(Code.INVALID, problem);
     }
-    PathWalk walk = new FileTree(rows).walk(new FilePath(request.path()));
-    FileRow found = walk.found();
-    return found == null
-        ? ReplyFactory.failed(walk.refusal())
-        : new MasterReply.Status(FileTree.status(request.path(), found));
+    PathWalk walk = new FileTree(rows).walk(new FilePath(path));
+    Result.Refused incomplete = new SnapshotProgress(rows).refusalToRead(walk.deepest(), path);
+    if (incomplete != null) {
+      return ReplyFactory.failed(incomplete);
+    }
+    return walk.found() == null ? ReplyFactory.failed(walk.refusal()) : reply.apply(walk.deepest());
+  }
+
+  private static MasterReply listSnapshots(RowSource rows, MasterRequest.ListSnapshots request) {
+    Rows<FileId, SnapshotRow> table = rows.rows(NamespaceTables.SNAPSHOTS);
+    int max = page(request.max());
+    List<FileId> roots = Scans.keys(table.scan(new FileId(request.startAfter() + 1), null), max);
+    FileId building = new SnapshotProgress(rows).building();
+    List<MasterReply.Snapshot> snapshots = new ArrayList<>();
+    for (FileId root : roots) {
+      SnapshotRow row = Objects.requireNonNull(table.get(root));
+      String path = new FileTree(rows).pathOf(root);
+      if (path != null) {
+        snapshots.add(
+            new MasterReply.Snapshot(
+                root, path, row.source(), row.createdMillis(), !root.equals(building)));
+      }
+    }
+    return new MasterReply.Snapshots(
+        snapshots, roots.size() < max ? 0 : roots.get(max - 1).value());
   }
 
   private static MasterReply statFile(RowSource rows, MasterRequest.StatFile request) {
@@ -81,19 +120,15 @@ final class TableQueries {
   }
 
   private MasterReply listDirectory(RowSource rows, MasterRequest.ListDirectory request) {
-    String problem = FilePath.problemWith(request.path());
-    if (problem == null && !request.startAfter().isEmpty()) {
-      problem = FilePath.problemWith("/" + request.startAfter());
-    }
-    if (problem != null) {
-      return new Failed(Code.INVALID, problem);
-    }
-    FileTree tree = new FileTree(rows);
-    PathWalk walk = tree.walk(new FilePath(request.path()));
-    FileRow directory = walk.found();
-    if (directory == null) {
-      return ReplyFactory.failed(walk.refusal());
-    }
+    String problem =
+        request.startAfter().isEmpty() ? null : FilePath.problemWith("/" + request.startAfter());
+    return problem != null
+        ? new Failed(Code.INVALID, problem)
+        : atPath(rows, request.path(), row -> listDirectory(new FileTree(rows), row, request));
+  }
+
+  private MasterReply listDirectory(
+      FileTree tree, FileRow directory, MasterRequest.ListDirectory request) {
     if (!directory.directory()) {
       return new Failed(Code.NOT_A_DIRECTORY, request.path() + " is a file, not a directory");
     }
@@ -118,9 +153,25 @@ final class TableQueries {
       return new Failed(Code.IS_A_DIRECTORY, request.file() + " is a directory");
     }
     int max = page(request.max());
-    List<ChunkInfo> chunks = new ChunkIndex(rows).list(request.file(), request.offset(), max + 1);
+    long first = file.edits().firstOffset();
+    if (!request.extents() && file.edits().isRearranged()) {
+      return new Failed(
+          Code.INVALID,
+          request.file() + " was truncated, concatenated or cloned; using it needs a newer client");
+    }
+    if (!request.extents() && request.offset() < first) {
+      return new Failed(
+          Code.INVALID, request.file() + " is trimmed; its first readable offset is " + first);
+    }
+    ChunkIndex index = new ChunkIndex(rows);
+    List<ChunkInfo> chunks = index.list(request.file(), Math.max(first, request.offset()), max + 1);
+    ChunkId pinned = file.edits().pinned();
+    if (!request.extents() && chunks.isEmpty() && pinned != null) {
+      // An older client finds the length and the predecessor of the next tail in the last chunk.
+      chunks = List.of(index.info(index.existing(pinned)));
+    }
     return new MasterReply.Chunks(
-        chunks.subList(0, Math.min(max, chunks.size())), chunks.size() <= max);
+        chunks.subList(0, Math.min(max, chunks.size())), chunks.size() <= max, index.layout(file));
   }
 
   /** What has left the trash is cleared away from its end: nobody may take the rest for a file. */

@@ -8,7 +8,6 @@ import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.Invariants;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.model.ChunkRow;
@@ -18,6 +17,7 @@ import io.oncefs.ops.sim.cluster.SimServer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** Checks that no repair or clean-up is left once faults have stopped for a while. */
@@ -55,11 +55,11 @@ final class QuiescenceCheck {
     Set<StoreId> up = new HashSet<>();
     cluster.servers.forEach(each -> up.add(each.id()));
     List<String> wrong = new ArrayList<>();
-    FileTree tree = new FileTree(rows);
+    ChunkIndex index = new ChunkIndex(rows);
     for (ChunkRow row : Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), MANY)) {
       ChunkRow.Decision decision = row.decision();
       if (decision != null && !row.isRemoved()) {
-        int goal = tree.existing(row.file()).options().replication();
+        int goal = Objects.requireNonNull(index.owner(row)).options().replication();
         if (decision.valid().size() != goal || !up.containsAll(decision.valid())) {
           wrong.add(row.id() + " should have " + goal + " replicas on " + up + ": " + row);
         }

@@ -7,14 +7,19 @@ import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
-import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.ChunkRow.Decision;
+import io.oncefs.master.model.ChunkSpan;
+import io.oncefs.master.model.FileEdits;
+import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.tables.Cursor;
 import io.oncefs.master.tables.Rows;
@@ -22,11 +27,14 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterReply.DropOrder;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChunkIndex {
   private final RowSource source;
   private final Rows<ChunkId, ChunkRow> chunks;
-  private final Rows<Place, Present> places;
+  private final Rows<Place, ChunkSpan> places;
   private final Registry registry;
 
   public ChunkIndex(RowSource source) {
@@ -58,26 +66,86 @@ public final class ChunkIndex {
     return row;
   }
 
-  /** The file's chunks from the one that covers the offset on; the last one if none does. */
+  /**
+   * Lists the file's chunks from the one that covers the offset on, or the last one if none does.
+   */
   public List<ChunkInfo> list(FileId file, long offset, int max) {
+    return extents(file, offset, max).stream().map(this::info).toList();
+  }
+
+  /** The same as {@link #list}, as rows. */
+  public List<FileExtent> extents(FileId file, long offset, int max) {
     Place from = Place.first(file);
     long behind = offset == Long.MAX_VALUE ? offset : offset + 1;
-    Place bound = new Place(file, behind, 0);
-    for (Place covering : Scans.keys(places.scanDown(from, bound), 1)) {
+    for (Place covering : Scans.keys(places.scanDown(from, new Place(file, behind, 0)), 1)) {
       from = covering;
     }
-    List<ChunkInfo> page = new ArrayList<>();
-    for (Place place : Scans.keys(places.scan(from, Place.end(file)), max)) {
-      page.add(info(existing(new ChunkId(place.chunk()))));
+    return extentsFrom(from, max);
+  }
+
+  /** Returns the first extents of a file, including trimmed ones that are not released yet. */
+  public List<FileExtent> firstExtents(FileId file, int max) {
+    return extentsFrom(Place.first(file), max);
+  }
+
+  List<FileExtent> extentsFrom(Place from, int max) {
+    List<FileExtent> page = new ArrayList<>();
+    try (Cursor<Place, ChunkSpan> cursor = places.scan(from, Place.end(from.file()))) {
+      while (page.size() < max && cursor.next()) {
+        Place place = cursor.key();
+        page.add(new FileExtent(place, cursor.value(), existing(new ChunkId(place.chunk()))));
+      }
     }
     return page;
   }
 
-  /** All chunks of a file, in order. */
-  public List<ChunkId> idsOf(FileId file) {
-    return Scans.keys(places.scan(Place.first(file), Place.end(file)), Integer.MAX_VALUE).stream()
-        .map(place -> new ChunkId(place.chunk()))
-        .toList();
+  private ChunkInfo info(FileExtent extent) {
+    ChunkInfo whole = info(extent.chunk());
+    ChunkSpan span = extent.span();
+    return span.equals(ChunkSpan.WHOLE)
+        ? whole
+        : new ChunkInfo(
+            whole.description(),
+            whole.sealedAt(),
+            new ChunkInfo.Extent(extent.start(), span.offset(), span.length()));
+  }
+
+  /** Returns the layout of a file, or null if it was only appended to. */
+  public @Nullable FileLayout layout(FileRow file) {
+    FileEdits edits = file.edits();
+    ChunkId last = file.lastChunk();
+    return edits.equals(FileEdits.NONE)
+        ? null
+        : new FileLayout(
+            edits.firstOffset(),
+            file.sealedLength(),
+            edits.access() != Access.WRITABLE,
+            edits.truncations(),
+            last == null ? null : info(existing(last)));
+  }
+
+  /**
+   * Returns the file whose options decide how a chunk is replicated. Of the files that share it,
+   * that is the one with the highest replication; files that are being cleared away come last.
+   */
+  public @Nullable FileRow owner(ChunkRow chunk) {
+    FileTree tree = new FileTree(source);
+    if (!chunk.shared()) {
+      return tree.row(chunk.file());
+    }
+    Rows<FileId, Long> detached = source.rows(NamespaceTables.DETACHED);
+    return Scans.keys(
+            source
+                .rows(ChunkTables.REFERENCES)
+                .scan(Reference.first(chunk.id()), Reference.end(chunk.id())),
+            Integer.MAX_VALUE)
+        .stream()
+        .map(reference -> tree.existing(reference.file()))
+        .max(
+            Comparator.comparing((FileRow file) -> detached.get(file.id()) == null)
+                .thenComparingInt(file -> file.options().replication())
+                .thenComparingInt(file -> file.options().minimumReplicas()))
+        .orElse(null);
   }
 
   /**
@@ -266,7 +334,11 @@ public final class ChunkIndex {
     if (chunk == null) {
       return null;
     }
-    ChunkRow row = existing(chunk);
+    ChunkRow row = row(chunk);
+    if (row == null) {
+      // It was trimmed or cut off. Only a sealed chunk can have such a predecessor.
+      return new Predecessor(chunk, Position.ZERO, List.of());
+    }
     Decision decision = decision(row);
     Position at = decision.at();
     return new Predecessor(chunk, at, valid(row, decision));

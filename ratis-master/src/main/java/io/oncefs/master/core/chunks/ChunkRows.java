@@ -29,6 +29,11 @@ public final class ChunkRows {
     this.counters = counters;
   }
 
+  /** Returns the cluster time of the entry that is being applied. */
+  long ledMillis() {
+    return counters.get(Counter.LED_MILLIS);
+  }
+
   @Nullable ChunkRow get(ChunkId chunk) {
     return chunks.get(chunk);
   }

@@ -3,10 +3,14 @@ package io.oncefs.master.core.chunks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.log.codec.FileRowCodecs;
 import io.oncefs.master.log.codec.RowCodecs;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ChunkSpan;
+import io.oncefs.master.model.FileRow;
 import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
@@ -31,11 +35,26 @@ public final class ChunkTables {
           place -> new Within(place.start(), place.chunk()));
 
   /**
-   * The chunks of each file, in order. Chunks without bytes share their start with the one behind
+   * The extents of each file, in order. Chunks without bytes share their start with the one behind
    * them, which has a larger id.
    */
-  public static final TableSpec<Place, Present> PLACES =
-      new TableSpec<>("file-chunks", PLACE, Keys.PRESENT);
+  public static final TableSpec<Place, ChunkSpan> PLACES =
+      new TableSpec<>("file-chunks", PLACE, FileRowCodecs.SPAN);
+
+  /** How often each file refers to each {@linkplain ChunkRow#shared shared} chunk. */
+  public static final TableSpec<Reference, Long> REFERENCES =
+      new TableSpec<>(
+          "chunk-references",
+          KeyCodecs.pair(Keys.CHUNK, Keys.FILE, Reference::new, Reference::chunk, Reference::file),
+          Keys.NUMBER);
+
+  /** Open chunks that a file in a snapshot gets as its last extent when they are sealed. */
+  public static final TableSpec<ChunkId, FileId> AWAITED =
+      new TableSpec<>("awaited-chunks", Keys.CHUNK, NamespaceTables.FILE_VALUE);
+
+  /** Files that still refer to bytes which nobody can read: trimmed extents, or a pinned chunk. */
+  public static final TableSpec<FileId, Present> TO_RELEASE =
+      new TableSpec<>("files-to-release", Keys.FILE, Keys.PRESENT);
 
   /** Chunks that were sealed at 0 and so are no part of the file that they were opened for. */
   public static final TableSpec<Removed, Present> REMOVED =
@@ -91,6 +110,17 @@ public final class ChunkTables {
 
     static Place end(FileId file) {
       return new Place(new FileId(file.value() + 1), 0, 0);
+    }
+  }
+
+  /** A file that refers to a chunk. */
+  public record Reference(ChunkId chunk, FileId file) {
+    static Reference first(ChunkId chunk) {
+      return new Reference(chunk, FileRow.ROOT);
+    }
+
+    static Reference end(ChunkId chunk) {
+      return first(new ChunkId(chunk.value() + 1));
     }
   }
 

@@ -15,7 +15,9 @@ import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.Replica;
@@ -31,13 +33,14 @@ import org.jspecify.annotations.Nullable;
 /** The decision how a chunk ends, and what follows from it. */
 public final class Seals {
   private final ChunkRows chunks;
-  private final Table<Place, Present> places;
+  private final Table<Place, ChunkSpan> places;
   private final Table<Removed, Present> removed;
   private final Table<ChunkId, Present> open;
   private final Table<Copy, Present> unconfirmed;
   private final ReplicaCommands orders;
   private final Namespace namespace;
   private final Tails tails;
+  private final Extents extents;
   private final ChunkIndex index;
   private final Registry registry;
 
@@ -46,6 +49,7 @@ public final class Seals {
       ChunkRows chunks,
       Namespace namespace,
       Tails tails,
+      Extents extents,
       ReplicaCommands orders) {
     this.chunks = chunks;
     this.places = tables.table(ChunkTables.PLACES);
@@ -55,6 +59,7 @@ public final class Seals {
     this.orders = orders;
     this.namespace = namespace;
     this.tails = tails;
+    this.extents = extents;
     this.index = new ChunkIndex(tables::table);
     this.registry = new Registry(tables::table);
   }
@@ -64,7 +69,8 @@ public final class Seals {
     ChunkRow row = chunks.get(command.chunk());
     if (row == null) {
       return new Refused(
-          Code.NOT_FOUND, "no such chunk: " + command.chunk() + "; its file was deleted");
+          Code.NOT_FOUND,
+          "no such chunk: " + command.chunk() + "; it was deleted, trimmed or cut off");
     }
     boolean first = row.isOpen();
     PlannedChunk planned = null;
@@ -129,7 +135,7 @@ public final class Seals {
                 .map(Replica::store)
                 .filter(command.valid()::contains)
                 .toList();
-    ChunkRow sealed = row.decided(new ChunkRow.Decision(at, valid));
+    ChunkRow sealed = row.decided(new ChunkRow.Decision(at, valid)).stamped(chunks.ledMillis());
     chunks.put(sealed);
     open.delete(sealed.id());
     for (Replica replica : sealed.replicas()) {
@@ -140,11 +146,15 @@ public final class Seals {
       removed.put(new Removed(sealed.file(), sealed.id()), Present.HERE);
       namespace.put(file.withoutTail(sealed.predecessor()));
     } else {
-      namespace.put(file.sealed(sealed.start() + at.length(), nowMillis));
+      // The leader seals an empty tail to release a pinned chunk, which does not modify the file.
+      boolean unchanged = at.length() == 0 && !file.edits().equals(FileEdits.NONE);
+      namespace.put(
+          file.sealed(sealed.start() + at.length(), unchanged ? file.modifiedMillis() : nowMillis));
       if (valid.size() < file.options().replication()) {
         chunks.changed();
       }
     }
+    extents.sealed(sealed, nowMillis);
     return sealed;
   }
 
@@ -198,12 +208,10 @@ public final class Seals {
   }
 
   /**
-   * Forgets at most about {@code max} chunks of a deleted file, all of them sealed, the last one
-   * first: a chunk never outlives its predecessor. What the servers hold becomes garbage. Says how
-   * many went; none means that nothing is left.
+   * Releases at most {@code max} chunks of a deleted file without an open tail. Returns how many;
+   * fewer means that none is left.
    */
   public int reclaim(FileRow file, int max) {
-    FileRow next = file;
     int rows = 0;
     for (Removed each :
         Scans.keys(
@@ -212,29 +220,9 @@ public final class Seals {
                 new Removed(new FileId(file.id().value() + 1), Removed.FIRST)),
             max)) {
       removed.delete(each);
-      forget(index.existing(each.chunk()));
+      extents.releaseRemoved(each.chunk(), file.id());
       rows++;
     }
-    // From each to the one before it: a scan would go over all that others left when they went.
-    ChunkId last = file.lastChunk();
-    while (last != null && rows < max) {
-      ChunkRow row = index.existing(last);
-      places.delete(Place.of(row));
-      forget(row);
-      last = row.predecessor();
-      next = next.withoutTail(last);
-      rows++;
-    }
-    if (rows > 0) {
-      namespace.put(next);
-    }
-    return rows;
-  }
-
-  private void forget(ChunkRow row) {
-    chunks.delete(row);
-    for (Replica replica : row.replicas()) {
-      orders.drop(new Copy(replica.store(), row.id().value()));
-    }
+    return rows + extents.reclaim(file, max - rows);
   }
 }

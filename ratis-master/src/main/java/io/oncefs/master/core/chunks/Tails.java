@@ -12,6 +12,7 @@ import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.PlannedChunk;
@@ -21,6 +22,7 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens the chunk a file goes on in. */
 public final class Tails {
   private final ChunkRows chunks;
-  private final Table<Place, Present> places;
+  private final Table<Place, ChunkSpan> places;
   private final Table<ChunkId, Present> open;
   private final Table<ChunkId, Long> planned;
   private final Namespace namespace;
@@ -79,12 +81,32 @@ public final class Tails {
 
   /** Opens a tail behind the last chunk, which is sealed, on the first candidates that qualify. */
   Result open(FileRow file, List<Candidate> candidates) {
+    Refused refusal = refusal(file);
+    if (refusal != null) {
+      return refusal;
+    }
     FileOptions options = file.options();
     List<Replica> replicas = place(candidates, options.replication());
     if (replicas.size() < options.minimumReplicas()) {
       return tooFew(file, replicas.size(), "");
     }
     return open(file, new ChunkId(counters.take(Counter.NEXT_CHUNK)), replicas);
+  }
+
+  /** Says why the file may not grow by another chunk; null if it may. */
+  private @Nullable Refused refusal(FileRow file) {
+    if (file.edits().access() == Access.WRITABLE) {
+      return namespace.properties().refusalOfTail(file);
+    }
+    return notWritable(file, String.valueOf(namespace.tree().pathOf(file.id())));
+  }
+
+  /** Returns the refusal for a file that is final or in a snapshot. */
+  public static Refused notWritable(FileRow file, String path) {
+    return file.isInSnapshot()
+        ? new Refused(Code.READ_ONLY, path + " is in a snapshot, which is read-only")
+        : new Refused(
+            Code.FINISHED, path + " is finished, so it cannot be appended to or truncated");
   }
 
   /** Takes an id for what may follow an open chunk: the same one, however often it is asked. */
@@ -124,7 +146,9 @@ public final class Tails {
   Result.@Nullable Tail openPlanned(FileRow file, PlannedChunk planned) {
     int count = planned.replicas().size();
     boolean usable =
-        count >= file.options().minimumReplicas() && count <= file.options().replication();
+        count >= file.options().minimumReplicas()
+            && count <= file.options().replication()
+            && refusal(file) == null;
     List<Replica> replicas = usable ? place(planned.replicas(), count) : List.of();
     return usable && replicas.size() == count ? open(file, planned.id(), replicas) : null;
   }
@@ -138,9 +162,11 @@ public final class Tails {
             file.options().chunkBytes(),
             replicas,
             file.lastChunk(),
-            null);
+            null,
+            chunks.ledMillis(),
+            false);
     chunks.put(row);
-    places.put(Place.of(row), Present.HERE);
+    places.put(Place.of(row), ChunkSpan.WHOLE);
     open.put(row.id(), Present.HERE);
     namespace.put(file.extended(row.id()));
     return new Result.Tail(index.info(row), true);

@@ -92,6 +92,23 @@ public final class FileTree {
     return at == null ? null : at.id();
   }
 
+  /** Returns the row and then the directories above it, up to the root or to what was deleted. */
+  public List<FileRow> lineage(FileRow row) {
+    List<FileRow> lineage = new ArrayList<>();
+    lineage.add(row);
+    for (FileId parent = row.parent(); parent != null; ) {
+      FileRow directory = existing(parent);
+      lineage.add(directory);
+      parent = directory.parent();
+    }
+    return lineage;
+  }
+
+  /** Returns whether the directory has an entry with this name. */
+  public boolean hasChild(FileId directory, String name) {
+    return children.get(new ChildKey(directory, name)) != null;
+  }
+
   public boolean isEmpty(FileId directory) {
     try (Cursor<ChildKey, FileId> cursor = scan(ChildKey.first(directory))) {
       return !cursor.next();
@@ -137,6 +154,8 @@ public final class FileTree {
         row.chunks(),
         row.createdMillis(),
         row.modifiedMillis(),
-        row.options());
+        row.options(),
+        row.edits().firstOffset(),
+        row.edits().access());
   }
 }

@@ -10,13 +10,20 @@ import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Table;
+import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Usage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables of the namespace, and the steps that each operation builds on. Every path in it stays
@@ -32,6 +39,9 @@ public final class Namespace {
   private final Trash trash;
   private final FileTree tree;
   private final PathLimits reaches;
+  private final TableSource tables;
+  private final UsageCounter usage;
+  private final PropertyIndex properties;
 
   /**
    * The last name that was cleared of detached directories. Where scans begin, since one from the
@@ -48,6 +58,9 @@ public final class Namespace {
     this.trash = new Trash(tables, counters);
     this.tree = new FileTree(tables::table);
     this.reaches = new PathLimits(files, tree);
+    this.tables = tables;
+    this.usage = new UsageCounter(tables, tree);
+    this.properties = new PropertyIndex(tables::table);
   }
 
   public FileTree tree() {
@@ -62,8 +75,77 @@ public final class Namespace {
     return reaches;
   }
 
-  /** Replaces what is known of a file. */
+  public UsageCounter usage() {
+    return usage;
+  }
+
+  public PropertyIndex properties() {
+    return properties;
+  }
+
+  /** Sets a row of a table of properties, or removes it if the value is null. */
+  public <V> void set(TableSpec<FileId, V> table, FileId id, @Nullable V value) {
+    if (value == null) {
+      tables.table(table).delete(id);
+    } else {
+      tables.table(table).put(id, value);
+    }
+  }
+
+  public void setAttributes(FileId id, List<Attribute> attributes) {
+    if (!attributes.equals(properties.attributes(id))) {
+      set(NamespaceTables.ATTRIBUTES, id, attributes.isEmpty() ? null : attributes);
+    }
+  }
+
+  /**
+   * Checks whether a file or tree fits into the quotas above a new place. Returns a refusal, or
+   * {@link Result.Blocked} while the tree is being counted, or null if it fits.
+   *
+   * @param leaving files and trees that the same change removes from their directories; may include
+   *     the one that arrives
+   */
+  public @Nullable Result admit(
+      FileRow arriving, FileRow directory, String name, List<FileRow> leaving) {
+    if (!usage.includes(directory.id(), name)) {
+      return null;
+    }
+    Usage added = usage.count(arriving);
+    if (added == null) {
+      return Result.Blocked.COUNTING;
+    }
+    return quotaRefusal(directory, added, leaving);
+  }
+
+  /**
+   * Says which quota forbids adding to a directory while these entries leave theirs; null if none
+   * does.
+   */
+  public @Nullable Refused quotaRefusal(FileRow directory, Usage added, List<FileRow> leaving) {
+    List<PropertyIndex.Charge> charges = new ArrayList<>();
+    charges.add(new PropertyIndex.Charge(directory, added));
+    for (FileRow each : leaving) {
+      if (usage.includes(parentOf(each), each.name())) {
+        charges.add(
+            new PropertyIndex.Charge(
+                tree.existing(parentOf(each)),
+                Objects.requireNonNull(usage.count(each)).negated()));
+      }
+    }
+    return properties.refusal(charges);
+  }
+
+  /**
+   * Replaces the row of a file or directory, and charges a change of its size to the directories
+   * above it.
+   */
   public void put(FileRow row) {
+    FileId parent = row.parent();
+    FileRow before =
+        parent == null || row.directory() || !counters.isFormat2() ? null : files.get(row.id());
+    if (parent != null && before != null && before.chargedBytes() != row.chargedBytes()) {
+      usage.add(parent, row.name(), new Usage(0, row.chargedBytes() - before.chargedBytes()));
+    }
     files.put(row.id(), row);
   }
 
@@ -75,6 +157,10 @@ public final class Namespace {
     }
     List<String> names = walk.path().names();
     FileRow at = walk.deepest();
+    Refused overQuota = quotaRefusal(at, new Usage(names.size() - walk.depth(), 0), List.of());
+    if (overQuota != null) {
+      return overQuota;
+    }
     for (String name : names.subList(walk.depth(), names.size() - 1)) {
       at = addChild(at, name, true, FileOptions.DEFAULT, nowMillis);
     }
@@ -82,7 +168,8 @@ public final class Namespace {
         walk.path(), addChild(at, names.get(names.size() - 1), directory, options, nowMillis));
   }
 
-  private FileRow addChild(
+  /** Adds an empty file or directory, without checking quotas. */
+  public FileRow addChild(
       FileRow parent, String name, boolean directory, FileOptions options, long nowMillis) {
     FileId id = new FileId(counters.take(Counter.NEXT_FILE));
     FileRow row = FileRow.fresh(id, parent.id(), name, directory, options, nowMillis);
@@ -97,11 +184,13 @@ public final class Namespace {
     FileRow modified = directory.modified(nowMillis);
     put(modified);
     reaches.raise(modified, row.name(), row.below());
+    usage.added(directory.id(), row);
   }
 
   /** Takes a row's name out of its directory. */
   public void cutOff(FileRow row, long nowMillis) {
     FileId parent = parentOf(row);
+    usage.removed(parent, row);
     children.delete(new ChildKey(parent, row.name()));
     put(tree.existing(parent).modified(nowMillis));
   }
@@ -128,6 +217,12 @@ public final class Namespace {
   public Result letGo(List<TrashRow> taken) {
     taken.forEach(row -> detached.put(row.file(), row.deletedMillis()));
     return new Result.Cleared(taken.size());
+  }
+
+  /** Removes a file or tree permanently, without the trash. */
+  public void destroy(FileRow row, long nowMillis) {
+    cutOff(row, nowMillis);
+    detach(row, nowMillis);
   }
 
   private void detach(FileRow row, long nowMillis) {
@@ -172,6 +267,19 @@ public final class Namespace {
   public int forget(FileRow row) {
     files.delete(row.id());
     detached.delete(row.id());
+    if (counters.isFormat2()) {
+      for (TableSpec<FileId, ?> each :
+          List.of(
+              NamespaceTables.ATTRIBUTES,
+              NamespaceTables.RETENTION,
+              NamespaceTables.QUOTAS,
+              NamespaceTables.USAGE,
+              NamespaceTables.SNAPSHOTS)) {
+        if (tables.table(each).get(row.id()) != null) {
+          tables.table(each).delete(row.id());
+        }
+      }
+    }
     return 1;
   }
 

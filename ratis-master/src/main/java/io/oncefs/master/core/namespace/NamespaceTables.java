@@ -3,12 +3,19 @@ package io.oncefs.master.core.namespace;
 import io.oncefs.common.FileId;
 import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.log.codec.FileRowCodecs;
 import io.oncefs.master.log.codec.RowCodecs;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.RetentionRow;
+import io.oncefs.master.model.SnapshotRow;
 import io.oncefs.master.model.TrashRow;
+import io.oncefs.master.model.UsageRow;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Quota;
+import java.util.List;
 
 /** The tables of the namespace. */
 public final class NamespaceTables {
@@ -16,7 +23,8 @@ public final class NamespaceTables {
   public static final TableSpec<FileId, FileRow> FILES =
       new TableSpec<>("files", Keys.FILE, RowCodecs.FILE);
 
-  private static final Codec<FileId> FILE_VALUE =
+  /** A file id as a value. */
+  public static final Codec<FileId> FILE_VALUE =
       new Codec<>() {
         @Override
         public byte[] encode(FileId value) {
@@ -58,6 +66,26 @@ public final class NamespaceTables {
    */
   public static final TableSpec<FileId, Long> DETACHED =
       new TableSpec<>("detached", Keys.FILE, Keys.NUMBER);
+
+  /** The attributes of files and directories that have any, sorted by name. */
+  public static final TableSpec<FileId, List<Attribute>> ATTRIBUTES =
+      new TableSpec<>("attributes", Keys.FILE, FileRowCodecs.ATTRIBUTES);
+
+  /** The retention of files and directories that have their own. */
+  public static final TableSpec<FileId, RetentionRow> RETENTION =
+      new TableSpec<>("retention", Keys.FILE, FileRowCodecs.RETENTION);
+
+  /** The quotas of directories. Each of them has a complete row in {@link #USAGE}. */
+  public static final TableSpec<FileId, Quota> QUOTAS =
+      new TableSpec<>("quotas", Keys.FILE, FileRowCodecs.QUOTA);
+
+  /** The usage of directories that are or were in a tree with a quota. */
+  public static final TableSpec<FileId, UsageRow> USAGE =
+      new TableSpec<>("usage", Keys.FILE, FileRowCodecs.USAGE);
+
+  /** Snapshots, by the id of their top directory. */
+  public static final TableSpec<FileId, SnapshotRow> SNAPSHOTS =
+      new TableSpec<>("snapshots", Keys.FILE, FileRowCodecs.SNAPSHOT);
 
   private NamespaceTables() {}
 

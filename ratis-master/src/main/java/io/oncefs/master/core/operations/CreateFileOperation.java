@@ -34,7 +34,8 @@ final class CreateFileOperation implements NamespaceOperation<CreateFile> {
   }
 
   @Override
-  public Result apply(CreateFile change, Namespace namespace, Stamp now) {
+  public Result apply(CreateFile change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     FilePath path = new FilePath(change.path());
     PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();

@@ -22,7 +22,8 @@ final class DeleteOperation implements NamespaceOperation<Delete> {
   }
 
   @Override
-  public Result apply(Delete change, Namespace namespace, Stamp now) {
+  public Result apply(Delete change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     FilePath path = new FilePath(change.path());
     if (path.isRoot()) {
       return new Refused(Code.INVALID, "the root directory cannot be deleted");

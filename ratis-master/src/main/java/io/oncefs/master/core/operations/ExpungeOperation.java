@@ -14,7 +14,8 @@ final class ExpungeOperation implements NamespaceOperation<Expunge> {
   }
 
   @Override
-  public Result apply(Expunge change, Namespace namespace, Stamp now) {
+  public Result apply(Expunge change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     return namespace.letGo(namespace.trash().take(change.deletions()));
   }
 }

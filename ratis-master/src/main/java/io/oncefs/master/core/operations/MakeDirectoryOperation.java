@@ -20,7 +20,8 @@ final class MakeDirectoryOperation implements NamespaceOperation<MakeDirectory> 
   }
 
   @Override
-  public Result apply(MakeDirectory change, Namespace namespace, Stamp now) {
+  public Result apply(MakeDirectory change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     FilePath path = new FilePath(change.path());
     PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();

@@ -1,6 +1,5 @@
 package io.oncefs.master.core.operations;
 
-import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileOptions;
@@ -18,6 +17,11 @@ interface NamespaceOperation<C extends Change> {
   /** The paths in the change, which must all be valid. */
   List<String> paths(C change);
 
+  /** The paths that the change may modify, none of which may lie in a snapshot. */
+  default List<String> modifiedPaths(C change) {
+    return paths(change);
+  }
+
   /** Fills in the leader's defaults, so that applying the change needs no configuration. */
   default C withDefaults(C change, FileOptions defaults) {
     return change;
@@ -29,5 +33,5 @@ interface NamespaceOperation<C extends Change> {
   }
 
   /** Applies a valid change. It must be deterministic, and change nothing if it refuses. */
-  Result apply(C change, Namespace namespace, Stamp now);
+  Result apply(C change, OperationContext context, Stamp now);
 }

@@ -1,10 +1,27 @@
 package io.oncefs.master.core.operations;
 
-import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileChange.CreateSnapshot;
+import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.DeleteIf;
+import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.FileChange.SetAttributes;
+import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileChange.SetReplication;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileChange.Trim;
+import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.Change;
 import io.oncefs.protocol.MasterRequest.CreateFile;
 import io.oncefs.protocol.MasterRequest.Delete;
@@ -28,7 +45,21 @@ public final class NamespaceOperations {
           row(Delete.class, new DeleteOperation()),
           row(Undelete.class, new UndeleteOperation()),
           row(Expunge.class, new ExpungeOperation()),
-          row(Touch.class, new TouchOperation()));
+          row(Touch.class, new TouchOperation()),
+          row(Truncate.class, new TruncateOperation()),
+          row(Trim.class, new TrimOperation()),
+          row(Concat.class, new ConcatOperation()),
+          row(Clone.class, new CloneOperation()),
+          row(CreateSnapshot.class, new CreateSnapshotOperation()),
+          row(DeleteSnapshot.class, new DeleteSnapshotOperation()),
+          row(CreateWithAttributes.class, new CreateWithAttributesOperation()),
+          row(SetAttributes.class, new SetAttributesOperation()),
+          row(SetModified.class, new SetModifiedOperation()),
+          row(SetReplication.class, new SetReplicationOperation()),
+          row(SetRetention.class, new SetRetentionOperation()),
+          row(SetQuota.class, new SetQuotaOperation()),
+          row(DeleteIf.class, new DeleteIfOperation()),
+          row(ReplaceIf.class, new ReplaceIfOperation()));
 
   private NamespaceOperations() {}
 
@@ -59,8 +90,29 @@ public final class NamespaceOperations {
   }
 
   /** Applies a logged change. */
-  public static Result apply(Change change, Namespace namespace, Stamp now) {
-    return of(change).apply(change, namespace, now);
+  public static Result apply(Change change, OperationContext context, Stamp now) {
+    NamespaceOperation<Change> operation = of(change);
+    if (change instanceof FileChange) {
+      context.counters().useFormat2();
+    } else if (!context.counters().isFormat2()) {
+      return operation.apply(change, context, now);
+    }
+    for (String path : operation.modifiedPaths(change)) {
+      FileRow deepest = context.walk(path).deepest();
+      if (deepest.isInSnapshot()) {
+        return new Refused(
+            Code.READ_ONLY,
+            path
+                + " is in a snapshot, which is read-only; `oncefs snapshot delete` removes a whole"
+                + " snapshot");
+      }
+      context.snapshots().beforeChange(deepest);
+    }
+    Result result = operation.apply(change, context, now);
+    if (result instanceof Result.Entry entry) {
+      context.snapshots().afterChange(entry.status().file());
+    }
+    return result;
   }
 
   @SuppressWarnings("unchecked") // Each row pairs a type with its own operation.

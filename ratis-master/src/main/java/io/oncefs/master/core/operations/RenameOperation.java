@@ -19,7 +19,8 @@ final class RenameOperation implements NamespaceOperation<Rename> {
   }
 
   @Override
-  public Result apply(Rename change, Namespace namespace, Stamp now) {
+  public Result apply(Rename change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     FilePath from = new FilePath(change.from());
     FilePath to = new FilePath(change.to());
     if (from.isRoot()) {
@@ -46,8 +47,12 @@ final class RenameOperation implements NamespaceOperation<Rename> {
       return target.refusal();
     }
     Refused tooDeep = namespace.reaches().refusal(moving, from, to);
-    return tooDeep != null
-        ? tooDeep
+    Result refusal =
+        tooDeep != null
+            ? tooDeep
+            : namespace.admit(moving, target.deepest(), to.name(), List.of(moving));
+    return refusal != null
+        ? refusal
         : Namespace.entry(
             to,
             move(
@@ -68,6 +73,15 @@ final class RenameOperation implements NamespaceOperation<Rename> {
       return new Refused(
           Code.IS_A_DIRECTORY, directory + " is a directory; a file can only replace a file");
     }
+    Result overQuota =
+        namespace.admit(
+            moving,
+            namespace.tree().existing(Namespace.parentOf(there)),
+            to.name(),
+            List.of(moving, there));
+    if (overQuota != null) {
+      return overQuota;
+    }
     namespace.discard(there, to, now);
     FileRow parent = namespace.tree().existing(Namespace.parentOf(there));
     return Namespace.entry(to, move(namespace, moving, parent, to, now.wallMillis()));
@@ -76,8 +90,7 @@ final class RenameOperation implements NamespaceOperation<Rename> {
   private static FileRow move(
       Namespace namespace, FileRow moving, FileRow newParent, FilePath to, long nowMillis) {
     namespace.cutOff(moving, nowMillis);
-    String name = to.names().get(to.names().size() - 1);
-    FileRow moved = moving.moved(newParent.id(), name);
+    FileRow moved = moving.moved(newParent.id(), to.name());
     namespace.settle(moved, namespace.tree().existing(newParent.id()), nowMillis);
     return moved;
   }

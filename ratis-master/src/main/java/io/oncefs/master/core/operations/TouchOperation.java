@@ -17,7 +17,8 @@ final class TouchOperation implements NamespaceOperation<Touch> {
   }
 
   @Override
-  public Result apply(Touch change, Namespace namespace, Stamp now) {
+  public Result apply(Touch change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     FilePath path = new FilePath(change.path());
     PathWalk walk = namespace.tree().walk(path);
     FileRow found = walk.found();

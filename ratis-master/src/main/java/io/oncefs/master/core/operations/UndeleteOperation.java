@@ -21,7 +21,13 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
   }
 
   @Override
-  public Result apply(Undelete change, Namespace namespace, Stamp now) {
+  public List<String> modifiedPaths(Undelete change) {
+    return List.of(change.to());
+  }
+
+  @Override
+  public Result apply(Undelete change, OperationContext context, Stamp now) {
+    Namespace namespace = context.namespace();
     FilePath path = new FilePath(change.path());
     FilePath to = new FilePath(change.to());
     PathWalk target = namespace.tree().walk(to);
@@ -43,10 +49,13 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     if (tooDeep != null) {
       return tooDeep;
     }
+    Result overQuota =
+        namespace.admit(namespace.tree().existing(file), target.deepest(), to.name(), List.of());
+    if (overQuota != null) {
+      return overQuota;
+    }
     namespace.trash().remove(deletion);
-    List<String> names = to.names();
-    FileRow back =
-        namespace.tree().existing(file).moved(target.deepest().id(), names.get(names.size() - 1));
+    FileRow back = namespace.tree().existing(file).moved(target.deepest().id(), to.name());
     namespace.settle(back, namespace.tree().existing(target.deepest().id()), now.wallMillis());
     return Namespace.entry(to, back);
   }

@@ -1,5 +1,6 @@
 package io.oncefs.master.core.rows;
 
+import io.oncefs.master.tables.Codec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.Table;
@@ -7,8 +8,30 @@ import io.oncefs.master.tables.TableSpec;
 
 /** Numbers that live in the state, so that every master gives the same ids. */
 public final class Counters {
+  /**
+   * The value of {@link Counter#VALID_KNOWN} in tables of format 2. It is stored in one byte. A
+   * master of format 1 reads that counter before it applies any entry, so it stops instead of
+   * freeing shared chunks.
+   */
+  private static final long FORMAT_2 = Long.MAX_VALUE;
+
+  private static final Codec<Long> VALUE =
+      new Codec<>() {
+        @Override
+        public byte[] encode(Long value) {
+          return value == FORMAT_2 ? new byte[] {2} : Keys.NUMBER.encode(value);
+        }
+
+        @Override
+        public Long decode(byte[] bytes) {
+          return bytes.length == 1 && bytes[0] == 2
+              ? Long.valueOf(FORMAT_2)
+              : Keys.NUMBER.decode(bytes);
+        }
+      };
+
   private static final TableSpec<String, Long> TABLE =
-      new TableSpec<>("counters", KeyCodecs.text(), Keys.NUMBER);
+      new TableSpec<>("counters", KeyCodecs.text(), VALUE);
 
   private final Table<String, Long> counters;
 
@@ -34,7 +57,9 @@ public final class Counters {
     RESTORED_LED_MILLIS("restored-led-millis", 0),
     /** 1 if replicas are not to be moved from full servers to empty ones. */
     BALANCING_OFF("balancing-off", 0),
-    /** 1 if it is known by store where sealed chunks are valid. */
+    /** The top directory of the snapshot that is being built; 0 if there is none. */
+    BUILDING_SNAPSHOT("building-snapshot", 0),
+    /** Above 0 if it is known by store where sealed chunks are valid. It also marks format 2. */
     VALID_KNOWN("valid-known", 0),
     /**
      * Moves on when a sealed chunk changes, or one is sealed with fewer valid replicas than asked.
@@ -77,6 +102,16 @@ public final class Counters {
     long value = get(counter);
     counters.put(counter.key, value + 1);
     return value;
+  }
+
+  /** Marks the tables as format 2, before the first row that format 1 does not have. */
+  public void useFormat2() {
+    raise(Counter.VALID_KNOWN, FORMAT_2);
+  }
+
+  /** Whether there may be rows that format 1 does not have. */
+  public boolean isFormat2() {
+    return get(Counter.VALID_KNOWN) == FORMAT_2;
   }
 
   /** Moves the counter by a difference. */

@@ -24,12 +24,15 @@ import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.OpenTail;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.runtime.Clock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,9 @@ public final class ChunkAllocator {
   private final Clock clock;
   private final MasterMetrics metrics;
   private final TailBackoff backoff = new TailBackoff();
+
+  /** Files that get no new tail for the moment, with the number of changes that wait for each. */
+  private final Map<FileId, Integer> held = new HashMap<>();
 
   public ChunkAllocator(
       Proposer proposer,
@@ -86,7 +92,10 @@ public final class ChunkAllocator {
     FileRow file = file(id);
     List<Candidate> candidates =
         file == null ? List.of() : candidates(file, List.of(), null, company);
-    if (file != null && !file.openTail() && !file.directory()) {
+    if (file != null
+        && !file.openTail()
+        && !file.directory()
+        && file.edits().access() == Access.WRITABLE) {
       Result.Refused refusal = refusal(file, candidates.size());
       if (refusal != null) {
         answer.accept(new ProposalResult.Applied(refusal, false));
@@ -130,6 +139,9 @@ public final class ChunkAllocator {
 
   /** What speaks against logging anything, as far as this node can tell; asking again may help. */
   private Result.@Nullable Refused refusal(FileRow file, int candidates) {
+    if (held.containsKey(file.id())) {
+      return new Result.Refused(Code.UNAVAILABLE, "another operation is changing " + file.id());
+    }
     long wait = backoff.waitNanos(file.id(), clock.nanos());
     if (wait > 0) {
       return new Result.Refused(
@@ -185,7 +197,9 @@ public final class ChunkAllocator {
   public @Nullable List<Candidate> nextTail(
       ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond) {
     FileRow file = file(chunk.file());
-    if (file == null || (misfired && backoff.hasFailed(chunk.file()))) {
+    if (file == null
+        || held.containsKey(file.id())
+        || (misfired && backoff.hasFailed(chunk.file()))) {
       return null;
     }
     boolean trouble = reason != SealReason.CHUNK_FULL;
@@ -231,6 +245,15 @@ public final class ChunkAllocator {
             (failure, detail) ->
                 LOG.debug(
                     "could not notify {} of {}: {}", chunk.primary(), chunk.chunk(), failure)));
+  }
+
+  /**
+   * Opens no tail of the file until the returned action is run. Otherwise a busy writer could keep
+   * a change that needs a sealed file waiting forever. Safety does not depend on it.
+   */
+  public Runnable hold(FileId file) {
+    held.merge(file, 1, Integer::sum);
+    return () -> held.computeIfPresent(file, (unused, count) -> count == 1 ? null : count - 1);
   }
 
   public void end() {

@@ -133,4 +133,26 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
     return entry.setReclaim(
         Entries.Reclaim.newBuilder().setRoot(from.root().value()).setRows(from.rows()));
   }
+
+  @Override
+  public Entries.Entry.Builder trimExpired(Command.TrimExpired from) {
+    return entry.setTrimExpired(
+        Entries.TrimExpired.newBuilder()
+            .setFile(from.file().value())
+            .setOffset(from.offset())
+            .setTruncations(from.truncations())
+            .setMaxAgeMillis(from.retention().maxAgeMillis())
+            .setMaxBytes(from.retention().maxBytes()));
+  }
+
+  @Override
+  public Entries.Entry.Builder releaseExtents(Command.ReleaseExtents from) {
+    return entry.setReleaseExtents(
+        Entries.ReleaseExtents.newBuilder().setFile(from.file().value()).setRows(from.rows()));
+  }
+
+  @Override
+  public Entries.Entry.Builder continueSnapshot(Command.ContinueSnapshot from) {
+    return entry.setContinueSnapshot(Entries.ContinueSnapshot.newBuilder().setRows(from.rows()));
+  }
 }

@@ -12,6 +12,7 @@ import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 
 /** Log entries as bytes. */
@@ -72,6 +73,11 @@ public final class EntryCodec {
       case DISMISS_REPLICA -> OrderCodec.read(entry.getDismissReplica());
       case SET_ASIDE -> OrderCodec.read(entry.getSetAside());
       case DROP_ORPHANS -> OrderCodec.read(entry.getDropOrphans());
+      case TRIM_EXPIRED -> trimExpired(entry.getTrimExpired());
+      case RELEASE_EXTENTS ->
+          new Command.ReleaseExtents(
+              new FileId(entry.getReleaseExtents().getFile()), entry.getReleaseExtents().getRows());
+      case CONTINUE_SNAPSHOT -> new Command.ContinueSnapshot(entry.getContinueSnapshot().getRows());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(
               "the Raft log contains an unknown command, written by a newer master: start this"
@@ -122,6 +128,14 @@ public final class EntryCodec {
                         new ChunkId(each.getChunk()),
                         each.getKept()))
             .toList());
+  }
+
+  private static Command trimExpired(Entries.TrimExpired from) {
+    return new Command.TrimExpired(
+        new FileId(from.getFile()),
+        from.getOffset(),
+        from.getTruncations(),
+        new Retention(from.getMaxAgeMillis(), from.getMaxBytes()));
   }
 
   private static Command reclaim(Entries.Reclaim from) {

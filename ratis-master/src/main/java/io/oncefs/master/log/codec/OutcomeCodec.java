@@ -55,7 +55,12 @@ public final class OutcomeCodec {
       to.setRefused(
           Entries.Refused.newBuilder()
               .setCode(refused.code().name())
-              .setMessage(refused.message()));
+              .setMessage(refused.message())
+              .setDetail(refused.detail()));
+    } else if (result instanceof Result.Blocked blocked) {
+      to.setBlocked(
+          Entries.Blocked.newBuilder()
+              .addAllOpenChunks(blocked.openChunks().stream().map(ChunkId::value).toList()));
     }
     return to.build();
   }
@@ -72,7 +77,12 @@ public final class OutcomeCodec {
       case CLEARED -> new Result.Cleared(from.getCleared().getRows());
       case REFUSED ->
           new Result.Refused(
-              Failed.Code.valueOf(from.getRefused().getCode()), from.getRefused().getMessage());
+              Failed.Code.valueOf(from.getRefused().getCode()),
+              from.getRefused().getMessage(),
+              from.getRefused().getDetail());
+      case BLOCKED ->
+          new Result.Blocked(
+              from.getBlocked().getOpenChunksList().stream().map(ChunkId::new).toList());
       case RESULT_NOT_SET -> throw new IllegalArgumentException("unknown kind of result");
     };
   }
@@ -88,6 +98,8 @@ public final class OutcomeCodec {
         .setCreatedMillis(status.createdMillis())
         .setModifiedMillis(status.modifiedMillis())
         .setOptions(Part.write(status.options()))
+        .setFirstOffset(status.firstOffset())
+        .setAccess(FileRowCodecs.write(status.access()))
         .build();
   }
 
@@ -101,7 +113,9 @@ public final class OutcomeCodec {
         from.getChunks(),
         from.getCreatedMillis(),
         from.getModifiedMillis(),
-        Part.read(from.getOptions()));
+        Part.read(from.getOptions()),
+        from.getFirstOffset(),
+        FileRowCodecs.readAccess(from.getAccess()));
   }
 
   private static Entries.Tail tail(Result.Tail tail) {

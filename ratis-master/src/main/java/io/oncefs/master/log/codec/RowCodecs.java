@@ -10,6 +10,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.master.log.codec.proto.TableRows;
 import io.oncefs.master.model.AdminStateRow;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.MaxSubtreePath;
 import io.oncefs.master.model.RequestRow;
@@ -36,7 +37,7 @@ public final class RowCodecs {
 
   private RowCodecs() {}
 
-  private static <M extends MessageLite, T> Codec<T> codec(
+  static <M extends MessageLite, T> Codec<T> codec(
       Parser<M> parser, Function<T, M> write, Function<M, T> read) {
     return new Codec<>() {
       @Override
@@ -70,6 +71,9 @@ public final class RowCodecs {
             .setChunks(row.chunks())
             .setLastChunk(Part.write(row.lastChunk()))
             .setOpenTail(row.openTail());
+    if (!row.edits().equals(FileEdits.NONE)) {
+      to.setEdits(FileRowCodecs.write(row.edits()));
+    }
     MaxSubtreePath below = row.below();
     if (row.directory() && !below.equals(MaxSubtreePath.UNKNOWN)) {
       to.setBelow(
@@ -93,7 +97,8 @@ public final class RowCodecs {
         from.getOpenTail(),
         from.hasBelow()
             ? new MaxSubtreePath(from.getBelow().getComponents(), from.getBelow().getBytes())
-            : unwritten(from));
+            : unwritten(from),
+        from.hasEdits() ? FileRowCodecs.read(from.getEdits()) : FileEdits.NONE);
   }
 
   private static MaxSubtreePath unwritten(TableRows.FileRow from) {
@@ -108,7 +113,9 @@ public final class RowCodecs {
             .setStart(row.start())
             .setCapacity(row.capacity())
             .addAllReplicas(row.replicas().stream().map(Part::write).toList())
-            .setPredecessor(Part.write(row.predecessor()));
+            .setPredecessor(Part.write(row.predecessor()))
+            .setLedMillis(row.ledMillis())
+            .setShared(row.shared());
     ChunkRow.Decision decision = row.decision();
     if (decision != null) {
       to.setDecision(
@@ -131,7 +138,9 @@ public final class RowCodecs {
             ? new ChunkRow.Decision(
                 Part.read(from.getDecision().getAt()),
                 from.getDecision().getValidList().stream().map(Part::readStore).toList())
-            : null);
+            : null,
+        from.getLedMillis(),
+        from.getShared());
   }
 
   private static TableRows.ServerRow write(ServerRow row) {

@@ -7,6 +7,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
@@ -65,13 +66,13 @@ class ClearedDirectoryTest {
               NamespaceOperations.apply(
                   new MasterRequest.CreateFile(
                       request, path.text(), FileOptions.DEFAULT, true, true),
-                  namespace,
+                  OperationContext.of(this::table, new Counters(this::table), namespace),
                   new Stamp(0, 0));
             }
             directory[0] = namespace.tree().walk(DIRECTORY).deepest().id();
             NamespaceOperations.apply(
                 new MasterRequest.Delete(request, DIRECTORY.text(), true),
-                namespace,
+                OperationContext.of(this::table, new Counters(this::table), namespace),
                 new Stamp(0, 0));
             namespace.emptyTrash(new Command.EmptyTrash(0, 1), 0);
           });

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.common.Id128;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FilePath;
@@ -54,13 +55,13 @@ class EmptiedInStepsTest {
               NamespaceOperations.apply(
                   new MasterRequest.CreateFile(
                       REQUEST, path.text(), FileOptions.DEFAULT, true, true),
-                  namespace,
+                  OperationContext.of(this::table, new Counters(this::table), namespace),
                   new Stamp(0, 0)));
       inAnEntry(
           () ->
               NamespaceOperations.apply(
                   new MasterRequest.Delete(REQUEST, path.text(), false),
-                  namespace,
+                  OperationContext.of(this::table, new Counters(this::table), namespace),
                   new Stamp(0, 0)));
     }
   }
@@ -84,7 +85,9 @@ class EmptiedInStepsTest {
     inAnEntry(
         () ->
             NamespaceOperations.apply(
-                new MasterRequest.Expunge(REQUEST, all), namespace, new Stamp(0, 0)));
+                new MasterRequest.Expunge(REQUEST, all),
+                OperationContext.of(this::table, new Counters(this::table), namespace),
+                new Stamp(0, 0)));
     assertEquals(new Result.Cleared(0), empty(3));
     delete(2);
     assertEquals(new Result.Cleared(2), empty(3));

@@ -2,14 +2,20 @@ package io.oncefs.master.core.operations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NamespaceOperationsTest {
   @Test
   void everyChangeHasAnOperation() {
     assertEquals(
-        Set.of(MasterRequest.Change.class.getPermittedSubclasses()), NamespaceOperations.types());
+        Stream.of(MasterRequest.Change.class, FileChange.class)
+            .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+            .filter(Class::isRecord)
+            .collect(Collectors.toSet()),
+        NamespaceOperations.types());
   }
 }

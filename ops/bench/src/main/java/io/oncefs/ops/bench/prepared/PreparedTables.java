@@ -14,6 +14,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.LogEntry;
@@ -44,7 +45,7 @@ public final class PreparedTables {
   private final Table<FileId, FileRow> files;
   private final Table<ChildKey, FileId> children;
   private final Table<ChunkId, ChunkRow> chunks;
-  private final Table<Place, Present> places;
+  private final Table<Place, ChunkSpan> places;
   private final Table<Copy, Present> valid;
   private long index;
 
@@ -138,7 +139,7 @@ public final class PreparedTables {
       for (Replica each : chunk.replicas()) {
         valid.put(new Copy(each.store(), chunk.id().value()), Present.HERE);
       }
-      places.put(new Place(chunk.file(), chunk.start(), chunk.id().value()), Present.HERE);
+      places.put(new Place(chunk.file(), chunk.start(), chunk.id().value()), ChunkSpan.WHOLE);
     }
   }
 

@@ -1,0 +1,69 @@
+package io.oncefs.master.core.chunks;
+
+import io.oncefs.common.Checks;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.Replica;
+import io.oncefs.master.tables.Table;
+import java.util.Objects;
+
+/**
+ * Counts the references from files to sealed chunks, and frees a chunk when its last one is
+ * released.
+ */
+final class ChunkReferences {
+  private final ChunkRows chunks;
+  private final Table<Reference, Long> counts;
+  private final ReplicaCommands orders;
+  private final ChunkIndex index;
+
+  ChunkReferences(TableSource tables, ChunkRows chunks, ReplicaCommands orders) {
+    this.chunks = chunks;
+    this.counts = tables.table(ChunkTables.REFERENCES);
+    this.orders = orders;
+    this.index = new ChunkIndex(tables::table);
+  }
+
+  void add(ChunkId chunk, FileId file) {
+    ChunkRow row = index.existing(chunk);
+    Checks.invariant(!row.isOpen(), "%s is open and cannot be shared", chunk);
+    if (!row.shared()) {
+      counts.put(new Reference(chunk, row.file()), 1L);
+      chunks.put(row.asShared());
+    }
+    Reference reference = new Reference(chunk, file);
+    counts.put(reference, Objects.requireNonNullElse(counts.get(reference), 0L) + 1);
+    // The chunk may have another owner now, and so another replication.
+    chunks.changed();
+  }
+
+  void release(ChunkId chunk, FileId file) {
+    ChunkRow row = index.existing(chunk);
+    if (row.shared() && isUsedAfterRelease(new Reference(chunk, file))) {
+      chunks.changed();
+      return;
+    }
+    chunks.delete(row);
+    for (Replica replica : row.replicas()) {
+      orders.drop(new Copy(replica.store(), chunk.value()));
+    }
+  }
+
+  private boolean isUsedAfterRelease(Reference reference) {
+    Long count = counts.get(reference);
+    Checks.invariant(count != null, "%s is released but was not counted", reference);
+    if (count > 1) {
+      counts.put(reference, count - 1);
+      return true;
+    }
+    counts.delete(reference);
+    return !Scans.keys(
+            counts.scan(Reference.first(reference.chunk()), Reference.end(reference.chunk())), 1)
+        .isEmpty();
+  }
+}

@@ -1,0 +1,235 @@
+package io.oncefs.master.core.chunks;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.ChunkSpan;
+import io.oncefs.master.model.FileEdits;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.FileStatus.Access;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Edits the extent lists of files. Chunk bytes never change, and only sealed chunks are shared or
+ * cut.
+ *
+ * <p>Every extent holds one reference to its chunk. A file also keeps the last sealed chunk that
+ * was appended to it, even if none of its bytes remain, because the next tail inherits that chunk's
+ * writer table. Such a chunk is {@linkplain FileEdits#pinned pinned} until a later one is sealed.
+ *
+ * <p>Each public method stores the file's new row.
+ */
+public final class Extents {
+  private final Table<Place, ChunkSpan> places;
+  private final Table<ChunkId, FileId> awaited;
+  private final Table<FileId, Present> toRelease;
+  private final ChunkRows chunks;
+  private final ChunkReferences references;
+  private final Namespace namespace;
+  private final ChunkIndex index;
+
+  public Extents(
+      TableSource tables, ChunkRows chunks, Namespace namespace, ReplicaCommands orders) {
+    this.places = tables.table(ChunkTables.PLACES);
+    this.awaited = tables.table(ChunkTables.AWAITED);
+    this.toRelease = tables.table(ChunkTables.TO_RELEASE);
+    this.chunks = chunks;
+    this.references = new ChunkReferences(tables, chunks, orders);
+    this.namespace = namespace;
+    this.index = new ChunkIndex(tables::table);
+  }
+
+  /** Counts the extents that start at or after an offset, up to {@code max}. */
+  public int countFrom(FileRow file, long offset, int max) {
+    return Scans.keys(places.scan(new Place(file.id(), offset, 0), Place.end(file.id())), max)
+        .size();
+  }
+
+  /** Shortens a file without an open tail to a length between its first offset and its end. */
+  public FileRow truncate(FileRow file, long length) {
+    FileRow next = file;
+    for (FileExtent each : index.extentsFrom(new Place(file.id(), length, 0), Integer.MAX_VALUE)) {
+      next = drop(next, each);
+    }
+    for (FileExtent last : index.extents(file.id(), length, 1)) {
+      if (last.end() > length) {
+        places.put(last.place(), new ChunkSpan(last.span().offset(), length - last.start()));
+      }
+    }
+    return store(next.withExtents(length, next.chunks()).with(next.edits().truncatedTo(length)));
+  }
+
+  /**
+   * Raises the first readable offset, which must not pass the sealed length, and drops at most
+   * {@code rows} of the extents before it. The leader drops the rest in further steps.
+   */
+  public FileRow trim(FileRow file, long offset, int rows) {
+    long first = Math.max(offset, file.edits().firstOffset());
+    FileRow next = file.with(file.edits().trimmedTo(first));
+    for (FileExtent each : index.firstExtents(file.id(), rows)) {
+      if (each.isBefore(first)) {
+        next = drop(next, each);
+      }
+    }
+    return store(next);
+  }
+
+  /** Adds the readable, sealed bytes of the sources to the end of a file without an open tail. */
+  public FileRow append(FileRow target, List<FileRow> sources) {
+    FileRow next = target;
+    if (sources.stream().anyMatch(source -> source.sealedLength() > source.edits().firstOffset())) {
+      // An empty chunk at the end could sort after the extent that starts at the same offset.
+      for (FileExtent empty :
+          index.extentsFrom(new Place(target.id(), target.sealedLength(), 0), Integer.MAX_VALUE)) {
+        next = drop(next, empty);
+      }
+    }
+    for (FileRow source : sources) {
+      long first = source.edits().firstOffset();
+      for (FileExtent each : index.extents(source.id(), first, Integer.MAX_VALUE)) {
+        long skipped = Math.max(0, first - each.start());
+        next =
+            borrow(
+                next,
+                each.chunk().id(),
+                each.span().offset() + skipped,
+                each.end() - each.start() - skipped);
+      }
+    }
+    return store(next);
+  }
+
+  /**
+   * Gives an empty file the bytes of another, at the same offsets. If that has an open tail, the
+   * copy gets it when it is sealed; no other copy may be waiting for it.
+   */
+  public FileRow copy(FileRow source, FileRow copy) {
+    ChunkId tail = source.tail();
+    if (tail != null) {
+      awaited.put(tail, copy.id());
+    }
+    long first = source.edits().firstOffset();
+    return append(copy.withExtents(first, 0).with(copy.edits().trimmedTo(first)), List.of(source));
+  }
+
+  /** Stores a file whose access or replication has changed. */
+  public FileRow update(FileRow file) {
+    chunks.changed();
+    return store(file);
+  }
+
+  private FileRow borrow(FileRow file, ChunkId chunk, long offset, long length) {
+    if (length <= 0) {
+      return file;
+    }
+    places.put(
+        new Place(file.id(), file.sealedLength(), chunk.value()), new ChunkSpan(offset, length));
+    references.add(chunk, file.id());
+    return file.withExtents(file.sealedLength() + length, file.chunks() + 1)
+        .with(file.edits().borrowing());
+  }
+
+  private FileRow drop(FileRow file, FileExtent extent) {
+    places.delete(extent.place());
+    FileRow next = file.withExtents(file.sealedLength(), file.chunks() - 1);
+    ChunkId chunk = extent.chunk().id();
+    if (file.edits().pinned() == null && chunk.equals(lastSealed(file))) {
+      return next.with(next.edits().pinning(chunk));
+    }
+    references.release(chunk, file.id());
+    return next;
+  }
+
+  private @Nullable ChunkId lastSealed(FileRow file) {
+    ChunkId tail = file.tail();
+    return tail == null ? file.lastChunk() : index.existing(tail).predecessor();
+  }
+
+  private FileRow store(FileRow file) {
+    namespace.put(file);
+    ChunkId pinned = file.edits().pinned();
+    long first = file.edits().firstOffset();
+    boolean holdsUnreadableBytes =
+        (pinned != null
+                && file.edits().access() == Access.WRITABLE
+                && index.existing(pinned).sealedLength() > 0)
+            || (first > 0
+                && index.firstExtents(file.id(), 1).stream()
+                    .anyMatch(each -> each.isBefore(first)));
+    if (holdsUnreadableBytes) {
+      toRelease.put(file.id(), Present.HERE);
+    } else if (toRelease.get(file.id()) != null) {
+      toRelease.delete(file.id());
+    }
+    return file;
+  }
+
+  /**
+   * Follows the seal of a file's tail: releases the pinned chunk, and completes a copy that waits
+   * for the tail.
+   */
+  void sealed(ChunkRow chunk, long nowMillis) {
+    FileRow file = namespace.tree().existing(chunk.file());
+    ChunkId pinned = file.edits().pinned();
+    if (pinned != null && !chunk.isRemoved()) {
+      references.release(pinned, file.id());
+      store(file.with(file.edits().pinning(null)));
+    }
+    FileId waiting = awaited.get(chunk.id());
+    if (waiting != null) {
+      awaited.delete(chunk.id());
+      FileRow copy = namespace.tree().row(waiting);
+      if (copy != null && !namespace.isDetached(waiting) && chunk.sealedLength() > 0) {
+        store(borrow(copy, chunk.id(), 0, chunk.sealedLength()).modified(nowMillis));
+      }
+    }
+  }
+
+  /** Releases a chunk that was sealed empty and so is in no extent. */
+  void releaseRemoved(ChunkId chunk, FileId file) {
+    references.release(chunk, file);
+  }
+
+  /**
+   * Drops at most {@code max} extents of a deleted file without an open tail. Returns how many;
+   * fewer means that none is left.
+   */
+  int reclaim(FileRow file, int max) {
+    FileRow next = file;
+    int rows = 0;
+    if (file.edits().equals(FileEdits.NONE)) {
+      // From each chunk to the one before it, because a scan would pass over all rows that earlier
+      // steps deleted.
+      for (ChunkId last = file.lastChunk(); last != null && rows < max; rows++) {
+        ChunkRow row = index.existing(last);
+        places.delete(Place.of(row));
+        references.release(last, file.id());
+        last = row.predecessor();
+        next = next.withoutTail(last);
+      }
+    } else {
+      for (FileExtent each : index.firstExtents(file.id(), max)) {
+        places.delete(each.place());
+        references.release(each.chunk().id(), file.id());
+        next = next.withExtents(next.sealedLength(), next.chunks() - 1);
+        rows++;
+      }
+      ChunkId pinned = file.edits().pinned();
+      if (rows < max && pinned != null) {
+        references.release(pinned, file.id());
+      }
+      toRelease.delete(file.id());
+    }
+    if (rows > 0) {
+      namespace.put(next);
+    }
+    return rows;
+  }
+}

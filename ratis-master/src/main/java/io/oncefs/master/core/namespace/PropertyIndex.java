@@ -1,0 +1,121 @@
+package io.oncefs.master.core.namespace;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.RetentionRow;
+import io.oncefs.master.model.UsageRow;
+import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the attributes, retention and quotas of files and directories. */
+public final class PropertyIndex {
+  private final RowSource source;
+  private final FileTree tree;
+
+  public PropertyIndex(RowSource source) {
+    this.source = source;
+    this.tree = new FileTree(source);
+  }
+
+  /** A retention, and the file or directory that it is set on. */
+  public record AppliedRetention(FileId setOn, RetentionRow row) {}
+
+  /** Usage that a change would add to a directory, or remove from it if it is negative. */
+  public record Charge(FileRow directory, Usage usage) {}
+
+  public List<Attribute> attributes(FileId id) {
+    return Objects.requireNonNullElse(source.rows(NamespaceTables.ATTRIBUTES).get(id), List.of());
+  }
+
+  /** Returns the nearest retention at or above a row. None applies in a snapshot. */
+  public @Nullable AppliedRetention retention(FileRow row) {
+    for (FileRow each : row.isInSnapshot() ? List.<FileRow>of() : tree.lineage(row)) {
+      RetentionRow retention = source.rows(NamespaceTables.RETENTION).get(each.id());
+      if (retention != null) {
+        return new AppliedRetention(each.id(), retention);
+      }
+    }
+    return null;
+  }
+
+  /** Returns what lies below a directory, or null if that is not counted. */
+  public @Nullable Usage usage(FileId directory) {
+    UsageRow row = source.rows(NamespaceTables.USAGE).get(directory);
+    return row != null && row.isComplete() ? row.usage() : null;
+  }
+
+  public FileProperties of(FileRow row) {
+    AppliedRetention retention = retention(row);
+    return new FileProperties(
+        attributes(row.id()),
+        retention == null ? null : retention.row().retention(),
+        retention == null ? "" : Objects.requireNonNullElse(tree.pathOf(retention.setOn()), ""),
+        source.rows(NamespaceTables.QUOTAS).get(row.id()),
+        usage(row.id()));
+  }
+
+  /** Says which quota forbids opening another tail of the file; null if none does. */
+  public @Nullable Refused refusalOfTail(FileRow file) {
+    FileId parent = file.parent();
+    return parent == null || usage(parent) == null
+        ? null
+        : refusal(
+            List.of(new Charge(tree.existing(parent), new Usage(0, file.options().chunkBytes()))));
+  }
+
+  /**
+   * Says which quota these charges together would exceed; null if none. A quota never refuses a
+   * decrease.
+   */
+  public @Nullable Refused refusal(List<Charge> charges) {
+    Map<FileId, Usage> added = new LinkedHashMap<>();
+    for (Charge charge : charges) {
+      if (usage(charge.directory().id()) != null) {
+        tree.lineage(charge.directory())
+            .forEach(each -> added.merge(each.id(), charge.usage(), Usage::plus));
+      }
+    }
+    for (Map.Entry<FileId, Usage> each : added.entrySet()) {
+      Quota quota = source.rows(NamespaceTables.QUOTAS).get(each.getKey());
+      if (quota != null) {
+        Usage used = Objects.requireNonNull(usage(each.getKey()));
+        Usage more = each.getValue();
+        if (more.names() > 0 && used.names() + more.names() > quota.names()) {
+          return exceeded(each.getKey(), "names", quota.names(), used.names(), more.names());
+        }
+        if (more.bytes() > 0 && used.bytes() + more.bytes() > quota.bytes()) {
+          return exceeded(each.getKey(), "bytes", quota.bytes(), used.bytes(), more.bytes());
+        }
+      }
+    }
+    return null;
+  }
+
+  private Refused exceeded(FileId directory, String unit, long quota, long used, long more) {
+    return new Refused(
+        Code.QUOTA_EXCEEDED,
+        "the quota of "
+            + tree.pathOf(directory)
+            + " is "
+            + quota
+            + " "
+            + unit
+            + "; "
+            + used
+            + " are used, and this needs "
+            + more
+            + " more"
+            + (unit.equals("bytes") ? " (an open chunk counts at its full size)" : ""),
+        quota);
+  }
+}

@@ -1,0 +1,50 @@
+package io.oncefs.master.core.operations;
+
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileChange.Clone;
+import java.util.List;
+
+/** Creates a file that shares the chunks of another. It has no writers, and can be appended to. */
+final class CloneOperation implements NamespaceOperation<Clone> {
+  @Override
+  public List<String> paths(Clone change) {
+    return List.of(change.source(), change.path());
+  }
+
+  @Override
+  public List<String> modifiedPaths(Clone change) {
+    return List.of(change.path());
+  }
+
+  @Override
+  public Result apply(Clone change, OperationContext context, Stamp now) {
+    PathWalk from = context.walk(change.source());
+    PathWalk to = context.walk(change.path());
+    FileRow source = from.deepest();
+    Result refusal = context.snapshots().progress().refusalToRead(source, change.source());
+    refusal = refusal != null ? refusal : OperationContext.unlessFile(from);
+    refusal = refusal != null ? refusal : OperationContext.unlessFree(to);
+    if (refusal == null && source.chunks() > Limits.EXTENTS_PER_CHANGE_MAX) {
+      refusal = OperationContext.tooManyExtents("take a snapshot of the file's directory instead");
+    }
+    refusal = refusal != null ? refusal : OperationContext.sealFirst(List.of(source));
+    Namespace namespace = context.namespace();
+    refusal =
+        refusal != null
+            ? refusal
+            : namespace.admit(source, to.deepest(), to.path().name(), List.of());
+    if (refusal != null) {
+      return refusal;
+    }
+    FileRow clone =
+        namespace.addChild(
+            to.deepest(), to.path().name(), false, source.options(), now.wallMillis());
+    namespace.setAttributes(clone.id(), namespace.properties().attributes(source.id()));
+    return OperationContext.status(change.path(), context.extents().copy(source, clone));
+  }
+}

@@ -1,0 +1,90 @@
+package io.oncefs.master.core.operations;
+
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.Tails;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.FileStatus.Access;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Moves the extents of other files to the end of a file, makes it final, or both. */
+final class ConcatOperation implements PathOperation<Concat> {
+  @Override
+  public List<String> paths(Concat change) {
+    return Stream.concat(Stream.of(change.path()), change.sources().stream()).toList();
+  }
+
+  @Override
+  public boolean needsFile() {
+    return true;
+  }
+
+  @Override
+  public @Nullable String problemWith(Concat change) {
+    if (change.sources().isEmpty() && !change.finish()) {
+      return "concat needs at least one source";
+    }
+    Set<String> seen = new HashSet<>();
+    for (String source : change.sources()) {
+      if (source.equals(change.path())) {
+        return "a file cannot be concatenated with itself: " + source;
+      }
+      if (!seen.add(source)) {
+        return "a source is named twice: " + source;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public Result apply(Concat change, FileRow target, OperationContext context, Stamp now) {
+    if (target.edits().access() != Access.WRITABLE) {
+      return change.sources().isEmpty()
+          ? OperationContext.status(change.path(), target)
+          : Tails.notWritable(target, change.path());
+    }
+    List<FileRow> sources = new ArrayList<>();
+    for (String path : change.sources()) {
+      PathWalk walk = context.walk(path);
+      Refused refusal = OperationContext.unlessFile(walk);
+      if (refusal != null) {
+        return refusal;
+      }
+      sources.add(walk.deepest());
+    }
+    if (sources.stream().mapToLong(FileRow::chunks).sum() > Limits.EXTENTS_PER_CHANGE_MAX) {
+      return OperationContext.tooManyExtents("concatenate fewer files at once");
+    }
+    Result blocked =
+        OperationContext.sealFirst(Stream.concat(Stream.of(target), sources.stream()).toList());
+    if (blocked != null) {
+      return blocked;
+    }
+    Namespace namespace = context.namespace();
+    Usage added = new Usage(0, sources.stream().mapToLong(FileRow::chargedBytes).sum());
+    Refused overQuota =
+        namespace.quotaRefusal(
+            namespace.tree().existing(Namespace.parentOf(target)), added, sources);
+    if (overQuota != null) {
+      return overQuota;
+    }
+    FileRow next = sources.isEmpty() ? target : target.modified(now.wallMillis());
+    if (change.finish()) {
+      next = next.with(next.edits().with(Access.FINISHED));
+    }
+    next = context.extents().append(next, sources);
+    sources.forEach(source -> namespace.destroy(source, now.wallMillis()));
+    return OperationContext.status(change.path(), next);
+  }
+}

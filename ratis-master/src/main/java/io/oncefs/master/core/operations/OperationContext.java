@@ -1,0 +1,115 @@
+package io.oncefs.master.core.operations;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkRows;
+import io.oncefs.master.core.chunks.Extents;
+import io.oncefs.master.core.chunks.ReplicaCommands;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.PathWalk;
+import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.core.snapshots.SnapshotBuilder;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of the masters' state that operations work on, and the checks that several of them
+ * share.
+ */
+public record OperationContext(
+    Counters counters, Namespace namespace, Extents extents, SnapshotBuilder snapshots) {
+  /** Tails that the leader is asked to seal at once. */
+  private static final int SEALS_MAX = 1_000;
+
+  /** Extents that a trim drops in its own log entry. */
+  static final int TRIM_ROWS = 500;
+
+  /** Wires the parts to the same tables as the namespace. */
+  public static OperationContext of(TableSource tables, Counters counters, Namespace namespace) {
+    ChunkRows chunks = new ChunkRows(tables, counters);
+    Extents extents =
+        new Extents(tables, chunks, namespace, new ReplicaCommands(tables, chunks, counters));
+    return new OperationContext(
+        counters, namespace, extents, new SnapshotBuilder(tables, counters, namespace, extents));
+  }
+
+  PathWalk walk(String path) {
+    return namespace.tree().walk(new FilePath(path));
+  }
+
+  /** Asks for the open tails of these files to be sealed; null if they have none. */
+  static @Nullable Result sealFirst(List<FileRow> files) {
+    List<ChunkId> open =
+        files.stream().map(FileRow::tail).filter(Objects::nonNull).limit(SEALS_MAX).toList();
+    return open.isEmpty() ? null : new Result.Blocked(open);
+  }
+
+  /** Says why a walk does not lead to a file; null if it does. */
+  static @Nullable Refused unlessFile(PathWalk walk) {
+    FileRow found = walk.found();
+    if (found == null) {
+      return walk.refusal();
+    }
+    return found.directory()
+        ? new Refused(Code.IS_A_DIRECTORY, walk.path() + " is a directory")
+        : null;
+  }
+
+  /** Says why nothing can be created where a walk leads; null if something can. */
+  static @Nullable Refused unlessFree(PathWalk walk) {
+    if (walk.found() != null) {
+      return new Refused(Code.ALREADY_EXISTS, walk.path() + " already exists");
+    }
+    return walk.isBlocked() || !walk.reachesParent() ? walk.refusal() : null;
+  }
+
+  /** Refuses a change that would move more extents than one log entry may. */
+  static Refused tooManyExtents(String advice) {
+    return new Refused(
+        Code.LIMIT,
+        "one operation can move at most " + Limits.EXTENTS_PER_CHANGE_MAX + " chunks; " + advice,
+        Limits.EXTENTS_PER_CHANGE_MAX);
+  }
+
+  static Result status(String path, FileRow row) {
+    return new Result.Entry(FileTree.status(path, row));
+  }
+
+  /** Applies the leader's decision to trim a file, if it is still valid. */
+  public Result trimExpired(Command.TrimExpired command) {
+    FileRow file = namespace.tree().row(command.file());
+    if (file == null || namespace.tree().pathOf(file.id()) == null) {
+      return new Result.Cleared(0);
+    }
+    PropertyIndex.AppliedRetention retention = namespace.properties().retention(file);
+    if (retention == null
+        || !retention.row().retention().equals(command.retention())
+        || file.edits().truncations().count() != command.truncations()) {
+      return new Result.Cleared(0);
+    }
+    snapshots.beforeChange(file);
+    return dropped(file, extents.trim(file, command.offset(), TRIM_ROWS));
+  }
+
+  /** Drops extents that a trim has left. */
+  public Result releaseExtents(Command.ReleaseExtents command) {
+    FileRow file = namespace.tree().row(command.file());
+    return file == null || namespace.isDetached(file.id())
+        ? new Result.Cleared(0)
+        : dropped(file, extents.trim(file, 0, command.rows()));
+  }
+
+  private static Result dropped(FileRow before, FileRow after) {
+    return new Result.Cleared((int) (before.chunks() - after.chunks()));
+  }
+}

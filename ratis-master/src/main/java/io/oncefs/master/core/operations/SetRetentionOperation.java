@@ -1,0 +1,35 @@
+package io.oncefs.master.core.operations;
+
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.RetentionRow;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileProperties.Retention;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sets or removes the retention of a file or directory. The leader enforces it in the background.
+ */
+final class SetRetentionOperation implements PathOperation<SetRetention> {
+  @Override
+  public @Nullable String problemWith(SetRetention change) {
+    Retention retention = change.retention();
+    return retention != null && (retention.maxAgeMillis() < 0 || retention.maxBytes() < 0)
+        ? "the age and size of a retention must not be negative"
+        : null;
+  }
+
+  @Override
+  public Result apply(SetRetention change, FileRow found, OperationContext context, Stamp now) {
+    Retention retention = change.retention();
+    context
+        .namespace()
+        .set(
+            NamespaceTables.RETENTION,
+            found.id(),
+            retention == null ? null : new RetentionRow(retention, now.ledMillis()));
+    return OperationContext.status(change.path(), found);
+  }
+}

@@ -1,0 +1,125 @@
+package io.oncefs.master.leader.gc;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.master.context.ProposalResult;
+import io.oncefs.master.context.Proposer;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FileRow;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Does the leader's background work on files: it builds snapshots, enforces retention, and frees
+ * trimmed chunks.
+ */
+public final class FileMaintenance {
+  /** Rows that one log entry handles, so that other changes do not wait long behind it. */
+  private static final int STEP_ROWS = 500;
+
+  private static final int RETENTION_ENTRIES_PER_TICK = 1_000;
+  private static final int RELEASES_PER_TICK = 16;
+
+  private final Proposer proposer;
+  private final TableViews views;
+  private final Consumer<ChunkId> seal;
+  private final Consumer<FileId> openTail;
+  private final RetentionScan retention = new RetentionScan();
+  private FileId nextToRelease = FileRow.ROOT;
+  private boolean buildingSnapshot;
+  private int underWay;
+
+  /**
+   * @param seal starts the seal of a chunk, unless it is sealed or being sealed
+   * @param openTail starts to open a tail of a file
+   */
+  public FileMaintenance(
+      Proposer proposer, TableViews views, Consumer<ChunkId> seal, Consumer<FileId> openTail) {
+    this.proposer = proposer;
+    this.views = views;
+    this.seal = seal;
+    this.openTail = openTail;
+  }
+
+  /**
+   * Advances the snapshot that is being built, if there is one. To be called several times a
+   * second.
+   */
+  public void buildSnapshot() {
+    if (buildingSnapshot || views.look(rows -> new SnapshotProgress(rows).building()) == null) {
+      return;
+    }
+    views.look(rows -> new SnapshotProgress(rows).awaitedChunks(STEP_ROWS)).forEach(seal);
+    if (views.look(rows -> new SnapshotProgress(rows).canContinue())) {
+      buildingSnapshot = true;
+      proposer.propose(
+          new Command.ContinueSnapshot(STEP_ROWS),
+          answer -> {
+            buildingSnapshot = false;
+            if (answer instanceof ProposalResult.Applied && proposer.leads()) {
+              buildSnapshot();
+            }
+          });
+    }
+  }
+
+  /** Trims and frees what is due. To be called about once a second. */
+  public void tick() {
+    if (underWay > 0) {
+      return;
+    }
+    RetentionScan.Work work =
+        views.look(rows -> retention.next(rows, proposer.ledMillis(), RETENTION_ENTRIES_PER_TICK));
+    work.seals().forEach(seal);
+    work.trims().forEach(this::propose);
+    List<FileId> files =
+        views.look(
+            rows ->
+                Scans.keys(
+                    rows.rows(ChunkTables.TO_RELEASE).scan(nextToRelease, null),
+                    RELEASES_PER_TICK));
+    nextToRelease =
+        files.size() < RELEASES_PER_TICK
+            ? FileRow.ROOT
+            : new FileId(files.get(files.size() - 1).value() + 1);
+    for (FileId each : files) {
+      views.look(rows -> nextRelease(rows, each)).run();
+    }
+  }
+
+  /**
+   * Trimmed extents are dropped. A pinned chunk is freed by opening and sealing a new tail, which
+   * takes over its writer table.
+   */
+  private Runnable nextRelease(RowSource rows, FileId id) {
+    FileTree tree = new FileTree(rows);
+    FileRow file = tree.row(id);
+    if (file == null || tree.pathOf(id) == null) {
+      return () -> {};
+    }
+    if (new ChunkIndex(rows)
+        .firstExtents(id, 1).stream().anyMatch(each -> each.isBefore(file.edits().firstOffset()))) {
+      return () -> propose(new Command.ReleaseExtents(id, STEP_ROWS));
+    }
+    ChunkId tail = file.tail();
+    if (tail != null) {
+      return () -> seal.accept(tail);
+    }
+    return new PropertyIndex(rows).refusalOfTail(file) == null
+        ? () -> openTail.accept(id)
+        : () -> {};
+  }
+
+  private void propose(Command command) {
+    underWay++;
+    proposer.propose(command, answer -> underWay--);
+  }
+}

@@ -1,0 +1,137 @@
+package io.oncefs.master.leader.gc;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.FileExtent;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.RetentionRow;
+import io.oncefs.master.tables.Rows;
+import io.oncefs.protocol.FileProperties.Retention;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Visits the files that have a retention, a bounded number at a time, and decides what has expired.
+ */
+final class RetentionScan {
+  /** Extents of one file that one decision considers. */
+  private static final int EXTENTS_MAX = 500;
+
+  /**
+   * A tail is sealed after this fraction of the maximum age, so no byte stays much longer than that
+   * age.
+   */
+  private static final int TAILS_PER_AGE = 4;
+
+  private static final long TAIL_MILLIS_MIN = 1_000;
+
+  private record Visit(FileId directory, String after) {}
+
+  /** What one call found to do. */
+  record Work(List<Command.TrimExpired> trims, List<ChunkId> seals) {}
+
+  private final Deque<Visit> directories = new ArrayDeque<>();
+  private FileId nextRoot = FileRow.ROOT;
+
+  /**
+   * Visits about {@code max} entries, or fewer if the round ends. The next call continues there.
+   */
+  Work next(RowSource rows, long ledMillis, int max) {
+    Work work = new Work(new ArrayList<>(), new ArrayList<>());
+    FileTree tree = new FileTree(rows);
+    Rows<FileId, RetentionRow> retentions = rows.rows(NamespaceTables.RETENTION);
+    for (int left = max; left > 0; left--) {
+      Visit visit = directories.poll();
+      if (visit == null) {
+        List<FileId> roots = Scans.keys(retentions.scan(nextRoot, null), 1);
+        if (roots.isEmpty()) {
+          nextRoot = FileRow.ROOT;
+          break;
+        }
+        nextRoot = new FileId(roots.get(0).value() + 1);
+        left -= visit(rows, tree.existing(roots.get(0)), ledMillis, work);
+        continue;
+      }
+      int pageMax = Math.min(left, Limits.PAGE_MAX / 10);
+      List<FileRow> page = tree.children(visit.directory(), visit.after(), pageMax);
+      if (page.size() == pageMax) {
+        directories.push(new Visit(visit.directory(), page.get(pageMax - 1).name()));
+      }
+      for (FileRow entry : page) {
+        // An entry with a retention of its own is visited as a root.
+        left -= 1 + (retentions.get(entry.id()) == null ? visit(rows, entry, ledMillis, work) : 0);
+      }
+    }
+    return work;
+  }
+
+  /** Returns the number of extents that have expired. */
+  private int visit(RowSource rows, FileRow entry, long ledMillis, Work work) {
+    PropertyIndex.AppliedRetention applied = new PropertyIndex(rows).retention(entry);
+    if (applied == null || new FileTree(rows).pathOf(entry.id()) == null) {
+      return 0;
+    }
+    if (entry.directory()) {
+      directories.push(new Visit(entry.id(), ""));
+      return 0;
+    }
+    RetentionRow row = applied.row();
+    long maxAge = row.retention().maxAgeMillis();
+    ChunkIndex index = new ChunkIndex(rows);
+    ChunkId tail = entry.tail();
+    if (tail != null
+        && maxAge > 0
+        && age(index.existing(tail), row, ledMillis)
+            >= Math.max(TAIL_MILLIS_MIN, maxAge / TAILS_PER_AGE)) {
+      work.seals().add(tail);
+    }
+    long first = entry.edits().firstOffset();
+    // Most files have nothing to drop, which their first extent shows.
+    if (first == entry.sealedLength()
+        || !hasExpired(index.extents(entry.id(), first, 1).get(0), entry, row, ledMillis)) {
+      return 0;
+    }
+    List<FileExtent> expired =
+        index.extents(entry.id(), first, EXTENTS_MAX).stream()
+            .takeWhile(each -> hasExpired(each, entry, row, ledMillis))
+            .toList();
+    work.trims()
+        .add(
+            new Command.TrimExpired(
+                entry.id(),
+                expired.get(expired.size() - 1).end(),
+                entry.edits().truncations().count(),
+                row.retention()));
+    return expired.size();
+  }
+
+  private static boolean hasExpired(
+      FileExtent extent, FileRow file, RetentionRow row, long ledMillis) {
+    Retention retention = row.retention();
+    boolean tooOld =
+        retention.maxAgeMillis() > 0
+            && age(extent.chunk(), row, ledMillis) >= retention.maxAgeMillis();
+    boolean surplus =
+        retention.maxBytes() > 0 && file.sealedLength() - extent.end() >= retention.maxBytes();
+    return !extent.chunk().isOpen() && (tooOld || surplus);
+  }
+
+  /**
+   * A chunk without a time is at least as old as the retention, because it comes from an earlier
+   * release.
+   */
+  private static long age(ChunkRow chunk, RetentionRow row, long ledMillis) {
+    return ledMillis - (chunk.ledMillis() == 0 ? row.setLedMillis() : chunk.ledMillis());
+  }
+}

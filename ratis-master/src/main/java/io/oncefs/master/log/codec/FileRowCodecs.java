@@ -1,0 +1,157 @@
+package io.oncefs.master.log.codec;
+
+import com.google.protobuf.ByteString;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
+import io.oncefs.master.log.codec.proto.TableRows;
+import io.oncefs.master.model.ChunkSpan;
+import io.oncefs.master.model.DirectoryCopy;
+import io.oncefs.master.model.FileEdits;
+import io.oncefs.master.model.RetentionRow;
+import io.oncefs.master.model.SnapshotRow;
+import io.oncefs.master.model.UsageRow;
+import io.oncefs.master.tables.Codec;
+import io.oncefs.protocol.FileLayout.Cut;
+import io.oncefs.protocol.FileLayout.Truncations;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.FileStatus.Access;
+import java.util.List;
+
+/** Encodes the rows of extents, file properties and snapshots. */
+public final class FileRowCodecs {
+  public static final Codec<ChunkSpan> SPAN =
+      RowCodecs.codec(
+          TableRows.ChunkSpan.parser(),
+          span ->
+              span.equals(ChunkSpan.WHOLE)
+                  ? TableRows.ChunkSpan.getDefaultInstance()
+                  : TableRows.ChunkSpan.newBuilder()
+                      .setOffset(span.offset())
+                      .setLength(span.length())
+                      .build(),
+          from ->
+              from.hasLength()
+                  ? new ChunkSpan(from.getOffset(), from.getLength())
+                  : ChunkSpan.WHOLE);
+
+  public static final Codec<List<Attribute>> ATTRIBUTES =
+      RowCodecs.codec(
+          TableRows.AttributesRow.parser(),
+          FileRowCodecs::write,
+          from ->
+              from.getAttributesList().stream()
+                  .map(
+                      each ->
+                          new Attribute(each.getName(), Slice.of(each.getValue().toByteArray())))
+                  .toList());
+
+  public static final Codec<RetentionRow> RETENTION =
+      RowCodecs.codec(
+          TableRows.RetentionRow.parser(),
+          row ->
+              TableRows.RetentionRow.newBuilder()
+                  .setMaxAgeMillis(row.retention().maxAgeMillis())
+                  .setMaxBytes(row.retention().maxBytes())
+                  .setSetLedMillis(row.setLedMillis())
+                  .build(),
+          from ->
+              new RetentionRow(
+                  new Retention(from.getMaxAgeMillis(), from.getMaxBytes()),
+                  from.getSetLedMillis()));
+
+  public static final Codec<Quota> QUOTA =
+      RowCodecs.codec(
+          TableRows.QuotaRow.parser(),
+          quota ->
+              TableRows.QuotaRow.newBuilder()
+                  .setNames(quota.names())
+                  .setBytes(quota.bytes())
+                  .build(),
+          from -> new Quota(from.getNames(), from.getBytes()));
+
+  public static final Codec<UsageRow> USAGE =
+      RowCodecs.codec(
+          TableRows.UsageRow.parser(),
+          FileRowCodecs::write,
+          from ->
+              new UsageRow(
+                  new Usage(from.getNames(), from.getBytes()),
+                  from.hasCountedThrough() ? from.getCountedThrough() : null));
+
+  public static final Codec<SnapshotRow> SNAPSHOT =
+      RowCodecs.codec(
+          TableRows.SnapshotRow.parser(),
+          row ->
+              TableRows.SnapshotRow.newBuilder()
+                  .setSource(row.source())
+                  .setCreatedMillis(row.createdMillis())
+                  .build(),
+          from -> new SnapshotRow(from.getSource(), from.getCreatedMillis()));
+
+  public static final Codec<DirectoryCopy> DIRECTORY_COPY =
+      RowCodecs.codec(
+          TableRows.DirectoryCopy.parser(),
+          row ->
+              TableRows.DirectoryCopy.newBuilder()
+                  .setCopy(row.copy().value())
+                  .setCopiedThrough(row.copiedThrough())
+                  .build(),
+          from -> new DirectoryCopy(new FileId(from.getCopy()), from.getCopiedThrough()));
+
+  private FileRowCodecs() {}
+
+  private static TableRows.AttributesRow write(List<Attribute> attributes) {
+    TableRows.AttributesRow.Builder to = TableRows.AttributesRow.newBuilder();
+    for (Attribute each : attributes) {
+      to.addAttributes(
+          TableRows.AttributesRow.Attribute.newBuilder()
+              .setName(each.name())
+              .setValue(ByteString.copyFrom(each.value().buffer())));
+    }
+    return to.build();
+  }
+
+  private static TableRows.UsageRow write(UsageRow row) {
+    TableRows.UsageRow.Builder to =
+        TableRows.UsageRow.newBuilder().setNames(row.usage().names()).setBytes(row.usage().bytes());
+    String countedThrough = row.countedThrough();
+    return (countedThrough == null ? to : to.setCountedThrough(countedThrough)).build();
+  }
+
+  static TableRows.FileEdits write(FileEdits edits) {
+    TableRows.FileEdits.Builder to =
+        TableRows.FileEdits.newBuilder()
+            .setFirstOffset(edits.firstOffset())
+            .setPinned(Part.write(edits.pinned()))
+            .setBorrows(edits.borrows())
+            .setAccess(write(edits.access()));
+    for (Cut cut : edits.truncations().cuts()) {
+      to.addCuts(
+          TableRows.FileEdits.Cut.newBuilder().setNumber(cut.number()).setLength(cut.length()));
+    }
+    return to.build();
+  }
+
+  static FileEdits read(TableRows.FileEdits from) {
+    return new FileEdits(
+        from.getFirstOffset(),
+        new Truncations(
+            from.getCutsList().stream()
+                .map(cut -> new Cut(cut.getNumber(), cut.getLength()))
+                .toList()),
+        Part.readChunk(from.getPinned()),
+        from.getBorrows(),
+        readAccess(from.getAccess()));
+  }
+
+  static String write(Access access) {
+    return access == Access.WRITABLE ? "" : access.name();
+  }
+
+  static Access readAccess(String name) {
+    return name.isEmpty() ? Access.WRITABLE : Access.valueOf(name);
+  }
+}

@@ -1,6 +1,5 @@
 package io.oncefs.client;
 
-import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.read.FileReadSession;
 import io.oncefs.common.Slice;
 import java.io.InputStream;
@@ -17,7 +16,6 @@ import java.nio.channels.SeekableByteChannel;
 public final class ReadChannel implements SeekableByteChannel {
   private static final int READ_BYTES_MAX = 8 << 20;
 
-  private final ClusterSession session;
   private final FileReadSession file;
   private final SpinWait waits;
   private final long readAheadBytes;
@@ -34,8 +32,7 @@ public final class ReadChannel implements SeekableByteChannel {
   /**
    * @param readAheadBytes for who follows the file
    */
-  ReadChannel(ClusterSession session, FileReadSession file, SpinWait waits, long readAheadBytes) {
-    this.session = session;
+  ReadChannel(FileReadSession file, SpinWait waits, long readAheadBytes) {
     this.file = file;
     this.waits = waits;
     this.readAheadBytes = readAheadBytes;
@@ -95,7 +92,7 @@ public final class ReadChannel implements SeekableByteChannel {
       throw new InvalidArgument(
           "cannot follow the file from offset " + from + ": its length is " + knownLength);
     }
-    return new TailStream(ExceptionMapper.await(session.follow(file.file(), from, readAheadBytes)));
+    return new TailStream(file.follow(from, readAheadBytes));
   }
 
   /** Returns the offset of the next byte to be read. */

@@ -40,7 +40,7 @@ final class ReaderFactory {
   }
 
   private ReadChannel channel(FileStatus there) throws OnceFsException {
-    return new ReadChannel(session, reading(there), waits, readAhead);
+    return new ReadChannel(reading(there), waits, readAhead);
   }
 
   private FileReadSession reading(FileStatus there) throws OnceFsException {

@@ -43,6 +43,15 @@ public final class Failures {
         lastSequence);
   }
 
+  public static Failure recordTrimmed(long sequence) {
+    return Failure.of(
+        Kind.RECORD_TRIMMED,
+        "nothing was appended: the writer is past sequence "
+            + sequence
+            + ", and the part of the file that would hold it was trimmed",
+        sequence);
+  }
+
   public static Failure sequenceReused(long sequence) {
     return Failure.of(
         Kind.SEQUENCE_REUSED,

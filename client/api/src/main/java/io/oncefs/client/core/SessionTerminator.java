@@ -35,6 +35,10 @@ final class SessionTerminator<T> {
    * @param last the one that was sent to last; null if nothing was
    */
   Failure noTail(Failure failure, @Nullable Tail last) {
+    if (failure.kind() == Kind.FINISHED || failure.kind() == Kind.QUOTA_EXCEEDED) {
+      // The masters refuse only when the last tail is sealed, so its records are final.
+      return searchAll(failure);
+    }
     if (failure.kind() != Kind.NOT_FOUND) {
       return abandoned(failure);
     }

@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.common.AppendSizeEstimator;
 import io.oncefs.client.session.common.LruCache;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.common.PendingOperations;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.common.SessionSettings;
@@ -20,6 +21,7 @@ import io.oncefs.client.session.read.ReplicaHealth;
 import io.oncefs.client.session.read.TailSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.client.session.write.FileTail;
+import io.oncefs.client.session.write.FinishedFileWriters;
 import io.oncefs.client.session.write.WriterAdmin;
 import io.oncefs.client.session.write.WriterOpener;
 import io.oncefs.common.FileId;
@@ -150,8 +152,30 @@ public final class ClusterSession implements AutoCloseable {
           WriterOpener opening = new WriterOpener(context, tail, WriterId.named(writer));
           return opening
               .takeOver()
-              .thenApply(row -> keep(AppendSession.named(context, tail, row, terms)));
+              .thenApply(row -> AppendSession.named(context, tail, row, terms))
+              .exceptionallyCompose(
+                  thrown -> reopenFinished(file, writer, terms, OperationFailed.failureOf(thrown)))
+              .thenApply(this::keep);
         });
+  }
+
+  /**
+   * A writer that a finished file knows can still be opened, so that its duplicates get their
+   * offsets.
+   */
+  private CompletableFuture<AppendSession> reopenFinished(
+      FileId file, String writer, WriterSettings terms, Failure failure) {
+    if (failure.kind() != Failure.Kind.FINISHED) {
+      return OperationFailed.future(failure);
+    }
+    return FinishedFileWriters.find(context, file, WriterId.named(writer))
+        .thenCompose(
+            row ->
+                row.isEmpty()
+                    ? OperationFailed.future(failure)
+                    : CompletableFuture.completedFuture(
+                        AppendSession.finished(
+                            context, tails.get(file), row.get(), terms, failure)));
   }
 
   /** A page of a file's writers; {@code from} is the least one wanted, null for the first. */
@@ -183,11 +207,9 @@ public final class ClusterSession implements AutoCloseable {
   /** Follows a file from an offset on; call {@link TailSession#end} when it is enough. */
   public CompletableFuture<TailSession> follow(FileId file, long from, long readAheadBytes) {
     return context.onLoop(
-        () -> {
-          ChunkLocationCache places = chunks.get(file);
-          return CompletableFuture.completedFuture(
-              new TailSession(context, places, reading(places), from, readAheadBytes));
-        });
+        () ->
+            CompletableFuture.completedFuture(
+                reading(chunks.get(file)).follow(from, readAheadBytes)));
   }
 
   /** The file's committed length at some instant after this call. */

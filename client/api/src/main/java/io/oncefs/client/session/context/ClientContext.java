@@ -115,8 +115,8 @@ public record ClientContext(
   }
 
   /**
-   * The chunk a file ends with, as of after this call; empty if it has none. Fails as not found
-   * once the file was deleted.
+   * The last chunk that was appended to, as of after this call; empty if there is none. Fails as
+   * not found once the file was deleted.
    */
   public CompletableFuture<Optional<ChunkInfo>> lastChunk(FileId file, long deadlineNanos) {
     return chunkAt(file, Long.MAX_VALUE, deadlineNanos);
@@ -129,7 +129,10 @@ public record ClientContext(
             new ListChunks(file, Long.MAX_VALUE, 1), MasterReply.Chunks.class, deadlineNanos));
   }
 
-  /** The same for the chunk that covers an offset; the last one if none does. */
+  /**
+   * The same for the chunk that covers an offset; the last one if none does, or if the file has a
+   * layout.
+   */
   public CompletableFuture<Optional<ChunkInfo>> chunkAt(
       FileId file, long offset, long deadlineNanos) {
     return last(
@@ -138,7 +141,7 @@ public record ClientContext(
 
   private static CompletableFuture<Optional<ChunkInfo>> last(
       CompletableFuture<MasterReply.Chunks> listed) {
-    return listed.thenApply(answer -> answer.chunks().stream().reduce((earlier, later) -> later));
+    return listed.thenApply(answer -> Optional.ofNullable(answer.layoutOrPlain().lastChunk()));
   }
 
   /** Tells the masters that a replica gave other bytes than it said; nobody waits for it. */

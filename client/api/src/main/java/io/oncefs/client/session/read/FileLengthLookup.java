@@ -1,11 +1,13 @@
 package io.oncefs.client.session.read;
 
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.OpenChunkCall;
-import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply.CommittedTo;
 import io.oncefs.protocol.ChunkRequest.CommittedLength;
+import io.oncefs.protocol.FileLayout;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
 public final class FileLengthLookup {
   private FileLengthLookup() {}
 
+  /** A committed length, and the layout that it belongs to. */
+  record Measured(long length, FileLayout layout) {}
+
   /**
    * Looks up the committed length.
    *
@@ -23,37 +28,52 @@ public final class FileLengthLookup {
    */
   public static CompletableFuture<Long> of(
       ClientContext context, ChunkLocationCache chunks, long deadlineNanos) {
-    return chunks
-        .last(deadlineNanos)
-        .thenCompose(
-            last ->
-                last.isEmpty()
-                    ? CompletableFuture.completedFuture(0L)
-                    : endOf(context, chunks, last.get(), deadlineNanos));
+    return measure(context, chunks, deadlineNanos).thenApply(Measured::length);
   }
 
-  private static CompletableFuture<Long> endOf(
-      ClientContext context, ChunkLocationCache chunks, ChunkInfo last, long deadlineNanos) {
-    long start = last.description().start();
-    if (last.sealedAt() != null) {
-      long end = start + last.sealedAt().length();
-      chunks.learn(List.of(last), end);
-      return CompletableFuture.completedFuture(end);
-    }
+  static CompletableFuture<Measured> measure(
+      ClientContext context, ChunkLocationCache chunks, long deadlineNanos) {
+    return chunks
+        .end(true, deadlineNanos)
+        .thenCompose(
+            answer -> {
+              FileLayout layout = answer.layoutOrPlain();
+              ChunkInfo tail = layout.openTail();
+              if (tail == null) {
+                chunks.learn(answer.chunks(), layout.truncations().count(), layout.sealedLength());
+                return CompletableFuture.completedFuture(
+                    new Measured(layout.sealedLength(), layout));
+              }
+              return endOf(context, chunks, layout, tail, deadlineNanos)
+                  .exceptionallyCompose(
+                      // The chunk may have been sealed and freed meanwhile, while its file still
+                      // exists.
+                      thrown ->
+                          OperationFailed.failureOf(thrown).kind() == Failure.Kind.NOT_FOUND
+                              ? measure(context, chunks, deadlineNanos)
+                              : CompletableFuture.failedFuture(thrown));
+            });
+  }
+
+  private static CompletableFuture<Measured> endOf(
+      ClientContext context,
+      ChunkLocationCache chunks,
+      FileLayout layout,
+      ChunkInfo tail,
+      long deadlineNanos) {
     return OpenChunkCall.ask(
             context,
-            last,
-            new CommittedLength(last.description().chunk()),
+            tail,
+            new CommittedLength(tail.description().chunk()),
             CommittedTo.class,
             deadlineNanos)
         .thenApply(
             answered -> {
               CommittedTo committed = answered.reply();
-              Position sealedAt = answered.chunk().sealedAt();
               long length =
-                  committed != null ? committed.length() : sealedAt != null ? sealedAt.length() : 0;
-              chunks.learn(List.of(answered.chunk()), start + length);
-              return start + length;
+                  committed != null ? tail.start() + committed.length() : answered.chunk().end();
+              chunks.learn(List.of(answered.chunk()), layout.truncations().count(), length);
+              return new Measured(length, layout);
             });
   }
 }

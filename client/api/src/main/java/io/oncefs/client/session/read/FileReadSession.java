@@ -6,6 +6,7 @@ import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.FileLayout.Truncations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,15 @@ public final class FileReadSession {
   /** The greatest length that was told; for the loop. */
   private long told;
 
+  /** The number of truncations that the reported lengths refer to. Only the loop changes it. */
+  private volatile long truncations;
+
   public FileReadSession(ReadContext source) {
+    this(source, ChunkLocationCache.ANY_TRUNCATIONS);
+  }
+
+  private FileReadSession(ReadContext source, long truncations) {
+    this.truncations = truncations;
     this.context = source.context();
     this.source = source;
     this.restores = new RestoreCheck(context, source.chunks());
@@ -40,9 +49,26 @@ public final class FileReadSession {
         new ReadSizeEstimator(context.host().clock(), context.settings().readAttemptNanos());
   }
 
-  /** One that knows nothing of the file yet. */
-  FileReadSession afresh() {
-    return new FileReadSession(source);
+  /** Returns a reader that knows no length yet, for lengths that refer to this many truncations. */
+  FileReadSession afresh(long seenTruncations) {
+    return new FileReadSession(source, seenTruncations);
+  }
+
+  /**
+   * Returns a session that follows the file from an offset within the lengths that this reader has
+   * reported.
+   */
+  public TailSession follow(long from, long readAheadBytes) {
+    return new TailSession(context, source.chunks(), afresh(truncations), from, readAheadBytes);
+  }
+
+  long truncations() {
+    return truncations;
+  }
+
+  /** Returns the first readable offset, as of the last {@link #length} or later. */
+  public long firstOffset() {
+    return source.chunks().firstOffset();
   }
 
   public FileId file() {
@@ -61,15 +87,31 @@ public final class FileReadSession {
 
   /**
    * The file's committed length at some instant between this call and the future's completion.
-   * Fails if masters were restored to less of the file than was told before.
+   * Fails if masters were restored to less of the file than was told before, or if it was truncated
+   * to less.
    */
   public CompletableFuture<Long> length() {
-    return context.onLoop(
-        () -> {
-          long before = told;
-          return FileLengthLookup.of(context, source.chunks(), context.deadline())
-              .thenCompose(length -> confirmed(length, before));
-        });
+    return context.onLoop(this::measure);
+  }
+
+  private CompletableFuture<Long> measure() {
+    long before = told;
+    long seenBefore = truncations;
+    return FileLengthLookup.measure(context, source.chunks(), context.deadline())
+        .thenCompose(
+            measured -> {
+              Truncations known = measured.layout().truncations();
+              if (truncations != seenBefore && known.count() < truncations) {
+                // A later lookup has overtaken this one.
+                return measure();
+              }
+              Failure cut = source.chunks().cutBelow(known, truncations, told);
+              if (cut != null) {
+                return OperationFailed.future(cut);
+              }
+              truncations = known.count();
+              return confirmed(measured.length(), before);
+            });
   }
 
   private CompletableFuture<Long> confirmed(long length, long before) {
@@ -160,6 +202,11 @@ public final class FileReadSession {
       long provenLength,
       List<Slice> before,
       CompletableFuture<List<Slice>> all) {
+    Failure refused = source.chunks().refusal(truncations, offset, offset + count);
+    if (refused != null) {
+      context.fail(all, refused);
+      return;
+    }
     if (restores.isDue()) {
       context.when(
           restores.check(provenLength),
@@ -168,9 +215,14 @@ public final class FileReadSession {
       return;
     }
     context.when(
-        ReplicaRead.read(source, offset, count, provenLength),
+        ReplicaRead.read(source, offset, count, provenLength, truncations),
         run -> {
-          if (restores.isDue()) {
+          // The bytes may come from a chunk that was appended after a truncation.
+          if (restores.isDue()
+              || source
+                      .chunks()
+                      .cutBelow(source.chunks().truncations(), truncations, offset + count)
+                  != null) {
             readOn(offset, count, provenLength, before, all);
             return;
           }

@@ -40,6 +40,7 @@ final class ReplicaRead {
   private final long offset;
   private final int max;
   private final long provenLength;
+  private final long truncations;
   private final long newestAtFirst;
   private final long deadlineNanos;
   private final CompletableFuture<Slice> bytes = new CompletableFuture<>();
@@ -63,12 +64,14 @@ final class ReplicaRead {
 
   private boolean hope;
 
-  private ReplicaRead(ReadContext source, long offset, int max, long provenLength) {
+  private ReplicaRead(
+      ReadContext source, long offset, int max, long provenLength, long truncations) {
     this.source = source;
     this.context = source.context();
     this.offset = offset;
     this.max = max;
     this.provenLength = provenLength;
+    this.truncations = truncations;
     this.newestAtFirst = source.chunks().newest();
     this.deadlineNanos = context.deadline();
   }
@@ -79,10 +82,11 @@ final class ReplicaRead {
    *
    * @param offset below {@code provenLength}
    * @param provenLength a length of the file that is known to be committed
+   * @param truncations the number of truncations that this length refers to
    */
   static CompletableFuture<Slice> read(
-      ReadContext source, long offset, int max, long provenLength) {
-    ReplicaRead read = new ReplicaRead(source, offset, max, provenLength);
+      ReadContext source, long offset, int max, long provenLength, long truncations) {
+    ReplicaRead read = new ReplicaRead(source, offset, max, provenLength, truncations);
     Place known = source.chunks().known(offset);
     if (known != null) {
       read.beginWith(known);
@@ -99,9 +103,12 @@ final class ReplicaRead {
       return;
     }
     context.when(
-        source.chunks().at(offset, provenLength, deadlineNanos),
+        source.chunks().at(offset, provenLength, truncations, deadlineNanos),
         found -> {
-          if (found.isPresent()) {
+          Failure refused = source.chunks().refusal(truncations, offset, offset + max);
+          if (refused != null) {
+            fail(refused);
+          } else if (found.isPresent()) {
             beginWith(found.get());
           } else {
             problems.add("the master knows no chunk at offset " + offset);
@@ -141,6 +148,7 @@ final class ReplicaRead {
     asked++;
     unanswered++;
     ChunkId chunk = in.chunk().description().chunk();
+    long skipped = in.chunk().offsetInChunk();
     long within = offset - in.start();
     int wanted = (int) Math.min(max, in.committed() - within);
     long now = context.now();
@@ -150,7 +158,7 @@ final class ReplicaRead {
         .chunkCalls()
         .call(
             replica.destination(),
-            new Read(chunk, within, wanted, in.committed(), 0),
+            new Read(chunk, skipped + within, wanted, skipped + in.committed(), 0),
             Math.max(1, timeout),
             new Attempt(in, replica, wanted, now));
   }

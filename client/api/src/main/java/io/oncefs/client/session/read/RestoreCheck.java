@@ -71,10 +71,10 @@ final class RestoreCheck {
   }
 
   private static boolean had(ChunkInfo chunk, long length, long newestThen) {
-    long start = chunk.description().start();
+    long start = chunk.start();
     return !ChunkLocationCache.isRestoreBetween(newestThen, chunk.description().chunk().value())
         && start < length
-        && (chunk.sealedAt() == null || length <= start + chunk.sealedAt().length());
+        && (chunk.sealedAt() == null || length <= chunk.end());
   }
 
   /** What a reader is told who knew of so many bytes. */

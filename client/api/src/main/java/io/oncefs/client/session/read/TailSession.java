@@ -7,13 +7,15 @@ import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.LastTailSealer;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
-import io.oncefs.common.Position;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest.Read;
+import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.FileLayout.Truncations;
+import io.oncefs.protocol.MasterReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Known bytes are read ahead. At the end of the file, it long-polls the primary of the open
  * chunk. It asks the masters for the tail when that chunk ends, and every few seconds ({@link
  * FollowedTail}). If restored masters lack bytes that were already delivered, every further call
- * fails.
+ * fails. The same holds if a truncation cuts off such bytes; one above them goes unnoticed.
  *
  * <pre>
  * BEHIND  --all that is known was given-->  AT_END
@@ -94,8 +96,8 @@ public final class TailSession {
   }
 
   /**
-   * What comes next, at least one byte, however long that takes. One call at a time; after a
-   * failure the next call goes on at the same byte.
+   * What comes next, at least one byte, however long that takes; nothing at the end of a finished
+   * file. One call at a time; after a failure the next call goes on at the same byte.
    */
   public CompletableFuture<List<Slice>> next() {
     return context.onLoop(
@@ -134,10 +136,18 @@ public final class TailSession {
       return;
     }
     ChunkInfo open = tail.chunk();
-    if (restores.isDue()) {
+    if (isTruncated()) {
+      Truncations known = chunks.truncations();
+      Failure cut = chunks.cutBelow(known, reading.truncations(), position);
+      if (cut == null) {
+        startOver(known.count(), next);
+      } else {
+        context.fail(next, cut);
+      }
+    } else if (restores.isDue()) {
       context.when(
           restores.check(position),
-          same -> startOver(next),
+          same -> startOver(reading.truncations(), next),
           failure -> context.fail(next, failure));
     } else if (position < proven) {
       catchUp(next);
@@ -149,9 +159,28 @@ public final class TailSession {
     }
   }
 
-  /** What was given is in the file after a restore; what else was known of it need not be. */
-  private void startOver(CompletableFuture<List<Slice>> next) {
-    reading = reading.afresh();
+  /**
+   * Whether the client has heard of a truncation that {@link #proven} does not take into account.
+   */
+  private boolean isTruncated() {
+    long seen = reading.truncations();
+    return seen != ChunkLocationCache.ANY_TRUNCATIONS && seen != chunks.truncations().count();
+  }
+
+  /** Whether the lengths in this layout can be compared with those known so far. */
+  private boolean isCurrent(FileLayout layout) {
+    if (reading.truncations() == ChunkLocationCache.ANY_TRUNCATIONS) {
+      reading = reading.afresh(layout.truncations().count());
+    }
+    return reading.truncations() == layout.truncations().count();
+  }
+
+  /**
+   * After a restore or a truncation, the delivered bytes are in the file; others that were known
+   * need not be.
+   */
+  private void startOver(long truncations, CompletableFuture<List<Slice>> next) {
+    reading = reading.afresh(truncations);
     leaveBehind();
     proven = position;
     tail.forget();
@@ -169,7 +198,7 @@ public final class TailSession {
         runs -> give(runs, next),
         failure -> {
           leaveBehind();
-          if (restores.isDue()) {
+          if (restores.isDue() || isTruncated()) {
             advance(next);
           } else {
             context.fail(next, failure);
@@ -199,10 +228,10 @@ public final class TailSession {
 
   private void findTail(CompletableFuture<List<Slice>> next) {
     context.when(
-        context.lastChunk(file(), context.deadline()),
-        last -> {
+        chunks.end(false, context.deadline()),
+        found -> {
           tail.forget();
-          last.ifPresentOrElse(chunk -> lookAt(chunk, next), () -> pauseInVain(next));
+          lookAt(found, next);
         },
         failure -> {
           if (failure.kind() == Failure.Kind.NOT_FOUND) {
@@ -220,13 +249,11 @@ public final class TailSession {
   private void readToTheEnd(Failure deleted, CompletableFuture<List<Slice>> next) {
     tail.forget();
     context.when(
-        chunks.last(context.deadline()),
+        chunks.end(true, context.deadline()),
         found -> {
-          ChunkInfo last = found.orElse(null);
+          ChunkInfo last = found.layoutOrPlain().openTail();
           if (last == null) {
-            context.fail(next, deleted);
-          } else if (last.sealedAt() != null) {
-            readTo(last, last.sealedAt(), next, () -> context.fail(next, deleted));
+            readTo(found, next, () -> context.fail(next, deleted));
           } else {
             sealAndLookAgain(last, next);
           }
@@ -241,9 +268,16 @@ public final class TailSession {
         failure -> context.fail(next, failure));
   }
 
-  private void lookAt(ChunkInfo last, CompletableFuture<List<Slice>> next) {
-    if (last.sealedAt() != null) {
-      readTo(last, last.sealedAt(), next, () -> pauseInVain(next));
+  private void lookAt(MasterReply.Chunks found, CompletableFuture<List<Slice>> next) {
+    FileLayout layout = found.layoutOrPlain();
+    ChunkInfo last = layout.openTail();
+    if (last == null) {
+      readTo(
+          found,
+          next,
+          layout.finished() ? () -> next.complete(List.of()) : () -> pauseInVain(next));
+    } else if (!isCurrent(layout)) {
+      advance(next);
     } else {
       chunks.hear(List.of(last));
       looksInVain = 0;
@@ -259,9 +293,13 @@ public final class TailSession {
    * @param atEnd done instead if that was given
    */
   private void readTo(
-      ChunkInfo last, Position sealedAt, CompletableFuture<List<Slice>> next, Runnable atEnd) {
-    chunks.hear(List.of(last));
-    long end = last.description().start() + sealedAt.length();
+      MasterReply.Chunks found, CompletableFuture<List<Slice>> next, Runnable atEnd) {
+    if (!isCurrent(found.layoutOrPlain())) {
+      advance(next);
+      return;
+    }
+    chunks.hear(found.chunks());
+    long end = found.layoutOrPlain().sealedLength();
     proven = Math.max(proven, end);
     if (end < position) {
       context.fail(next, restores.lost(position));
@@ -310,7 +348,7 @@ public final class TailSession {
     if (reply instanceof ReadBytes read) {
       long committed = chunk.description().start() + read.committedLength();
       if (read.bytes().length() > 0) {
-        chunks.learn(List.of(chunk), committed);
+        chunks.learn(List.of(chunk), reading.truncations(), committed);
         proven = Math.max(proven, committed);
         onBytes(chunk, read, next);
       } else if (read.sealed()) {
@@ -351,10 +389,14 @@ public final class TailSession {
   /** Finds out how long the file is without the answer that did not come. */
   private void measure(CompletableFuture<List<Slice>> next) {
     context.when(
-        FileLengthLookup.of(context, chunks, context.deadline()),
-        length -> {
+        FileLengthLookup.measure(context, chunks, context.deadline()),
+        measured -> {
           tail.forget();
-          learn(length, next);
+          if (isCurrent(measured.layout())) {
+            learn(measured.length(), next);
+          } else {
+            advance(next);
+          }
         },
         failure -> {
           // Without masters there is nobody to ask but the same primary.

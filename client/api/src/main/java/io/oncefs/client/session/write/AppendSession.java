@@ -18,7 +18,10 @@ import io.oncefs.protocol.RecordedResult;
 import io.oncefs.protocol.WriterRow;
 import io.oncefs.runtime.Timer;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,10 @@ public final class AppendSession {
   private final AppendQueue asked;
   private final Outside outside = new Outside();
   private final FlushTracker flushes;
+
+  /** For each run of sequences, the id of the earliest chunk that they can have been sent to. */
+  private final NavigableMap<Long, Long> firstChunks = new TreeMap<>();
+
   private volatile long lastRecorded;
   private volatile @Nullable Failure closed;
 
@@ -64,8 +71,13 @@ public final class AppendSession {
     this.writer = writer;
     this.session = session;
     this.search = new RecordSearch(context, tails.file(), writer, session::epoch);
-    this.repeats = new DuplicateResolver(context, search, writer, recorded);
-    this.resolving = new SequenceResolver(context, tails, search, session, writer, this::step);
+    TruncationCheck truncations =
+        new TruncationCheck(context, tails.file(), writer, session::epoch);
+    this.repeats =
+        new DuplicateResolver(
+            context, search, truncations, writer, session::lastRecorded, recorded);
+    this.resolving =
+        new SequenceResolver(context, tails, search, truncations, session, writer, this::step);
     this.flushes = new FlushTracker(context.loop());
     this.asked = new AppendQueue(this::wake);
     this.lastRecorded = session.lastRecorded();
@@ -85,6 +97,21 @@ public final class AppendSession {
     WriterSession<AppendTicket> session =
         new WriterSession<>(row.writer(), row.epoch(), row.lastSequence(), terms, context.seed());
     return new AppendSession(context, tails, row.writer(), session, row.results());
+  }
+
+  /**
+   * A writer of a finished file. It answers duplicates, and fails every new append with {@code
+   * finished}.
+   */
+  public static AppendSession finished(
+      ClientContext context,
+      FileTail tails,
+      WriterRow row,
+      WriterSettings terms,
+      Failure finished) {
+    AppendSession opened = named(context, tails, row, terms);
+    opened.session.abandon(finished);
+    return opened;
   }
 
   public WriterId writer() {
@@ -237,10 +264,35 @@ public final class AppendSession {
 
   /** Once this session has stopped, what it sent may still be on its way. */
   private Failure ifAbsent(long sequence) {
-    return session.stopped() == null
+    Failure stopped = session.stopped();
+    if (stopped != null
+        && stopped.kind() == Failure.Kind.FINISHED
+        && sequence > session.lastRecorded()) {
+      return stopped;
+    }
+    return stopped == null || stopped.kind() == Failure.Kind.FINISHED
         ? Failures.outOfSequence(session.lastRecorded())
         : Failures.outcomeUnknown(
             writer, sequence, "the record was not found, but may still arrive");
+  }
+
+  private void noteTail() {
+    Tail tail = session.tail();
+    if (tail == null) {
+      return;
+    }
+    long chunk = tail.chunk().value();
+    Long needed = firstChunks.floorKey(session.lastRecorded());
+    if (needed != null) {
+      firstChunks.headMap(needed).clear();
+    }
+    firstChunks.replaceAll((from, earlier) -> Math.min(earlier, chunk));
+    firstChunks.putIfAbsent(firstChunks.isEmpty() ? 0 : session.lastOffered() + 1, chunk);
+  }
+
+  private long firstChunk(long sequence) {
+    Map.Entry<Long, Long> run = firstChunks.floorEntry(sequence);
+    return run == null ? 0 : run.getValue();
   }
 
   /** Runs effects until there are none, then waits for the next instant that matters. */
@@ -362,6 +414,7 @@ public final class AppendSession {
           tails.find(effect.need(), effect.deadlineNanos()),
           found -> {
             session.onTail(effect.question(), found, context.now());
+            noteTail();
             step();
           },
           failure -> {
@@ -399,7 +452,8 @@ public final class AppendSession {
     @Override
     public void search(WriterEffect.Search<AppendTicket> effect) {
       context.when(effect.ticket().outcome(), found -> {}, session::onSearchFailed);
-      repeats.searchSent(effect.ticket(), effect.sequence(), effect.ifAbsent());
+      repeats.searchSent(
+          effect.ticket(), effect.sequence(), firstChunk(effect.sequence()), effect.ifAbsent());
     }
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,17 +22,26 @@ import org.jspecify.annotations.Nullable;
 final class DuplicateResolver {
   private final ClientContext context;
   private final RecordSearch search;
+  private final TruncationCheck truncations;
   private final WriterId writer;
+  private final LongSupplier lastRecorded;
   private final Map<Long, RecordedResult> recorded = new HashMap<>();
 
   /**
    * @param recorded what the writer's row held when it was opened
    */
   DuplicateResolver(
-      ClientContext context, RecordSearch search, WriterId writer, List<RecordedResult> recorded) {
+      ClientContext context,
+      RecordSearch search,
+      TruncationCheck truncations,
+      WriterId writer,
+      LongSupplier lastRecorded,
+      List<RecordedResult> recorded) {
     this.context = context;
     this.search = search;
+    this.truncations = truncations;
     this.writer = writer;
+    this.lastRecorded = lastRecorded;
     recorded.forEach(each -> this.recorded.put(each.sequence(), each));
     // What the row no longer has was recorded before these.
     recorded.stream().mapToLong(RecordedResult::offset).min().ifPresent(search::beginAt);
@@ -56,7 +66,7 @@ final class DuplicateResolver {
     } else if (known != null) {
       answer(ticket, known);
     } else {
-      search(ticket, sequence, ifAbsent);
+      search(ticket, sequence, 0, ifAbsent);
     }
   }
 
@@ -64,8 +74,8 @@ final class DuplicateResolver {
    * Looks up an append of this session, which lies near the end of the file or nowhere: for no
    * longer than any request may take.
    */
-  void searchSent(AppendTicket ticket, long sequence, Failure ifAbsent) {
-    search(ticket, sequence, ifAbsent);
+  void searchSent(AppendTicket ticket, long sequence, long firstChunk, Failure ifAbsent) {
+    search(ticket, sequence, firstChunk, ifAbsent);
     context
         .loop()
         .after(
@@ -83,21 +93,42 @@ final class DuplicateResolver {
   }
 
   /** Looks the seq up; one that was never recorded failed thus. */
-  private void search(AppendTicket ticket, long sequence, Failure ifAbsent) {
-    CompletableFuture<Optional<RecordedResult>> answer = search.find(sequence, context.now());
+  private void search(AppendTicket ticket, long sequence, long firstChunk, Failure ifAbsent) {
+    CompletableFuture<Optional<RecordedResult>> answer =
+        search.find(sequence, context.now(), firstChunk);
     context.when(
         answer,
         found ->
             found.ifPresentOrElse(
                 result -> answer(ticket, result), () -> context.fail(ticket.outcome(), ifAbsent)),
-        failure ->
-            context.fail(
-                ticket.outcome(), Failures.outcomeUnknown(writer, sequence, failure.message())));
+        failure -> searchFailed(ticket, sequence, failure));
     // Whoever closes the appender waits no longer: nobody is to go on through the whole file.
     context.when(
         ticket.outcome(),
         appended -> answer.complete(Optional.empty()),
         failure -> answer.complete(Optional.empty()));
+  }
+
+  /**
+   * A record whose chunk was freed can only be told from one that never arrived if the writer is
+   * past it.
+   */
+  private void searchFailed(AppendTicket ticket, long sequence, Failure failure) {
+    boolean past = sequence <= lastRecorded.getAsLong();
+    if (past && failure.kind() == Failure.Kind.TRUNCATED) {
+      ticket
+          .outcome()
+          .complete(
+              new Appended(sequence, Appended.UNKNOWN_OFFSET, ticket.bytes().length(), true, true));
+    } else if (past && failure.kind() == Failure.Kind.RECORD_TRIMMED) {
+      context.fail(ticket.outcome(), failure);
+    } else {
+      String problem =
+          failure.kind() == Failure.Kind.RECORD_TRIMMED
+              ? "its chunk was trimmed"
+              : failure.message();
+      context.fail(ticket.outcome(), Failures.outcomeUnknown(writer, sequence, problem));
+    }
   }
 
   private void answer(AppendTicket ticket, RecordedResult result) {
@@ -108,9 +139,12 @@ final class DuplicateResolver {
     } else if (refused) {
       context.fail(ticket.outcome(), Failures.precondition(result.offset()));
     } else {
-      ticket
-          .outcome()
-          .complete(new Appended(result.sequence(), result.offset(), result.length(), true));
+      context.when(
+          truncations.mark(
+              new Appended(result.sequence(), result.offset(), result.length(), true),
+              ticket.askedNanos()),
+          ticket.outcome()::complete,
+          failure -> searchFailed(ticket, result.sequence(), failure));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.core.RecordIndex;
 import io.oncefs.client.core.Tail;
 import io.oncefs.client.session.common.OperationFailed;
@@ -16,8 +17,10 @@ import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply.FoundRecords;
 import io.oncefs.protocol.ChunkRequest.FindRecords;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.DescribeChunk;
+import io.oncefs.protocol.MasterRequest.ListChunks;
 import io.oncefs.protocol.RecordedResult;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -36,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * for each question, not for the whole way: a file may have any number of chunks. What a later
  * incarnation of the writer recorded is not found: it may have given the same seq to another
  * append.
+ *
+ * <p>Truncation and trimming free chunks, and their records with them. If the record could have
+ * been in such a chunk, the search fails with {@code TRUNCATED} or {@code RECORD_TRIMMED}.
  */
 final class RecordSearch {
   private final ClientContext context;
@@ -62,6 +68,9 @@ final class RecordSearch {
   private boolean walking;
   private boolean starting;
 
+  /** Why the current search cannot tell that its record is absent; null if it can. */
+  private @Nullable Failure gap;
+
   /**
    * @param epoch the writer's own, which it may raise
    */
@@ -73,15 +82,24 @@ final class RecordSearch {
   }
 
   private record Wanted(
-      long sequence, long sinceNanos, CompletableFuture<Optional<RecordedResult>> answer) {}
+      long sequence,
+      long sinceNanos,
+      long firstChunk,
+      CompletableFuture<Optional<RecordedResult>> answer) {}
 
   /**
    * The recorded result of a seq, or empty if it is in no chunk of the file as it was after {@code
    * sinceNanos}. Whoever no longer wants it completes the future, and the search ends.
    */
   CompletableFuture<Optional<RecordedResult>> find(long sequence, long sinceNanos) {
+    return find(sequence, sinceNanos, 0);
+  }
+
+  /** The same for a record that cannot be in a chunk with an id below {@code firstChunk}. */
+  CompletableFuture<Optional<RecordedResult>> find(
+      long sequence, long sinceNanos, long firstChunk) {
     CompletableFuture<Optional<RecordedResult>> answer = new CompletableFuture<>();
-    queue.add(new Wanted(sequence, sinceNanos, answer));
+    queue.add(new Wanted(sequence, sinceNanos, firstChunk, answer));
     next();
     return answer;
   }
@@ -117,6 +135,7 @@ final class RecordSearch {
       }
       RecordedResult onPage = index.find(wanted.sequence());
       walking = true;
+      gap = null;
       if (onPage != null) {
         done(wanted, onPage);
       } else if (last != null) {
@@ -148,6 +167,12 @@ final class RecordSearch {
         question.get(),
         then,
         failure -> {
+          if (about.isPresent() && failure.kind() == Failure.Kind.NOT_FOUND) {
+            // The chunk was freed after it was learned.
+            sealed.remove(about.get());
+            refresh(wanted);
+            return;
+          }
           unanswered.put(about, failure);
           fail(wanted, failure);
         });
@@ -169,6 +194,7 @@ final class RecordSearch {
         Optional.empty(),
         question,
         found -> {
+          gap = null;
           last = found.orElse(null);
           lastReadNanos = readNanos;
           if (last == null) {
@@ -214,6 +240,9 @@ final class RecordSearch {
     ChunkInfo chunk = from;
     Long lowest = lowestThere;
     while (lowest != null && lowest > wanted.sequence()) {
+      if (lowest != RecordIndex.NOTHING) {
+        gap = null;
+      }
       Predecessor before = chunk.description().predecessor();
       if (before == null) {
         done(wanted, null);
@@ -221,7 +250,7 @@ final class RecordSearch {
       }
       ChunkInfo known = sealed.get(before.chunk());
       if (known == null) {
-        describe(wanted, before.chunk());
+        describe(wanted, before.chunk(), chunk);
         return;
       }
       chunk = known;
@@ -254,7 +283,7 @@ final class RecordSearch {
   private void lookInto(Wanted wanted, ChunkInfo chunk) {
     ChunkId id = chunk.description().chunk();
     long sequence = wanted.sequence();
-    if (index.covers(id, sequence)) {
+    if (gap == null && index.covers(id, sequence)) {
       done(wanted, index.find(sequence));
       return;
     }
@@ -266,22 +295,62 @@ final class RecordSearch {
         Limits.PAGE_MAX,
         answered -> {
           FoundRecords found = found(answered);
+          gap = found.results().isEmpty() ? gap : null;
           index.learnPage(id, sequence, found.results(), found.nextLsn());
           done(wanted, index.find(sequence));
         });
   }
 
-  private void describe(Wanted wanted, ChunkId chunk) {
+  private void describe(Wanted wanted, ChunkId chunk, ChunkInfo successor) {
     ask(
         wanted,
         Optional.of(chunk),
         () ->
             context
                 .masters()
-                .ask(new DescribeChunk(chunk), MasterReply.Chunk.class, context.deadline()),
+                .ask(new DescribeChunk(chunk), MasterReply.Chunk.class, context.deadline())
+                .thenApply(described -> Optional.of(described.chunk()))
+                .exceptionallyCompose(RecordSearch::emptied),
         described -> {
-          learn(described.chunk());
-          visit(wanted, described.chunk());
+          if (described.isPresent()) {
+            learn(described.get());
+            visit(wanted, described.get());
+          } else if (chunk.value() < wanted.firstChunk()) {
+            done(wanted, null);
+          } else {
+            crossGap(wanted, chunk, successor.start());
+          }
+        });
+  }
+
+  /** Continues with the last chunk before an offset that was appended to before the freed one. */
+  private void crossGap(Wanted wanted, ChunkId freed, long offset) {
+    ListChunks question = new ListChunks(file, Math.max(0, offset - 1), 1, true);
+    ask(
+        wanted,
+        Optional.empty(),
+        () -> context.masters().ask(question, MasterReply.Chunks.class, context.deadline()),
+        answer -> {
+          FileLayout layout = answer.layoutOrPlain();
+          ChunkInfo before =
+              answer.chunks().stream()
+                  .filter(each -> each.start() < offset)
+                  .findFirst()
+                  .orElse(null);
+          boolean cutOff =
+              layout.truncations().count() > 0 && (before != null || layout.firstOffset() == 0);
+          gap =
+              cutOff
+                  ? Failure.of(Failure.Kind.TRUNCATED, "its chunk was cut off")
+                  : Failures.recordTrimmed(wanted.sequence());
+          if (before == null) {
+            done(wanted, null);
+          } else if (before.wasAppendedTo(file)
+              && before.description().chunk().compareTo(freed) < 0) {
+            visit(wanted, before);
+          } else {
+            crossGap(wanted, freed, before.start());
+          }
         });
   }
 
@@ -338,6 +407,10 @@ final class RecordSearch {
   private void done(Wanted wanted, @Nullable RecordedResult result) {
     if (result == null && lastReadNanos <= wanted.sinceNanos()) {
       refresh(wanted);
+      return;
+    }
+    if (result == null && gap != null) {
+      fail(wanted, gap);
       return;
     }
     wanted.answer().complete(Optional.ofNullable(result));

@@ -28,6 +28,7 @@ final class SequenceResolver {
   private final ClientContext context;
   private final FileTail tails;
   private final RecordSearch search;
+  private final TruncationCheck truncations;
   private final WriterSession<AppendTicket> session;
   private final WriterId writer;
   private final Runnable goOn;
@@ -44,12 +45,14 @@ final class SequenceResolver {
       ClientContext context,
       FileTail tails,
       RecordSearch search,
+      TruncationCheck truncations,
       WriterSession<AppendTicket> session,
       WriterId writer,
       Runnable goOn) {
     this.context = context;
     this.tails = tails;
     this.search = search;
+    this.truncations = truncations;
     this.session = session;
     this.writer = writer;
     this.goOn = goOn;
@@ -60,7 +63,11 @@ final class SequenceResolver {
     CompletableFuture<Optional<Appended>> verdict = new CompletableFuture<>();
     waiting.add(() -> begin(sequence, verdict));
     next();
-    return verdict;
+    return verdict.thenCompose(
+        found ->
+            found.isEmpty() || found.get().truncated()
+                ? CompletableFuture.completedFuture(found)
+                : truncations.mark(found.get(), context.now()).thenApply(Optional::of));
   }
 
   private void next() {
@@ -78,7 +85,7 @@ final class SequenceResolver {
               "sequence " + sequence + " is still pending in this appender; wait for its result"));
       next();
     } else if (writer.isNamed()) {
-      raise(row -> look(row, sequence, verdict), failure -> context.fail(verdict, failure));
+      raise(row -> look(row, sequence, verdict), failure -> notRaised(failure, sequence, verdict));
     } else {
       lookWithoutFence(sequence, verdict);
       next();
@@ -106,6 +113,21 @@ final class SequenceResolver {
           }
           failed.accept(failure);
         });
+  }
+
+  /** A finished file needs no fence, because nothing can be appended to it any more. */
+  private void notRaised(
+      Failure failure, long sequence, CompletableFuture<Optional<Appended>> verdict) {
+    if (failure.kind() != Failure.Kind.FINISHED) {
+      context.fail(verdict, failure);
+      return;
+    }
+    context.when(
+        FinishedFileWriters.find(context, tails.file(), writer),
+        row ->
+            row.ifPresentOrElse(
+                found -> look(found, sequence, verdict), () -> verdict.complete(Optional.empty())),
+        unread -> context.fail(verdict, unread));
   }
 
   private static boolean isInDoubt(Failure failure) {
@@ -141,7 +163,14 @@ final class SequenceResolver {
       context.when(
           search.find(sequence, context.now()),
           found -> verdict.complete(found.flatMap(SequenceResolver::verdictOf)),
-          failure -> context.fail(verdict, failure));
+          failure -> {
+            if (failure.kind() == Failure.Kind.TRUNCATED) {
+              verdict.complete(
+                  Optional.of(new Appended(sequence, Appended.UNKNOWN_OFFSET, 0, true, true)));
+            } else {
+              context.fail(verdict, failure);
+            }
+          });
     }
   }
 
@@ -156,7 +185,17 @@ final class SequenceResolver {
             context.fail(verdict, Failures.outcomeUnknown(writer, sequence, why));
           }
         },
-        failure -> context.fail(verdict, failure));
+        failure -> {
+          boolean freed =
+              failure.kind() == Failure.Kind.TRUNCATED
+                  || failure.kind() == Failure.Kind.RECORD_TRIMMED;
+          context.fail(
+              verdict,
+              freed
+                  ? Failures.outcomeUnknown(
+                      writer, sequence, "a chunk that could hold it was freed")
+                  : failure);
+        });
   }
 
   /** A refused append never put bytes into the file. */

@@ -24,6 +24,11 @@ final class OutcomeNotifier<T> {
     return lastRecorded;
   }
 
+  /** A search has found this sequence in the file. */
+  void found(long sequence) {
+    lastRecorded = Math.max(lastRecorded, sequence);
+  }
+
   void settle(PendingRecord<T> record, AppendOutcome outcome) {
     if (record.isSettled()) {
       return;

@@ -236,6 +236,11 @@ public final class WriterSession<T> {
     }
   }
 
+  /** The append of a {@link WriterEffect.Search} was found in the file. */
+  public void onSearchFound(long sequence) {
+    settlement.found(sequence);
+  }
+
   /** The append of a {@link WriterEffect.Search} has failed. */
   public void onSearchFailed(Failure failure) {
     endings.onSearchFailed(failure);

@@ -451,7 +451,13 @@ public final class AppendSession {
 
     @Override
     public void search(WriterEffect.Search<AppendTicket> effect) {
-      context.when(effect.ticket().outcome(), found -> {}, session::onSearchFailed);
+      context.when(
+          effect.ticket().outcome(),
+          found -> {
+            session.onSearchFound(effect.sequence());
+            lastRecorded = session.lastRecorded();
+          },
+          session::onSearchFailed);
       repeats.searchSent(
           effect.ticket(), effect.sequence(), firstChunk(effect.sequence()), effect.ifAbsent());
     }

@@ -8,6 +8,7 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -135,6 +137,13 @@ public final class ReplicaOracle {
     }
     Position committed = history.after.get(everywhere - 1);
     return committed == null ? 0 : committed.length();
+  }
+
+  /** Returns the batches of a chunk below its logged end, in order. */
+  public List<Batch> sealedBatches(ChunkId chunk) {
+    ChunkHistory history = known(chunk);
+    return List.copyOf(
+        history.batches.headMap(Objects.requireNonNull(history.sealedAt).lsn()).values());
   }
 
   /** Whether it is known where the chunk ends. */

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Many seeds, each a run in one thread, several threads beside each other. What it adds up does not
@@ -165,9 +166,10 @@ public final class Campaign {
   }
 
   /** Rare branches that no run has come to. */
-  public Set<CoverageProbe> unseen() {
+  public Set<CoverageProbe> unseen(@Nullable Workload workload) {
     Set<CoverageProbe> unseen = EnumSet.allOf(CoverageProbe.class);
-    unseen.removeAll(sightings.keySet());
+    unseen.removeIf(
+        each -> sightings.containsKey(each) || each.needsEdits() != (workload == Workload.EDITS));
     return unseen;
   }
 }

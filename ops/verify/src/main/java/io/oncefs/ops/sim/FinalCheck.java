@@ -6,6 +6,7 @@ import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a simulation: lets the cluster settle, then checks the files against everything that clients
@@ -26,6 +28,7 @@ final class FinalCheck {
   private final List<Simulation.Target> targets;
   private final List<SimScratch> scratches;
   private final List<SimTailer.Piece> tailed;
+  private final @Nullable EditWorkload edits;
   private final SimClient client;
   private long nextLookNanos;
 
@@ -33,17 +36,25 @@ final class FinalCheck {
       Simulation run,
       List<Simulation.Target> targets,
       List<SimScratch> scratches,
-      List<SimTailer.Piece> tailed) {
+      List<SimTailer.Piece> tailed,
+      @Nullable EditWorkload edits) {
     this.run = run;
     this.cluster = run.cluster();
     this.targets = targets;
     this.scratches = scratches;
     this.tailed = tailed;
+    this.edits = edits;
     this.client = cluster.addClient(() -> {});
   }
 
   void run() {
     client.start();
+    if (edits != null) {
+      edits.settle(client);
+      tidyUp();
+      edits.check(client);
+      edits.deleteAll(client);
+    }
     tidyUp();
     run.checkMasters();
     for (Simulation.Target each : targets) {

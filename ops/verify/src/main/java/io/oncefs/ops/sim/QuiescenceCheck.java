@@ -10,6 +10,7 @@ import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.snapshots.SnapshotProgress;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
@@ -35,6 +36,14 @@ final class QuiescenceCheck {
       // What was on a lost disk is nobody's to drop until the masters are told that it is lost.
       require(missing, cluster.hasLostDisks() ? 0 : counts.garbageCopies(), "copies to drop");
       require(missing, counts.arrivingCopies(), "copies to make");
+      require(
+          missing,
+          Scans.keys(view.rows(ChunkTables.TO_RELEASE).scan(null, null), MANY).size(),
+          "files with chunks to release");
+      require(
+          missing,
+          new SnapshotProgress(view::rows).building() == null ? 0 : 1,
+          "snapshot to complete");
       missing.addAll(underGoal(view::rows, cluster));
       for (SimServer each : cluster.servers) {
         missing.addAll(strangers(view::rows, each));

@@ -8,6 +8,7 @@ import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.nemesis.Nemesis;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
@@ -25,10 +26,16 @@ import org.jspecify.annotations.Nullable;
  * One run: a cluster, applications that append and read, harm, then peace, then the reckoning.
  * Everything follows from the seed and the plan.
  */
-public final class Simulation {
+public final class Simulation implements EditWorkload.Run {
   private static final long SECOND = 1_000_000_000L;
   public static final long PEACE_NANOS_MAX = 300 * SECOND;
   private static final long FORGET_NANOS = 95 * SECOND;
+
+  /**
+   * Long enough for every retention of the edit workload to drop what it will, on a slow clock too.
+   */
+  private static final long EXPIRY_NANOS = 12 * SECOND;
+
   private static final int CHUNK_BYTES = 64 << 10;
 
   /** Reading all tables of all masters takes as long as a hundred events. */
@@ -46,6 +53,7 @@ public final class Simulation {
   private final List<SimTailer.Piece> tailed = new ArrayList<>();
   private final SimCluster cluster;
   private final Nemesis nemesis;
+  private @Nullable EditWorkload edits;
   private int operationsLeft;
   private int writerNumbers = 1_000;
   private long events;
@@ -72,17 +80,26 @@ public final class Simulation {
       cluster.start();
       setUp();
       nemesis.begin();
-      stepWhile(() -> operationsLeft > 0, PEACE_NANOS_MAX * 4, "the appends to be asked for");
+      stepWhile(
+          () -> operationsLeft > 0 || (edits != null && !edits.isOver()),
+          PEACE_NANOS_MAX * 4,
+          "the appends to be asked for");
       long calm = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
-      long settled = calm + SimulationPlan.SETTLE_NANOS;
+      long settled = calm + (edits == null ? SimulationPlan.SETTLE_NANOS : 0);
       stepWhile(() -> cluster.scheduler.nowNanos() < settled, PEACE_NANOS_MAX, "peace");
       makeAmends();
-      // The first makes sure that there is a tail: whose primary nobody is, no writer grows older.
-      appendAgain();
-      stepFor(FORGET_NANOS, "forgetting");
-      appendAgain();
+      if (edits == null) {
+        // The first makes sure that there is a tail: whose primary nobody is, no writer grows
+        // older.
+        appendAgain();
+        stepFor(FORGET_NANOS, "forgetting");
+        appendAgain();
+      } else {
+        stepWhile(edits::isBusy, PEACE_NANOS_MAX, "the last operations to end");
+        stepFor(EXPIRY_NANOS, "retention");
+      }
       if (anomalies.isEmpty()) {
-        new FinalCheck(this, targets, scratches, tailed).run();
+        new FinalCheck(this, targets, scratches, tailed, edits).run();
       }
     } catch (RuntimeException | Error failed) {
       broken("the run ended", failed);
@@ -159,6 +176,10 @@ public final class Simulation {
               path + " to be created");
       targets.add(new Target(path, created.status().file()));
     }
+    if (plan.workload() == Workload.EDITS) {
+      edits = new EditWorkload(cluster, this, plan.operations());
+      edits.setUp(first);
+    }
     SimMark mark = SimMark.make(this, first);
     List<SimClient> applications = new ArrayList<>();
     for (int i = 0; i < plan.workload().clients; i++) {
@@ -172,6 +193,7 @@ public final class Simulation {
     List<SimReader> readers = new ArrayList<>();
     List<SimTailer> tailers = new ArrayList<>();
     List<SimFollower> followers = new ArrayList<>();
+    List<Runnable> editors = new ArrayList<>();
     SimClient client =
         cluster.addClient(
             () -> {
@@ -180,6 +202,7 @@ public final class Simulation {
               readers.forEach(SimReader::clientStarted);
               tailers.forEach(SimTailer::clientStarted);
               followers.forEach(SimFollower::clientStarted);
+              editors.forEach(Runnable::run);
             });
     Workload workload = plan.workload();
     for (int i = 0; i < workload.writersPerClient; i++) {
@@ -193,13 +216,17 @@ public final class Simulation {
     tailers.add(new SimTailer(this, client, targets.get(index % targets.size())));
     followers.add(new SimFollower(this, client, targets.get(index % targets.size())));
     scratches.add(new SimScratch(this, client, index));
+    if (edits != null) {
+      editors.add(edits.addActors(client, index));
+    }
     writers.addAll(mine);
     client.start();
     return client;
   }
 
   /** Lets the cluster go on until it is there. */
-  <T> T await(CompletableFuture<T> future, String what) {
+  @Override
+  public <T> T await(CompletableFuture<T> future, String what) {
     stepWhile(() -> !future.isDone(), PEACE_NANOS_MAX, what);
     Checks.invariant(future.isDone(), "the run ended before %s", what);
     if (future.isCompletedExceptionally()) {
@@ -277,12 +304,14 @@ public final class Simulation {
     }
   }
 
-  void anomaly(String what) {
+  @Override
+  public void anomaly(String what) {
     anomalies.add(what);
   }
 
   /** Runs application code; what goes wrong in it ends the run. */
-  void guarded(Runnable task) {
+  @Override
+  public void guarded(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error failed) {

@@ -2,6 +2,7 @@ package io.oncefs.ops.sim;
 
 import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,10 @@ public record SimulationPlan(Workload workload, FaultMix faults, int operations)
    */
   public static SimulationPlan ofSeed(
       long seed, @Nullable Workload workload, @Nullable FaultMix faults, int operations) {
-    Workload[] workloads = Workload.values();
+    Workload[] workloads =
+        Stream.of(Workload.values())
+            .filter(each -> each != Workload.EDITS)
+            .toArray(Workload[]::new);
     FaultMix[] mixes = FaultMix.values();
     int turn = (int) Math.floorMod(seed, (long) workloads.length * mixes.length);
     return new SimulationPlan(

@@ -57,7 +57,12 @@ public enum Workload {
     boolean deletesWhatIsAppendedTo() {
       return true;
     }
-  };
+  },
+  /**
+   * Other files are truncated, trimmed, concatenated, cloned and snapshotted while they are
+   * appended to and read. It runs only when it is named.
+   */
+  EDITS(1, 3, 1, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;

@@ -13,23 +13,34 @@ import org.junit.jupiter.api.Test;
 /** Runs whole simulated clusters, each from its own seed. */
 class SimulationTest {
   private static final int OPERATIONS = 800;
+  private static final int EDIT_OPERATIONS = 80;
 
   @Test
   void nothingAcknowledgedIsLostOrDoubled() throws InterruptedException {
-    run(60, 3);
+    run(null, 60, 3);
+  }
+
+  @Test
+  void editedFilesMatchTheModel() throws InterruptedException {
+    run(Workload.EDITS, 20, 2);
   }
 
   @Test
   @Tag("long")
   void aThousandSeedsPassAndReachEveryRareBranch() throws InterruptedException {
-    assertEquals(Set.of(), run(1_000, 20).unseen(), "rare branches that no run has come to");
+    assertEquals(
+        Set.of(), run(null, 1_000, 20).unseen(null), "rare branches that no run has come to");
+    assertEquals(Set.of(), run(Workload.EDITS, 150, 5).unseen(Workload.EDITS));
   }
 
-  private static Campaign run(int seeds, int repeated) throws InterruptedException {
+  private static Campaign run(Workload workload, int seeds, int repeated)
+      throws InterruptedException {
     List<String> reports = new ArrayList<>();
     Campaign campaign =
         new Campaign(
-            seed -> SimulationPlan.ofSeed(seed, null, null, OPERATIONS),
+            seed ->
+                SimulationPlan.ofSeed(
+                    seed, workload, null, workload == null ? OPERATIONS : EDIT_OPERATIONS),
             2,
             failed -> reports.add(failed.report()),
             soFar -> {});

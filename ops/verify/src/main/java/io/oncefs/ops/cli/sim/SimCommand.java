@@ -46,7 +46,7 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn.")
+      description = "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, except EDITS.")
   private @Nullable Workload workload;
 
   @Option(
@@ -152,8 +152,10 @@ public final class SimCommand implements Callable<Integer> {
         .unrepeated()
         .forEach(each -> options.say("seed " + each + " is not deterministic: two runs differed"));
     boolean allSeen = true;
-    if (seeds >= Campaign.SEEDS_FOR_ALL_SIGHTINGS && workload == null && faults == null) {
-      for (CoverageProbe each : campaign.unseen()) {
+    if (seeds >= Campaign.SEEDS_FOR_ALL_SIGHTINGS
+        && (workload == null || workload == Workload.EDITS)
+        && faults == null) {
+      for (CoverageProbe each : campaign.unseen(workload)) {
         options.say("never reached: " + name(each) + ", " + each.what());
         allSeen = false;
       }

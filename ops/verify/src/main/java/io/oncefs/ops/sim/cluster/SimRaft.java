@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class SimRaft {
 
   /** Chance that a leader does not hear what became of its command, which may be logged later. */
   public double losesAnswers;
+
+  /** Is shown each command and its outcome, when the first master applies it. */
+  public BiConsumer<Command, Outcome> observer = (command, outcome) -> {};
 
   private int seen;
   final CoverageObserver watch;
@@ -134,6 +138,7 @@ public final class SimRaft {
           && decided.first()) {
         oracle.logged(seal.chunk(), seal.at(), seal.valid());
       }
+      observer.accept(entry.command(), came);
     }
   }
 

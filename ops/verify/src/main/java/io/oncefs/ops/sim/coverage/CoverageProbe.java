@@ -87,12 +87,29 @@ public enum CoverageProbe {
   STORE_FORGOTTEN("a lost disk was said never to come back"),
   COPIED_FROM_LEAVING("a copy was ordered while a server was to be emptied"),
   NEW_SERVER("a server joined while the cluster ran"),
-  SERVER_WITHOUT_ITS_DISK("a server lost its disk and came back as another store");
+  SERVER_WITHOUT_ITS_DISK("a server lost its disk and came back as another store"),
+
+  // Only the workload that edits files reaches the branches from here on.
+  APPEND_TO_FINISHED("an append was refused because its file was finished"),
+  APPEND_OVER_QUOTA("an append was refused because of a quota"),
+  DUPLICATE_TRUNCATED("a repeated append was marked as truncated"),
+  DUPLICATE_IN_FREED_CHUNK("a repeated append was marked as truncated after its chunk was freed"),
+  DUPLICATE_TRIMMED("the record of a repeated append was trimmed"),
+  DUPLICATE_IN_FINISHED("a repeated append got its offset from a finished file"),
+  READER_PAST_CUT("a reader or tailer was past a truncation"),
+  READER_BEFORE_TRIM("a reader or tailer was before the first readable offset"),
+  TAILER_AT_CUT("a tailer that was not past a truncation received bytes beyond it"),
+  TAILER_AT_FINISHED_END("a tailer reached the end of a finished file");
 
   private final String what;
 
   CoverageProbe(String what) {
     this.what = what;
+  }
+
+  /** Returns whether only the workload that edits files can reach it. */
+  public boolean needsEdits() {
+    return compareTo(APPEND_TO_FINISHED) >= 0;
   }
 
   /** What was seen, as a clause. */

@@ -1,0 +1,273 @@
+package io.oncefs.ops.sim.edit;
+
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.client.session.read.TailSession;
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.tables.ReadView;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs editors, writers, readers and tailers on a few shared paths, and checks the outcome against
+ * {@link FileSystemModel}.
+ */
+public final class EditWorkload {
+  private static final String SNAPSHOTS = "/snapshots";
+  private static final List<String> DIRECTORIES =
+      List.of(FileSystemModel.ROOT + "/plain", FileSystemModel.QUOTA_DIRECTORY);
+  private static final int FILES_PER_DIRECTORY = 3;
+
+  /** The simulation that the workload is part of. */
+  public interface Run {
+    /** Steps the cluster until the future is complete. */
+    <T> T await(CompletableFuture<T> future, String what);
+
+    /** Runs application code; an exception in it is an anomaly. */
+    void guarded(Runnable task);
+
+    void anomaly(String what);
+  }
+
+  final SimCluster cluster;
+  final FileSystemModel model;
+
+  /** They are ended with the workload. */
+  final List<TailSession> tailers = new ArrayList<>();
+
+  private final Run run;
+  private final List<EditActor> allActors = new ArrayList<>();
+  private final List<Runnable> finalChecks = new ArrayList<>();
+  private int changesLeft;
+  private long records;
+  private int snapshotsBegun;
+  private int snapshotsDeleted;
+
+  /**
+   * @param changes how many the editors attempt
+   */
+  public EditWorkload(SimCluster cluster, Run run, int changes) {
+    this.changesLeft = changes;
+    this.cluster = cluster;
+    this.run = run;
+    this.model = new FileSystemModel(cluster, run::anomaly);
+    cluster.raft.observer = (command, outcome) -> run.guarded(() -> model.logged(command, outcome));
+  }
+
+  /** Creates the directories. */
+  public void setUp(SimClient client) {
+    for (String each : Stream.concat(DIRECTORIES.stream(), Stream.of(SNAPSHOTS)).toList()) {
+      change(client, id -> new MasterRequest.MakeDirectory(id, each, true));
+    }
+  }
+
+  /**
+   * Adds the actors of one client. The returned action starts them, each time that client starts.
+   */
+  public Runnable addActors(SimClient client, int index) {
+    List<EditActor> actors =
+        List.of(
+            new Editor(this, client),
+            new EditedFileWriter(this, client, "writer-" + index),
+            new EditedFileWriter(this, client, null),
+            new EditedFileReader(this, client, false),
+            new EditedFileReader(this, client, true));
+    allActors.addAll(actors);
+    return () -> actors.forEach(EditActor::clientStarted);
+  }
+
+  /**
+   * Seals every file and lifts the quota, so that the model has all bytes and nothing keeps chunks
+   * from being freed.
+   */
+  public void settle(SimClient client) {
+    change(client, id -> new SetQuota(id, FileSystemModel.QUOTA_DIRECTORY, null));
+    for (String path : List.copyOf(model.byPath.subMap(FileSystemModel.ROOT, SNAPSHOTS).keySet())) {
+      change(client, id -> new SetModified(id, path, 1));
+    }
+  }
+
+  /** Compares the settled cluster with the model, and runs the checks that were put off. */
+  public void check(SimClient client) {
+    Map<String, FileStatus> listed = new TreeMap<>();
+    list(client, FileSystemModel.ROOT, listed);
+    list(client, SNAPSHOTS, listed);
+    model.require(
+        listed.keySet().equals(model.byPath.keySet()),
+        "the files are",
+        listed.keySet(),
+        "instead of",
+        model.byPath.keySet());
+    listed.forEach(
+        (path, status) -> {
+          ModelFile file = model.byPath.get(path);
+          if (file != null) {
+            check(client, status, file);
+          }
+        });
+    finalChecks.forEach(Runnable::run);
+    Usage usage =
+        run.await(
+                client
+                    .session()
+                    .ask(
+                        new MasterRequest.GetProperties(FileSystemModel.QUOTA_DIRECTORY),
+                        MasterReply.Properties.class),
+                "the usage")
+            .properties()
+            .usage();
+    model.require(
+        usage == null || usage.equals(model.usage()),
+        "the usage is",
+        String.valueOf(usage),
+        "instead of",
+        model.usage());
+  }
+
+  private void check(SimClient client, FileStatus status, ModelFile file) {
+    FileReadSession reader = run.await(client.session().reader(status.file()), "a reader");
+    long length = run.await(reader.length(), "the length of " + status.path());
+    model.require(
+        file.observe(length)
+            && length == file.bytes.length
+            && status.firstOffset() == file.firstOffset,
+        status,
+        "should have the bytes from",
+        file.firstOffset,
+        "to",
+        file.bytes.length);
+    long at = status.firstOffset();
+    if (at < length) {
+      for (Slice each :
+          run.await(reader.read(at, (int) (length - at), length), status.path() + " to be read")) {
+        model.require(
+            file.holds(file.version(), at, each.toBytes()),
+            status.path(),
+            "has wrong bytes at",
+            at);
+        at += each.length();
+      }
+    }
+    Retention retention = model.retentionOf(file);
+    if (retention != null) {
+      long allowed =
+          retention.maxAgeMillis() > 0 ? 0 : retention.maxBytes() + 4 * FileSystemModel.CHUNK_BYTES;
+      model.require(length - file.firstOffset <= allowed, status, "is not trimmed to", retention);
+    }
+  }
+
+  private void list(SimClient client, String directory, Map<String, FileStatus> files) {
+    MasterRequest.ListDirectory request =
+        new MasterRequest.ListDirectory(directory, "", Limits.PAGE_MAX);
+    for (FileStatus each :
+        run.await(
+                client.session().ask(request, MasterReply.Page.class), directory + " to be listed")
+            .entries()) {
+      if (each.directory()) {
+        list(client, each.path(), files);
+      } else {
+        files.put(each.path(), each);
+      }
+    }
+  }
+
+  /** Deletes all edited files and snapshots, after which none of their chunks may remain. */
+  public void deleteAll(SimClient client) {
+    model.byPath.values().forEach(file -> file.gone = true);
+    for (String each : List.of(FileSystemModel.ROOT, SNAPSHOTS)) {
+      run.await(
+          client
+              .session()
+              .change(id -> new MasterRequest.Delete(id, each, true), MasterReply.Deleted.class),
+          each + " to be deleted");
+    }
+  }
+
+  private void change(SimClient client, Function<RequestId, MasterRequest.Change> change) {
+    run.await(client.session().change(change, MasterReply.Status.class), "a change without faults");
+  }
+
+  /** Returns whether the editors have attempted all their changes. */
+  public boolean isOver() {
+    return changesLeft <= 0;
+  }
+
+  /** Returns whether an actor is still in the middle of something. */
+  public boolean isBusy() {
+    return allActors.stream().anyMatch(EditActor::isBusy);
+  }
+
+  void attemptedChange() {
+    if (--changesLeft == 0) {
+      List.copyOf(tailers).forEach(TailSession::end);
+    }
+  }
+
+  void guarded(Runnable task) {
+    run.guarded(task);
+  }
+
+  /** Puts a check off until every tail is sealed. */
+  void atEnd(Runnable check) {
+    finalChecks.add(check);
+  }
+
+  /** Returns whether some master has already freed the chunk. */
+  boolean isFreed(ChunkId chunk) {
+    return cluster.masters.stream()
+        .anyMatch(
+            master -> {
+              try (ReadView view = master.tables().view()) {
+                return new ChunkIndex(view::rows).row(chunk) == null;
+              }
+            });
+  }
+
+  long freshRecordId() {
+    return ++records;
+  }
+
+  String anyDirectory() {
+    return DIRECTORIES.get(cluster.scheduler.random().nextInt(DIRECTORIES.size()));
+  }
+
+  /** Returns a path outside the snapshots, which may not exist. */
+  String anyPath() {
+    return anyDirectory() + "/f" + cluster.scheduler.random().nextInt(FILES_PER_DIRECTORY);
+  }
+
+  /** Returns such a path or, now and then, that of any file, which may be in a snapshot. */
+  String anyExistingPath() {
+    SplittableRandom random = cluster.scheduler.random();
+    List<String> all = List.copyOf(model.byPath.keySet());
+    return all.isEmpty() || random.nextInt(3) > 0 ? anyPath() : all.get(random.nextInt(all.size()));
+  }
+
+  String freshSnapshot() {
+    return SNAPSHOTS + "/" + snapshotsBegun++;
+  }
+
+  String oldSnapshot() {
+    return SNAPSHOTS
+        + "/"
+        + (snapshotsDeleted < snapshotsBegun ? snapshotsDeleted++ : snapshotsBegun);
+  }
+}

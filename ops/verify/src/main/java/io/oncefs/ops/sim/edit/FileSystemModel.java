@@ -1,0 +1,353 @@
+package io.oncefs.ops.sim.edit;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.Outcome;
+import io.oncefs.master.model.Result;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.protocol.Batch;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileChange.Condition;
+import io.oncefs.protocol.FileChange.CreateSnapshot;
+import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.DeleteIf;
+import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileChange.Trim;
+import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.IdempotencyRecord;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RecordKind;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file system of byte arrays that follows the masters' log. It knows nothing of extents or
+ * references: a seal adds the chunk's committed bytes to an array, and each change edits arrays. It
+ * reports every result that differs.
+ */
+final class FileSystemModel {
+  static final String ROOT = "/edit";
+  static final String QUOTA_DIRECTORY = ROOT + "/quota";
+  static final long CHUNK_BYTES = 64 << 10;
+
+  final NavigableMap<String, ModelFile> byPath = new TreeMap<>();
+  final Map<String, Retention> directoryRetention = new HashMap<>();
+  private final Map<FileId, ModelFile> byId = new HashMap<>();
+  private final SimCluster cluster;
+  private final Consumer<String> anomalies;
+  private @Nullable Quota quota;
+
+  FileSystemModel(SimCluster cluster, Consumer<String> anomalies) {
+    this.cluster = cluster;
+    this.anomalies = anomalies;
+  }
+
+  /**
+   * Returns the model of a file that was just found by its path; null if it is in a snapshot that
+   * was replaced since.
+   */
+  @Nullable ModelFile of(FileStatus status) {
+    return status.access() == Access.SNAPSHOT ? byPath.get(status.path()) : byId.get(status.file());
+  }
+
+  void require(boolean holds, Object... what) {
+    if (!holds) {
+      anomalies.accept(Stream.of(what).map(String::valueOf).collect(Collectors.joining(" ")));
+    }
+  }
+
+  void logged(Command command, Outcome outcome) {
+    Result result = outcome.result();
+    if (result instanceof Result.Decided decided) {
+      if (decided.first()) {
+        sealed(decided.chunk());
+      }
+      result = decided.nextTail();
+    }
+    if (result instanceof Result.Tail tail && tail.opened()) {
+      opened(tail.chunk());
+    } else if (command instanceof Command.TrimExpired trim) {
+      expired(trim);
+    } else if (command instanceof Command.Change change && !outcome.repeated()) {
+      if (result instanceof Result.Refused refused) {
+        refused(change.change(), refused);
+      } else if (result instanceof Result.Entry || result instanceof Result.Deleted) {
+        Usage before = usage();
+        changed(change.change(), result instanceof Result.Entry entry ? entry.status() : null);
+        checkQuota(before, change);
+      }
+    }
+  }
+
+  private void opened(ChunkInfo tail) {
+    ModelFile file = byId.get(tail.description().file());
+    if (file != null) {
+      require(
+          !file.finished && tail.start() == file.bytes.length,
+          "a file of length",
+          file.bytes.length,
+          file.finished ? "that is finished" : "",
+          "got the tail",
+          tail);
+      Usage before = usage();
+      file.openTail = true;
+      checkQuota(before, tail);
+    }
+  }
+
+  private void sealed(ChunkInfo chunk) {
+    ModelFile file = byId.get(chunk.description().file());
+    if (file == null) {
+      return;
+    }
+    file.openTail = false;
+    ChunkId id = chunk.description().chunk();
+    for (Batch batch : cluster.oracle.sealedBatches(id)) {
+      byte[] payload = batch.payload().toBytes();
+      int at = 0;
+      for (IdempotencyRecord record : batch.records()) {
+        if (record.kind() == RecordKind.APPEND) {
+          long recordId = ByteBuffer.wrap(payload).getLong(at);
+          require(
+              record.offset() == file.bytes.length + at,
+              record,
+              "is not at",
+              file.bytes.length + at);
+          require(
+              file.records.put(
+                      recordId,
+                      new ModelFile.Placed(id, file.version(), record.offset(), record.length()))
+                  == null,
+              record,
+              "was appended twice");
+          at += record.length();
+        }
+      }
+      file.append(payload, 0, payload.length);
+    }
+  }
+
+  /** The entry does nothing if the retention or the file has changed since the leader decided. */
+  private void expired(Command.TrimExpired trim) {
+    ModelFile file = byId.get(trim.file());
+    if (file != null
+        && !file.gone
+        && file.version() == trim.truncations()
+        && trim.retention().equals(retentionOf(file))) {
+      Retention retention = trim.retention();
+      require(
+          retention.maxAgeMillis() > 0 || file.bytes.length - trim.offset() >= retention.maxBytes(),
+          trim,
+          "leaves too little of",
+          file.bytes.length);
+      file.firstOffset = Math.max(file.firstOffset, trim.offset());
+    }
+  }
+
+  @Nullable Retention retentionOf(ModelFile file) {
+    if (file.retention != null || file.inSnapshot) {
+      return file.retention;
+    }
+    return byPath.entrySet().stream()
+        .filter(each -> each.getValue() == file)
+        .findAny()
+        .map(
+            each ->
+                directoryRetention.get(each.getKey().substring(0, each.getKey().lastIndexOf('/'))))
+        .orElse(null);
+  }
+
+  private ModelFile at(String path) {
+    return Objects.requireNonNull(
+        byPath.get(path), () -> "a change of " + path + " succeeded, but it does not exist");
+  }
+
+  private ModelFile changing(String path) {
+    ModelFile file = at(path);
+    require(!file.inSnapshot, path, "is in a snapshot but was changed");
+    return file;
+  }
+
+  private ModelFile sealedAndWritable(String path) {
+    ModelFile file = changing(path);
+    require(!file.openTail && !file.finished, path, "was changed although it is open or finished");
+    return file;
+  }
+
+  private void add(@Nullable FileStatus status, ModelFile file) {
+    Objects.requireNonNull(status);
+    require(byPath.put(status.path(), file) == null, status.path(), "was created twice");
+    byId.put(status.file(), file);
+  }
+
+  private void remove(String path) {
+    changing(path).gone = true;
+    byPath.remove(path);
+  }
+
+  private void move(String from, String to) {
+    ModelFile moving = changing(from);
+    if (!from.equals(to)) {
+      if (byPath.containsKey(to)) {
+        remove(to);
+      }
+      byPath.remove(from);
+      byPath.put(to, moving);
+    }
+  }
+
+  private void changed(MasterRequest.Change change, @Nullable FileStatus status) {
+    if (change instanceof CreateWithAttributes) {
+      add(status, new ModelFile());
+    } else if (change instanceof Truncate truncate) {
+      ModelFile file = sealedAndWritable(truncate.path());
+      require(
+          truncate.length() >= file.firstOffset && truncate.length() <= file.bytes.length,
+          change,
+          "is out of range");
+      file.truncate(truncate.length());
+    } else if (change instanceof Trim trim) {
+      ModelFile file = changing(trim.path());
+      require(trim.offset() <= file.bytes.length, change, "is out of range");
+      file.firstOffset = Math.max(file.firstOffset, trim.offset());
+    } else if (change instanceof Concat concat) {
+      concat(concat);
+    } else if (change instanceof Clone clone) {
+      ModelFile source = at(clone.source());
+      require(
+          source.observe(Objects.requireNonNull(status).sealedLength()),
+          clone.source(),
+          "has an impossible length in",
+          status);
+      require(!source.openTail, change, "left out an open tail");
+      add(status, source.cloned());
+    } else if (change instanceof CreateSnapshot snapshot) {
+      below(snapshot.source())
+          .forEach(
+              (path, file) ->
+                  byPath.put(
+                      snapshot.path() + path.substring(snapshot.source().length()),
+                      file.snapshot(cluster.scheduler.nowNanos())));
+    } else if (change instanceof DeleteSnapshot snapshot) {
+      below(snapshot.path()).keySet().forEach(path -> byPath.remove(path).gone = true);
+    } else if (change instanceof SetRetention set) {
+      if (byPath.containsKey(set.path())) {
+        changing(set.path()).retention = set.retention();
+      } else {
+        directoryRetention.compute(set.path(), (path, old) -> set.retention());
+      }
+    } else if (change instanceof SetQuota set) {
+      quota = set.quota();
+    } else if (change instanceof DeleteIf delete) {
+      require(meets(delete.path(), delete.condition()), change, "does not meet its condition");
+      remove(delete.path());
+    } else if (change instanceof ReplaceIf replace) {
+      require(meets(replace.path(), replace.condition()), change, "does not meet its condition");
+      move(replace.source(), replace.path());
+    } else if (change instanceof MasterRequest.Rename rename && rename.from().startsWith(ROOT)) {
+      move(rename.from(), rename.to());
+    }
+    ModelFile file = status == null ? null : byId.get(status.file());
+    if (status != null && file != null) {
+      require(
+          status.sealedLength() == file.bytes.length && status.firstOffset() == file.firstOffset,
+          change,
+          "left",
+          status,
+          "instead of the bytes from",
+          file.firstOffset,
+          "to",
+          file.bytes.length);
+    }
+  }
+
+  private void concat(Concat concat) {
+    if (concat.sources().isEmpty() && at(concat.path()).finished) {
+      return;
+    }
+    ModelFile target = sealedAndWritable(concat.path());
+    for (String path : concat.sources()) {
+      ModelFile source = at(path);
+      require(!source.openTail, concat, "left out an open tail");
+      target.append(source.bytes, (int) source.firstOffset, source.bytes.length);
+      remove(path);
+    }
+    target.finished = concat.finish();
+  }
+
+  private boolean meets(String path, Condition condition) {
+    ModelFile file = byPath.get(path);
+    return file != null
+        && file == byId.get(condition.file())
+        && (condition.length() == Condition.ANY_LENGTH
+            || (!file.openTail && file.bytes.length == condition.length()));
+  }
+
+  /** Checks the refusals whose reason the model knows. */
+  private void refused(MasterRequest.Change change, Result.Refused refused) {
+    ModelFile file = change instanceof FileChange onFile ? byPath.get(onFile.path()) : null;
+    boolean justified =
+        switch (refused.code()) {
+          case FINISHED -> file != null && file.finished;
+          case QUOTA_EXCEEDED -> quota != null;
+          case PRECONDITION_FAILED ->
+              (change instanceof DeleteIf delete && !meets(delete.path(), delete.condition()))
+                  || (change instanceof ReplaceIf replace
+                      && !meets(replace.path(), replace.condition()));
+          case INVALID ->
+              file == null
+                  || (change instanceof Truncate truncate
+                      && (truncate.length() < file.firstOffset
+                          || (!file.openTail && truncate.length() > file.bytes.length)))
+                  || (change instanceof Trim trim
+                      && !file.openTail
+                      && trim.offset() > file.bytes.length);
+          default -> true;
+        };
+    require(justified, change, "was refused without reason:", refused);
+  }
+
+  private Map<String, ModelFile> below(String directory) {
+    return new TreeMap<>(byPath.subMap(directory + "/", directory + "0"));
+  }
+
+  Usage usage() {
+    Map<String, ModelFile> files = below(QUOTA_DIRECTORY);
+    return new Usage(
+        files.size(),
+        files.values().stream().mapToLong(file -> file.chargedBytes(CHUNK_BYTES)).sum());
+  }
+
+  private void checkQuota(Usage before, Object cause) {
+    Usage now = usage();
+    require(
+        quota == null
+            || (now.names() <= Math.max(before.names(), quota.names())
+                && now.bytes() <= Math.max(before.bytes(), quota.bytes())),
+        cause,
+        "raised the usage to",
+        now,
+        "beyond",
+        String.valueOf(quota));
+  }
+}

@@ -1,0 +1,99 @@
+package io.oncefs.wire;
+
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileChange.Condition;
+import io.oncefs.protocol.FileChange.CreateSnapshot;
+import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.DeleteIf;
+import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.FileChange.SetAttributes;
+import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileChange.SetReplication;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileChange.Trim;
+import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.FileLayout;
+import io.oncefs.protocol.FileLayout.Truncations;
+import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import java.util.List;
+
+/** Samples of the messages about file changes, layouts and properties. */
+final class SampleFileMessages {
+  private static final RequestId ID = SampleValues.REQUEST;
+  private static final List<Attribute> ATTRIBUTES =
+      List.of(new Attribute("empty", Slice.EMPTY), new Attribute("\u00e9", SampleValues.WINDOW));
+  private static final FileStatus TRIMMED =
+      new FileStatus(
+          "/f",
+          SampleValues.FILE,
+          false,
+          9,
+          false,
+          1,
+          2,
+          3,
+          SampleValues.OPTIONS,
+          4,
+          Access.FINISHED);
+
+  private SampleFileMessages() {}
+
+  static List<MasterRequest> requests() {
+    return List.of(
+        new Truncate(ID, "/f", 0),
+        new Trim(ID, "/f", Long.MAX_VALUE),
+        new Concat(ID, "/f", List.of("/a", "/b"), true),
+        new Clone(ID, "/f", "/a"),
+        new CreateSnapshot(ID, "/s", "/"),
+        new DeleteSnapshot(ID, "/s"),
+        new CreateWithAttributes(ID, "/f", SampleValues.OPTIONS, true, ATTRIBUTES),
+        new SetAttributes(ID, "/f", ATTRIBUTES, List.of("old")),
+        new SetModified(ID, "/f", -1),
+        new SetReplication(ID, "/f", 4, 2),
+        new SetRetention(ID, "/f", new Retention(0, 0)),
+        new SetRetention(ID, "/f", null),
+        new SetQuota(ID, "/d", new Quota(0, Quota.UNLIMITED)),
+        new SetQuota(ID, "/d", null),
+        new DeleteIf(ID, "/f", true, new Condition(SampleValues.FILE, Condition.ANY_LENGTH)),
+        new ReplaceIf(ID, "/f", "/a", new Condition(SampleValues.FILE, 7)),
+        new MasterRequest.GetProperties("/f"),
+        new MasterRequest.ListSnapshots(5, 10),
+        new MasterRequest.ListChunks(SampleValues.FILE, 0, 1, false, false));
+  }
+
+  static List<MasterReply> replies() {
+    ChunkInfo part =
+        new ChunkInfo(
+            SampleValues.FIRST_CHUNK, SampleValues.POSITION, new ChunkInfo.Extent(10, 20, 30));
+    return List.of(
+        new MasterReply.Chunks(
+            List.of(part),
+            true,
+            new FileLayout(1, 40, true, Truncations.NONE.then(5).then(7), SampleValues.SEALED)),
+        new MasterReply.Chunks(
+            List.of(), true, new FileLayout(0, 0, false, Truncations.NONE, null)),
+        new MasterReply.Page(List.of(SampleValues.STATUS, TRIMMED), true),
+        new MasterReply.Properties(
+            TRIMMED,
+            new FileProperties(
+                ATTRIBUTES, new Retention(1, 2), "/", new Quota(3, 4), new Usage(5, 6))),
+        new MasterReply.Properties(TRIMMED, new FileProperties(List.of(), null, "", null, null)),
+        new MasterReply.Snapshots(
+            List.of(new MasterReply.Snapshot(SampleValues.FILE, "/s", "/d", 8, true)), 9),
+        new MasterReply.Failed(MasterReply.Failed.Code.QUOTA_EXCEEDED, "over", 100));
+  }
+}

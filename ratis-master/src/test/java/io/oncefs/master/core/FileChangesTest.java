@@ -1,0 +1,390 @@
+package io.oncefs.master.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.chunks.ChunkTables;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.namespace.PropertyIndex;
+import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.rows.Keys;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Outcome;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.tables.KeyCodecs;
+import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileChange.Condition;
+import io.oncefs.protocol.FileChange.CreateSnapshot;
+import io.oncefs.protocol.FileChange.DeleteIf;
+import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.SetAttributes;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileChange.SetReplication;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileChange.Trim;
+import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * File changes as the masters apply them. The simulator checks them together with readers and
+ * writers.
+ */
+class FileChangesTest {
+  private final Fixture state = new Fixture();
+
+  @BeforeEach
+  void registerServers() {
+    IntStream.rangeClosed(1, 3).forEach(store -> state.register(store, 1));
+  }
+
+  @AfterEach
+  void invariantsHold() {
+    assertEquals(List.of(), state.look(Invariants::broken));
+  }
+
+  private Result change(Function<RequestId, MasterRequest.Change> change) {
+    return state.apply(new Command.Change(change.apply(state.freshRequest())));
+  }
+
+  private FileRow row(String path) {
+    return state.look(rows -> new FileTree(rows).walk(new FilePath(path)).found());
+  }
+
+  private ChunkId open(String path) {
+    return state.tail(row(path).id(), row(path).lastChunk()).description().chunk();
+  }
+
+  /** Creates a file of sealed chunks with 100 bytes each. */
+  private List<ChunkId> file(String path, int chunks) {
+    state.create(path);
+    List<ChunkId> ids = new ArrayList<>();
+    for (int i = 0; i < chunks; i++) {
+      ids.add(open(path));
+      state.seal(ids.get(i), Fixture.position(2, 100), 1, 2, 3);
+    }
+    return ids;
+  }
+
+  private List<String> extents(String path) {
+    return state.look(rows -> new ChunkIndex(rows).list(row(path).id(), 0, 1_000)).stream()
+        .map(
+            each ->
+                each.start()
+                    + "-"
+                    + each.end()
+                    + " of "
+                    + each.description().chunk().value()
+                    + " at "
+                    + each.offsetInChunk())
+        .toList();
+  }
+
+  private boolean exists(ChunkId chunk) {
+    return state.look(rows -> new ChunkIndex(rows).row(chunk) != null);
+  }
+
+  private void collectGarbage() {
+    state.emptyTrash();
+    for (List<FileId> roots = detached(); !roots.isEmpty(); roots = detached()) {
+      roots.forEach(root -> state.apply(new Command.Reclaim(root, 2)));
+      invariantsHold();
+    }
+  }
+
+  private List<FileId> detached() {
+    return state.look(
+        rows -> Scans.keys(rows.rows(NamespaceTables.DETACHED).scan(null, null), 100));
+  }
+
+  private static Code code(Result result) {
+    return assertInstanceOf(Refused.class, result).code();
+  }
+
+  @Test
+  void truncateFreesChunksButKeepsTheWriterTableUntilAnotherChunkIsSealed() {
+    List<ChunkId> chunks = file("/f", 3);
+
+    change(id -> new Truncate(id, "/f", 40));
+
+    assertEquals(List.of("0-40 of 1 at 0"), extents("/f"));
+    assertFalse(exists(chunks.get(1)));
+    ChunkInfo tail = state.tail(row("/f").id(), chunks.get(2));
+    assertEquals(40, tail.start());
+    assertEquals(3, tail.description().predecessor().valid().size());
+    state.seal(tail.description().chunk(), Fixture.position(1, 0), 1, 2, 3);
+    assertFalse(exists(chunks.get(2)));
+  }
+
+  @Test
+  void aChangeThatNeedsASealIsNotRememberedUntilItIsApplied() {
+    file("/f", 0);
+    ChunkId tail = open("/f");
+    Command truncate = new Command.Change(new Truncate(state.freshRequest(), "/f", 10));
+
+    assertEquals(new Result.Blocked(List.of(tail)), state.apply(truncate));
+    state.seal(tail, Fixture.position(2, 100), 1, 2, 3);
+    Outcome first = state.outcome(truncate);
+    state.seal(open("/f"), Fixture.position(2, 100), 1, 2, 3);
+
+    assertEquals(new Outcome(first.result(), true), state.outcome(truncate));
+    assertEquals(110, row("/f").sealedLength());
+  }
+
+  @Test
+  void concatTakesOnlyTheReadableBytesOfATrimmedSource() {
+    file("/target", 1);
+    file("/source", 3);
+    change(id -> new Trim(id, "/source", 130));
+
+    change(id -> new Concat(id, "/target", List.of("/source"), false));
+    collectGarbage();
+
+    assertEquals(
+        List.of("0-100 of 1 at 0", "100-170 of 3 at 30", "170-270 of 4 at 0"), extents("/target"));
+    assertNull(row("/source"));
+  }
+
+  @Test
+  void aSharedChunkLivesUntilItsLastFileIsGoneAndHasTheHighestReplication() {
+    ChunkId chunk = file("/f", 1).get(0);
+    change(id -> new Clone(id, "/clone", "/f"));
+    change(id -> new SetReplication(id, "/clone", 5, 2));
+    assertEquals(
+        row("/clone"),
+        state.look(rows -> new ChunkIndex(rows).owner(new ChunkIndex(rows).existing(chunk))));
+
+    state.delete("/f");
+    collectGarbage();
+    assertTrue(exists(chunk));
+
+    state.delete("/clone");
+    collectGarbage();
+    assertFalse(exists(chunk));
+  }
+
+  @Test
+  void aLongTrimIsReleasedInSteps() {
+    file("/f", 503);
+
+    change(id -> new Trim(id, "/f", 50_250));
+    assertEquals(3, row("/f").chunks());
+
+    state.apply(new Command.ReleaseExtents(row("/f").id(), 10));
+    assertEquals(List.of("50200-50300 of 503 at 0"), extents("/f"));
+  }
+
+  @Test
+  void retentionThatWasRemovedMeanwhileTrimsNothing() {
+    file("/d/f", 2);
+    Retention retention = new Retention(0, 1);
+    change(id -> new SetRetention(id, "/d", retention));
+    Command trim = new Command.TrimExpired(row("/d/f").id(), 100, 0, retention);
+
+    change(id -> new MasterRequest.Rename(id, "/d/f", "/f", false));
+    state.apply(trim);
+    assertEquals(0, row("/f").edits().firstOffset());
+
+    change(id -> new MasterRequest.Rename(id, "/f", "/d/f", false));
+    state.apply(trim);
+    assertEquals(100, row("/d/f").edits().firstOffset());
+  }
+
+  @Test
+  void badInputIsRefusedAndChangesNothing() {
+    file("/d/f", 1);
+    file("/final", 1);
+    change(id -> new Concat(id, "/final", List.of(), true));
+    change(id -> new CreateSnapshot(id, "/s", "/d"));
+    IntStream.range(0, 3).forEach(step -> state.apply(new Command.ContinueSnapshot(100)));
+    change(id -> new SetQuota(id, "/d", new Quota(1, 150)));
+    FileRow before = row("/d/f");
+    Attribute large = new Attribute("a", Slice.of(new byte[Limits.ATTRIBUTE_BYTES_MAX]));
+
+    assertEquals(Code.INVALID, code(change(id -> new Truncate(id, "/d/f", 101))));
+    assertEquals(Code.INVALID, code(change(id -> new Trim(id, "/d/f", 101))));
+    assertEquals(Code.IS_A_DIRECTORY, code(change(id -> new Truncate(id, "/d", 0))));
+    assertEquals(Code.FINISHED, code(change(id -> new Truncate(id, "/final", 0))));
+    assertEquals(
+        Code.FINISHED, code(state.openTail(row("/final").id(), row("/final").lastChunk())));
+    assertEquals(Code.READ_ONLY, code(state.openTail(row("/s/f").id(), null)));
+    assertEquals(
+        Code.READ_ONLY, code(change(id -> new Concat(id, "/d/f", List.of("/s/f"), false))));
+    assertEquals(
+        Code.READ_ONLY, code(change(id -> new MasterRequest.MakeDirectory(id, "/s/a/b", true))));
+    assertEquals(Code.READ_ONLY, code(state.delete("/s")));
+    assertEquals(
+        Code.QUOTA_EXCEEDED, code(change(id -> new Concat(id, "/d/f", List.of("/final"), false))));
+    assertEquals(Code.QUOTA_EXCEEDED, code(change(id -> new Clone(id, "/d/g", "/final"))));
+    assertEquals(Code.QUOTA_EXCEEDED, code(state.openTail(before.id(), before.lastChunk())));
+    assertEquals(
+        Code.LIMIT, code(change(id -> new SetAttributes(id, "/d/f", List.of(large), List.of()))));
+    assertEquals(
+        Code.PRECONDITION_FAILED,
+        code(change(id -> new DeleteIf(id, "/d/f", false, new Condition(before.id(), 99)))));
+    assertNotNull(
+        NamespaceOperations.problemWith(
+            new Concat(state.freshRequest(), "/d/f", List.of("/d/f"), false)));
+    assertEquals(before, row("/d/f"));
+  }
+
+  @Test
+  void aLargeTreeIsCountedInStepsWhileItChanges() {
+    IntStream.range(0, 2_500).forEach(i -> state.create("/d/" + i % 2 + "/" + i));
+    Command setQuota =
+        new Command.Change(
+            new SetQuota(state.freshRequest(), "/d", new Quota(2_504, Quota.UNLIMITED)));
+
+    assertEquals(Result.Blocked.COUNTING, state.apply(setQuota));
+    file("/d/0/!counted", 1);
+    file("/d/0/~ahead", 1);
+    invariantsHold();
+    assertEquals(Result.Blocked.COUNTING, state.apply(setQuota));
+    assertInstanceOf(Result.Entry.class, state.apply(setQuota));
+
+    assertEquals(
+        new Usage(2_504, 200), state.look(rows -> new PropertyIndex(rows).usage(row("/d").id())));
+    assertEquals(
+        Code.QUOTA_EXCEEDED,
+        code(change(id -> new MasterRequest.MakeDirectory(id, "/d/1/more", false))));
+    assertInstanceOf(
+        Result.Entry.class, change(id -> new MasterRequest.Rename(id, "/d/0", "/d/1/0", false)));
+  }
+
+  @Test
+  void aSnapshotHasTheTreeOfItsBeginningWhateverChangesBetweenItsSteps() {
+    for (int seed = 0; seed < 30; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      String top = "/" + seed;
+      state.makeDirectory(top + "/d");
+      for (int i = 0; i < 12; i++) {
+        file(
+            top
+                + "/"
+                + (i < 9 ? "d" : "out")
+                + "/"
+                + random.nextInt(3)
+                + "/"
+                + random.nextInt(2)
+                + "/f"
+                + i,
+            random.nextInt(3));
+      }
+      change(id -> new SetQuota(id, top, new Quota(Quota.UNLIMITED, Quota.UNLIMITED)));
+      Map<String, Long> expected = tree(top + "/d");
+
+      change(id -> new CreateSnapshot(id, "/snapshot", top + "/d"));
+      while (state.look(rows -> new SnapshotProgress(rows).building()) != null) {
+        changeSomething(top, random);
+        state.emptyTrash();
+        detached().forEach(root -> state.apply(new Command.Reclaim(root, 5)));
+        state.apply(new Command.ContinueSnapshot(1 + random.nextInt(2)));
+      }
+
+      assertEquals(expected, tree("/snapshot"), "seed " + seed);
+      change(id -> new DeleteSnapshot(id, "/snapshot"));
+      state.delete(top);
+      collectGarbage();
+      assertEquals(
+          List.of(),
+          state.look(rows -> Scans.keys(rows.rows(ChunkTables.CHUNKS).scan(null, null), 1)));
+    }
+  }
+
+  private void changeSomething(String top, SplittableRandom random) {
+    List<String> paths = tree(top).keySet().stream().map(path -> top + path).toList();
+    String one = paths.isEmpty() ? top + "/none" : paths.get(random.nextInt(paths.size()));
+    String other = paths.isEmpty() ? top : paths.get(random.nextInt(paths.size()));
+    String fresh = other + "/" + (random.nextBoolean() ? "!" : "~") + random.nextInt(1_000);
+    switch (random.nextInt(8)) {
+      case 0 -> state.delete(one);
+      case 1 -> change(id -> new Truncate(id, one, 0));
+      case 2 ->
+          change(id -> new Concat(id, one, one.equals(other) ? List.of() : List.of(other), true));
+      case 3 -> change(id -> new MasterRequest.MakeDirectory(id, fresh, false));
+      default -> change(id -> new MasterRequest.Rename(id, one, fresh, false));
+    }
+  }
+
+  /** Returns the length of everything below a directory, by relative path. */
+  private Map<String, Long> tree(String directory) {
+    Map<String, Long> all = new TreeMap<>();
+    for (FileRow child :
+        state.look(rows -> new FileTree(rows).children(row(directory).id(), "", 1_000))) {
+      all.put("/" + child.name(), child.sealedLength());
+      tree(directory + "/" + child.name())
+          .forEach((path, length) -> all.put("/" + child.name() + path, length));
+    }
+    return all;
+  }
+
+  @Test
+  void aSnapshotWaitsForOpenTailsAndCanBeDeletedMeanwhile() {
+    file("/d/f", 1);
+    ChunkId tail = open("/d/f");
+    change(id -> new CreateSnapshot(id, "/first", "/d"));
+    IntStream.range(0, 3).forEach(step -> state.apply(new Command.ContinueSnapshot(100)));
+    assertEquals(Code.UNAVAILABLE, code(change(id -> new Clone(id, "/early", "/first/f"))));
+    assertEquals(Code.UNAVAILABLE, code(change(id -> new CreateSnapshot(id, "/second", "/d"))));
+
+    change(id -> new DeleteSnapshot(id, "/first"));
+    IntStream.range(0, 3).forEach(step -> state.apply(new Command.ContinueSnapshot(100)));
+    change(id -> new CreateSnapshot(id, "/second", "/d"));
+    state.apply(new Command.ContinueSnapshot(100));
+    state.seal(tail, Fixture.position(2, 7), 1, 2, 3);
+
+    assertEquals(List.of("0-100 of 1 at 0", "100-107 of 2 at 0"), extents("/second/f"));
+  }
+
+  @Test
+  void onlyAFileChangeMakesTheTablesUnreadableForFormat1() {
+    TableSpec<String, Long> countersOfFormat1 =
+        new TableSpec<>("counters", KeyCodecs.text(), Keys.NUMBER).readOnce();
+    Supplier<Long> read =
+        () ->
+            state.look(
+                rows ->
+                    Scans.values(rows.rows(countersOfFormat1).scan("valid-known", null), 1).get(0));
+    file("/f", 1);
+    assertEquals(1, read.get());
+
+    change(id -> new Clone(id, "/g", "/f"));
+
+    assertThrows(RuntimeException.class, read::get);
+  }
+}

@@ -8,5 +8,14 @@ package io.oncefs.client;
  * @param sequence the record's sequence within its writer
  * @param duplicate whether the record was already there, from an attempt whose acknowledgement was
  *     lost or from an earlier append of the same sequence
+ * @param truncated whether this call repeated an earlier append that a {@linkplain OnceFs#truncate
+ *     truncation} has cut off, wholly or in part. It is not appended again. The offset is -1 if it
+ *     is no longer known.
  */
-public record AppendResult(long offset, int length, long sequence, boolean duplicate) {}
+public record AppendResult(
+    long offset, int length, long sequence, boolean duplicate, boolean truncated) {
+  /** Creates the result of a record that was not truncated. */
+  public AppendResult(long offset, int length, long sequence, boolean duplicate) {
+    this(offset, length, sequence, duplicate, false);
+  }
+}

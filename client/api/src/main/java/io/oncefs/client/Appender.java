@@ -36,15 +36,16 @@ import org.jspecify.annotations.Nullable;
  *       InvalidArgument} for its sequence, and {@link Unavailable} or {@link Interrupted} while
  *       waiting for buffer space;
  *   <li>{@link PreconditionFailed};
- *   <li>{@link SequenceReused} or {@link OutOfSequence} for a repeated sequence;
+ *   <li>{@link SequenceReused}, {@link OutOfSequence} or {@link RecordTrimmed} for a repeated
+ *       sequence;
  *   <li>{@link Interrupted} while waiting for the acknowledgement; the record stays queued.
  * </ul>
  *
  * <p>Any other failure of a queued record stops the appender, so that the acknowledged records have
  * no gaps. The first append to fail throws the cause, such as {@link NotFound}, {@link
- * WriterFenced}, {@link WriterExpired}, {@link Unavailable} or {@link OutcomeUnknown}. Records that
- * were already queued each fail with what is known about them. Later appends throw {@link
- * AppenderStopped}. Open a new appender to continue.
+ * FileFinished}, {@link QuotaExceeded}, {@link WriterFenced}, {@link WriterExpired}, {@link
+ * Unavailable} or {@link OutcomeUnknown}. Records that were already queued each fail with what is
+ * known about them. Later appends throw {@link AppenderStopped}. Open a new appender to continue.
  *
  * <h2>Futures and callbacks</h2>
  *
@@ -143,6 +144,18 @@ public final class Appender implements AutoCloseable {
   }
 
   /**
+   * Appends like {@link #append(long, byte[])}, but only if the condition holds. Repeating a
+   * recorded sequence gives the original outcome, whatever the condition is now.
+   *
+   * @throws PreconditionFailed if it does not hold; the sequence is used up
+   */
+  public AppendResult append(long sequence, byte[] bytes, AppendCondition condition)
+      throws OnceFsException {
+    return await(
+        checked(sequence), copy(bytes), Objects.requireNonNull(condition, "condition").length());
+  }
+
+  /**
    * Appends the concatenation of the parts as one record, so that all of them are written or none.
    * The size limit of {@link #append(byte[])} applies to their total.
    */
@@ -171,6 +184,33 @@ public final class Appender implements AutoCloseable {
   public CompletableFuture<AppendResult> appendAsync(long sequence, byte[] bytes)
       throws OnceFsException {
     return follow(checked(sequence), takeForFuture(copy(bytes)));
+  }
+
+  /**
+   * Queues a record like {@link #appendAsync(long, byte[])}, with a condition as in {@link
+   * #append(long, byte[], AppendCondition)}.
+   */
+  public CompletableFuture<AppendResult> appendAsync(
+      long sequence, byte[] bytes, AppendCondition condition) throws OnceFsException {
+    long ifLength = Objects.requireNonNull(condition, "condition").length();
+    return follow(checked(sequence), takeForFuture(copy(bytes)), ifLength);
+  }
+
+  /**
+   * Returns a stream that appends through this appender. Closing the stream closes the appender.
+   */
+  public AppendStream outputStream() {
+    return new AppendStream(this, (int) recordBytesMax);
+  }
+
+  /** Queues part of an array under the next sequence, unless an earlier future has failed. */
+  void appendPart(byte[] bytes, int length) throws OnceFsException {
+    Failure first = firstFailure.get();
+    if (first != null) {
+      throw ExceptionMapper.of(first);
+    }
+    CompletableFuture<AppendResult> unused =
+        follow(NEXT, takeForFuture(Slice.copyOf(bytes, 0, length)));
   }
 
   /**
@@ -226,7 +266,8 @@ public final class Appender implements AutoCloseable {
   public Resolution resolve(long sequence) throws OnceFsException {
     Optional<Appended> found = ExceptionMapper.await(session.resolve(checked(sequence)));
     return found.isPresent()
-        ? new Resolution.Committed(found.get().offset(), found.get().length())
+        ? new Resolution.Committed(
+            found.get().offset(), found.get().length(), found.get().truncated())
         : new Resolution.Never();
   }
 
@@ -308,9 +349,13 @@ public final class Appender implements AutoCloseable {
 
   /** What hangs on the future finds the bytes, which were taken, given back. */
   private CompletableFuture<AppendResult> follow(long sequence, Slice taken) {
+    return follow(sequence, taken, AppendRecord.ANY_LENGTH);
+  }
+
+  private CompletableFuture<AppendResult> follow(long sequence, Slice taken, long ifLength) {
     givesFutures = true;
     return callbacks.follow(
-        session.append(sequence, taken, AppendRecord.ANY_LENGTH),
+        session.append(sequence, taken, ifLength),
         failed -> {
           budget.give(taken.length());
           if (failed != null) {
@@ -322,7 +367,11 @@ public final class Appender implements AutoCloseable {
 
   private static AppendResult resultOf(Appended appended) {
     return new AppendResult(
-        appended.offset(), appended.length(), appended.sequence(), appended.duplicate());
+        appended.offset(),
+        appended.length(),
+        appended.sequence(),
+        appended.duplicate(),
+        appended.truncated());
   }
 
   private static long checked(long sequence) throws InvalidArgument {

@@ -14,6 +14,7 @@ public final class AppenderBuilder {
   private final String path;
   private AppenderSettings settings;
   private @Nullable String writer;
+  private boolean create = true;
 
   AppenderBuilder(AppenderFactory appenders, String path, AppenderSettings settings) {
     this.appenders = appenders;
@@ -71,13 +72,28 @@ public final class AppenderBuilder {
   }
 
   /**
-   * Opens the appender. Creates the file and its parent directories if they are missing.
+   * Sets whether {@link #open} creates the file and its parent directories if they are missing. The
+   * default is true.
+   */
+  public AppenderBuilder create(boolean create) {
+    this.create = create;
+    return this;
+  }
+
+  /**
+   * Opens the appender. A finished file can be opened under a name that it knows, to repeat or
+   * resolve earlier appends.
    *
+   * @throws NotFound if the file does not exist and is not to be {@linkplain #create created}
+   * @throws FileFinished if the file is finished and does not know the writer
+   * @throws ReadOnly if the path is in a snapshot
+   * @throws QuotaExceeded if a quota has no room for the file, or for the chunk that records a
+   *     named writer
    * @throws IsADirectory if the path is a directory
    * @throws WriterExpired if the name was {@linkplain FileWriters#remove removed} from the file
    * @throws LimitExceeded if the name is new and the file has too many writers
    */
   public Appender open() throws OnceFsException {
-    return appenders.open(path, writer, settings);
+    return appenders.open(path, create, writer, settings);
   }
 }

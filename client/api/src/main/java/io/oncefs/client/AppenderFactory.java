@@ -5,6 +5,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DaemonPool;
 import java.util.concurrent.CompletableFuture;
@@ -55,18 +56,26 @@ final class AppenderFactory implements AutoCloseable {
   }
 
   /**
-   * Opens a file, creating it and its directories if they are missing.
+   * Opens a file.
    *
+   * @param create whether to create it and its directories if they are missing
    * @param writer null for one without a name
    */
-  Appender open(String path, @Nullable String writer, AppenderSettings settings)
+  Appender open(String path, boolean create, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
     return PathOperation.go(
-        () -> namespace.existingOrNew(path), there -> open(there, writer, settings));
+        () -> create ? namespace.existingOrNew(path) : namespace.file(path),
+        there -> open(there, writer, settings));
   }
 
   private Appender open(FileStatus status, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
+    if (status.access() == Access.SNAPSHOT) {
+      throw new ReadOnly(status.path() + " is in a snapshot, which is read-only");
+    }
+    if (status.access() == Access.FINISHED && writer == null) {
+      throw new FileFinished(status.path() + " is finished, so it cannot be appended to");
+    }
     FileId file = status.file();
     CompletableFuture<AppendSession> opened =
         writer == null

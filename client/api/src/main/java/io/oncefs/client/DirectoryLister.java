@@ -1,8 +1,10 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.client.session.read.FileLengthLookup;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.ListDirectory;
 import java.util.ArrayList;
@@ -48,32 +50,60 @@ final class DirectoryLister {
   }
 
   private List<FileInfo> infos(MasterReply.Page page) throws OnceFsException {
-    List<@Nullable CompletableFuture<Long>> lengths = new ArrayList<>();
+    List<@Nullable CompletableFuture<FileLengthLookup.Measured>> lengths = new ArrayList<>();
     for (FileStatus each : page.entries()) {
       boolean growing = !each.directory() && each.openTail();
-      lengths.add(growing ? session.lengthWithin(each.file(), LENGTH_NANOS) : null);
+      lengths.add(growing ? session.measure(each.file(), LENGTH_NANOS) : null);
     }
     List<FileInfo> infos = new ArrayList<>();
     for (int i = 0; i < lengths.size(); i++) {
-      infos.add(info(page.entries().get(i), lengths.get(i)));
+      infos.add(measured(page.entries().get(i), lengths.get(i)));
     }
     return infos;
   }
 
   /** A tail that cannot be asked must not keep the others from being listed. */
-  private static FileInfo info(FileStatus status, @Nullable CompletableFuture<Long> length)
+  private static FileInfo measured(
+      FileStatus status, @Nullable CompletableFuture<FileLengthLookup.Measured> length)
       throws OnceFsException {
     if (length == null) {
-      return info(status, status.sealedLength(), true);
+      return info(status);
     }
     try {
-      return info(status, ExceptionMapper.await(length), true);
+      return info(status, ExceptionMapper.await(length));
     } catch (Unavailable | NotFound unknown) {
-      return info(status, status.sealedLength(), false);
+      return info(status);
     }
   }
 
-  static FileInfo info(FileStatus status, long length, boolean exact) {
+  /** Converts a status. The length is inexact if the file has an open tail. */
+  static FileInfo info(FileStatus status) {
+    return info(
+        status,
+        status.sealedLength(),
+        !status.openTail(),
+        status.firstOffset(),
+        status.modifiedMillis());
+  }
+
+  /** Converts the status of a file whose exact length is known. */
+  static FileInfo info(FileStatus status, long length) {
+    return info(status, length, true, status.firstOffset(), status.modifiedMillis());
+  }
+
+  static FileInfo info(FileStatus status, FileLengthLookup.Measured measured) {
+    return info(
+        status,
+        measured.length(),
+        true,
+        measured.layout().firstOffset(),
+        Math.max(
+            status.modifiedMillis(),
+            measured.appendedMillis() == 0 ? Long.MIN_VALUE : measured.appendedMillis()));
+  }
+
+  private static FileInfo info(
+      FileStatus status, long length, boolean exact, long firstOffset, long modifiedMillis) {
     return new FileInfo(
         status.path(),
         status.directory(),
@@ -82,9 +112,13 @@ final class DirectoryLister {
         status.openTail(),
         status.chunks(),
         status.createdMillis(),
-        status.modifiedMillis(),
+        modifiedMillis,
         status.options().replication(),
         status.options().minimumReplicas(),
-        status.options().chunkBytes());
+        status.options().chunkBytes(),
+        status.file().value(),
+        firstOffset,
+        !status.directory() && status.access() != Access.WRITABLE,
+        status.access() == Access.SNAPSHOT);
   }
 }

@@ -13,12 +13,19 @@ package io.oncefs.client;
  * @param chunks the number of chunks
  * @param createdMillis the creation time in milliseconds since the Unix epoch, by the leading
  *     master's clock
- * @param modifiedMillis the modification time, on the same clock; it changes on {@link
- *     OnceFs#touch}, when a chunk is sealed, and when a directory's entries change, but not on
- *     every append
+ * @param modifiedMillis the modification time. It changes with appends, truncate and concat, when a
+ *     chunk is sealed, when a directory's entries change, and on request. The time of an append to
+ *     an open chunk is by this client's clock, and all others are by the leading master's.
  * @param replication see {@link FileSettings#replication}
  * @param minimumReplicas see {@link FileSettings#minimumReplicas}
  * @param chunkBytes see {@link FileSettings#chunkBytes}
+ * @param id a number that identifies the file or directory. It survives renames and is never
+ *     reused.
+ * @param firstOffset the first readable offset, which is above 0 after a trim. The readable bytes
+ *     are those from here to {@code length}.
+ * @param finished whether the file can never grow, because it is {@linkplain OnceFs#finish(String)
+ *     final} or in a snapshot
+ * @param inSnapshot whether it is a snapshot or part of one, and so is read-only
  */
 public record FileInfo(
     String path,
@@ -31,7 +38,42 @@ public record FileInfo(
     long modifiedMillis,
     int replication,
     int minimumReplicas,
-    long chunkBytes) {
+    long chunkBytes,
+    long id,
+    long firstOffset,
+    boolean finished,
+    boolean inSnapshot) {
+  /** Creates the status of an untrimmed, writable file or directory, with the id 0. */
+  public FileInfo(
+      String path,
+      boolean directory,
+      long length,
+      boolean lengthExact,
+      boolean open,
+      long chunks,
+      long createdMillis,
+      long modifiedMillis,
+      int replication,
+      int minimumReplicas,
+      long chunkBytes) {
+    this(
+        path,
+        directory,
+        length,
+        lengthExact,
+        open,
+        chunks,
+        createdMillis,
+        modifiedMillis,
+        replication,
+        minimumReplicas,
+        chunkBytes,
+        0,
+        0,
+        false,
+        false);
+  }
+
   /** Returns the last component of the path, or the empty string for the root directory. */
   public String name() {
     return path.substring(path.lastIndexOf('/') + 1);

@@ -79,13 +79,28 @@ final class NamespaceClient {
 
   /** With the exact length. */
   FileInfo stat(String path) throws OnceFsException {
-    return PathOperation.go(
-        () -> status(path),
-        there -> {
-          boolean growing = !there.directory() && there.openTail();
-          long length = growing ? length(there) : there.sealedLength();
-          return DirectoryLister.info(there, length, true);
-        });
+    return PathOperation.go(() -> status(path), this::info);
+  }
+
+  FileStatus status(long id) throws OnceFsException {
+    return waits
+        .await(session.ask(new MasterRequest.StatFile(fileId(id)), MasterReply.Status.class))
+        .status();
+  }
+
+  static FileId fileId(long id) throws InvalidArgument {
+    if (id < 1) {
+      throw new InvalidArgument("a file id must be positive: " + id);
+    }
+    return new FileId(id);
+  }
+
+  /** Asks an open tail for its length. */
+  FileInfo info(FileStatus status) throws OnceFsException {
+    return status.openTail()
+        ? DirectoryLister.info(
+            status, ExceptionMapper.await(session.measure(status.file(), Long.MAX_VALUE)))
+        : DirectoryLister.info(status);
   }
 
   long length(String path) throws OnceFsException {
@@ -109,9 +124,9 @@ final class NamespaceClient {
         request -> new MasterRequest.CreateFile(request, checked, options, true, exclusive));
   }
 
-  FileStatus makeDirectories(String path) throws OnceFsException {
+  FileStatus makeDirectory(String path, boolean parents) throws OnceFsException {
     String checked = TextChecks.path(path);
-    return change(request -> new MasterRequest.MakeDirectory(request, checked, true));
+    return change(request -> new MasterRequest.MakeDirectory(request, checked, parents));
   }
 
   FileStatus move(String from, String to, boolean replace) throws OnceFsException {
@@ -141,7 +156,7 @@ final class NamespaceClient {
     return change(request -> new MasterRequest.Touch(request, checked));
   }
 
-  private FileStatus change(Function<RequestId, Change> request) throws OnceFsException {
+  FileStatus change(Function<RequestId, Change> request) throws OnceFsException {
     return ExceptionMapper.await(session.change(request, MasterReply.Status.class)).status();
   }
 }

@@ -1,12 +1,22 @@
 package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileChange.SetAttributes;
+import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileChange.SetReplication;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.runtime.Host;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +46,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>{@link InvalidArgument} if a path breaks the rules above;
  *   <li>{@link NotADirectory} if an ancestor in a path is a file;
+ *   <li>{@link ReadOnly} if it would change a snapshot, and {@link QuotaExceeded} if it would
+ *       exceed a quota;
  *   <li>{@link Unavailable} if the operation timed out and had no effect;
  *   <li>{@link DeadlineExceeded} if a namespace change timed out and may have taken effect;
  *   <li>{@link Interrupted} if the thread is interrupted;
@@ -54,6 +66,9 @@ public final class OnceFs implements AutoCloseable {
   private final ReaderFactory readers;
   private final AppenderFactory appenders;
   private final SharedAppenderCache shared;
+  private final FileEditor editor;
+  private final PropertyClient properties;
+  private final SnapshotClient snapshots;
   private final List<AutoCloseable> parts;
 
   /**
@@ -72,6 +87,9 @@ public final class OnceFs implements AutoCloseable {
     this.readers = new ReaderFactory(session, namespace, waits, config.readAhead());
     this.appenders = new AppenderFactory(session, namespace, config.appender(), host.faults());
     this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
+    this.editor = new FileEditor(session, namespace, appenders, shared, host.entropy());
+    this.properties = new PropertyClient(session, namespace);
+    this.snapshots = new SnapshotClient(session, namespace);
     this.parts = parts;
   }
 
@@ -144,13 +162,28 @@ public final class OnceFs implements AutoCloseable {
     shared.forgetAfter(() -> namespace.create(path, settings, true), path);
   }
 
+  /** Returns a builder for a new file, which offers attributes and atomic uploads. */
+  public FileBuilder newFile(String path) {
+    return new FileBuilder(editor, Objects.requireNonNull(path, "path"));
+  }
+
   /**
    * Creates a directory and any missing parents. Does nothing if the directory exists.
    *
    * @throws AlreadyExists if the path is a file
    */
   public void mkdirs(String path) throws OnceFsException {
-    namespace.makeDirectories(path);
+    namespace.makeDirectory(path, true);
+  }
+
+  /**
+   * Creates one directory.
+   *
+   * @throws AlreadyExists if the path exists
+   * @throws NotFound if its parent does not exist
+   */
+  public void mkdir(String path) throws OnceFsException {
+    namespace.makeDirectory(path, false);
   }
 
   /**
@@ -198,6 +231,16 @@ public final class OnceFs implements AutoCloseable {
    */
   public FileInfo stat(String path) throws OnceFsException {
     return namespace.stat(path);
+  }
+
+  /**
+   * Returns the status and current path of the file or directory with an {@linkplain FileInfo#id
+   * id}.
+   *
+   * @throws NotFound if it does not exist or is in the trash
+   */
+  public FileInfo stat(long id) throws OnceFsException {
+    return namespace.info(namespace.status(id));
   }
 
   /**
@@ -250,6 +293,16 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Replaces a file like {@link #replace(String, String)}, if {@code to} exists and meets the
+   * condition.
+   *
+   * @throws PreconditionFailed if it does not; its length is -1 unless only the length differs
+   */
+  public void replace(String from, String to, FileCondition condition) throws OnceFsException {
+    editor.replaceIf(from, to, Objects.requireNonNull(condition, "condition"));
+  }
+
+  /**
    * Moves a file or a directory tree to the trash in one atomic step. {@link #undelete(String)} can
    * restore it until it expires, after 24 hours by default.
    *
@@ -262,6 +315,16 @@ public final class OnceFs implements AutoCloseable {
    */
   public long delete(String path, boolean recursive) throws OnceFsException {
     return shared.forgetAfter(() -> namespace.delete(path, recursive), path);
+  }
+
+  /**
+   * Deletes like {@link #delete(String, boolean)}, if the path meets the condition.
+   *
+   * @throws PreconditionFailed if it does not; its length is -1 unless only the length differs
+   */
+  public void delete(String path, boolean recursive, FileCondition condition)
+      throws OnceFsException {
+    editor.deleteIf(path, recursive, Objects.requireNonNull(condition, "condition"));
   }
 
   /**
@@ -284,7 +347,7 @@ public final class OnceFs implements AutoCloseable {
    */
   public FileInfo undelete(String path, String to) throws OnceFsException {
     FileStatus status = shared.forgetAfter(() -> namespace.undelete(path, to), to);
-    return DirectoryLister.info(status, status.sealedLength(), !status.openTail());
+    return DirectoryLister.info(status);
   }
 
   /** Returns all entries of the trash, sorted by path. */
@@ -326,6 +389,265 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Shortens a file. Its writers continue at the new end, and never append a sequence again that
+   * was cut off. A reader or tailer that needs bytes past the cut gets {@link Truncated} once it
+   * learns of it, and never a mix of old and new bytes.
+   *
+   * @param length from the file's first readable offset to its length
+   * @throws InvalidArgument if the length is out of range
+   * @throws FileFinished if the file is final
+   * @throws LimitExceeded if more than 65,536 chunks would be cut off at once
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
+  public FileInfo truncate(String path, long length) throws OnceFsException {
+    return editor.truncate(path, length);
+  }
+
+  /**
+   * Drops the bytes before an offset, and frees their chunks in the background. The remaining bytes
+   * keep their offsets. Reading below it throws {@link Trimmed}. An offset that is already trimmed
+   * changes nothing.
+   *
+   * @return the status afterwards; its length may be {@linkplain FileInfo#lengthExact inexact}
+   * @throws InvalidArgument if the offset is negative or beyond the end of the file
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
+  public FileInfo trim(String path, long offset) throws OnceFsException {
+    return editor.trim(path, offset);
+  }
+
+  /**
+   * Moves the readable bytes of the sources to the end of a file, in order, and removes the
+   * sources. It is atomic and copies no data. The sources do not go to the trash, and their writers
+   * are not carried over.
+   *
+   * @param sources 1 to 10,000 files of any length, with at most 65,536 chunks together
+   * @throws InvalidArgument if there is no source, or one is the target or is named twice
+   * @throws FileFinished if the target is final
+   * @throws NotFound if the target or a source does not exist
+   * @throws IsADirectory if one of them is a directory
+   */
+  public FileInfo concat(String target, List<String> sources) throws OnceFsException {
+    return editor.concat(target, List.copyOf(sources), false);
+  }
+
+  /**
+   * Creates a copy of a file that shares its chunks, so no data is copied. It has the same offsets,
+   * settings and attributes, but no writers. Both files can be changed independently afterwards.
+   * Cloning a file of a snapshot restores it.
+   *
+   * @throws NotFound if {@code from} or the parent of {@code to} does not exist
+   * @throws AlreadyExists if {@code to} exists
+   * @throws IsADirectory if {@code from} is a directory
+   * @throws LimitExceeded if the file has more than 65,536 chunks
+   */
+  public FileInfo clone(String from, String to) throws OnceFsException {
+    return editor.cloneFile(from, to);
+  }
+
+  /**
+   * Makes a file final. New appends then fail with {@link FileFinished}, duplicates still get their
+   * offsets, and tailers reach the end of the stream. The file can still be renamed, trimmed and
+   * deleted. Finishing it again has no effect.
+   *
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
+  public FileInfo finish(String path) throws OnceFsException {
+    return editor.concat(path, List.of(), true);
+  }
+
+  /**
+   * Appends last bytes and makes the file final, both or neither. The bytes pass through a
+   * temporary file, as with {@link FileBuilder#put}.
+   *
+   * @throws FileFinished if the file is final already; nothing is appended
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
+  public FileInfo finish(String path, byte[] last) throws OnceFsException {
+    return editor.finish(path, Objects.requireNonNull(last, "last"));
+  }
+
+  /**
+   * Takes a snapshot of a directory tree, and waits until it is complete. The snapshot is a
+   * read-only tree at an ordinary path, and shares its chunks with the original files. Snapshots
+   * inside the directory are left out.
+   *
+   * <p>It has the names of one instant during this call. Each file has every append that was
+   * acknowledged before the call, and may have later ones, so appends to different files are not
+   * captured at the same instant.
+   *
+   * <p>The wait has no timeout. If it is interrupted, the masters still complete the snapshot. A
+   * cluster builds one at a time.
+   *
+   * @param path where the snapshot appears; its parent must exist
+   * @throws NotFound if the directory or that parent does not exist
+   * @throws AlreadyExists if {@code path} exists
+   */
+  public SnapshotInfo createSnapshot(String directory, String path) throws OnceFsException {
+    return snapshots.create(directory, path);
+  }
+
+  /** Returns all snapshots that are not in the trash, oldest first. */
+  public List<SnapshotInfo> snapshots() throws OnceFsException {
+    return snapshots.list();
+  }
+
+  /**
+   * Deletes a snapshot permanently, without the trash.
+   *
+   * @throws InvalidArgument if the path is not the top directory of a snapshot
+   * @throws NotFound if the path does not exist
+   */
+  public void deleteSnapshot(String path) throws OnceFsException {
+    snapshots.delete(path);
+  }
+
+  /**
+   * Sets the retention of a file, or of all files below a directory that have no nearer one.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public void setRetention(String path, Retention retention) throws OnceFsException {
+    FileProperties.Retention limits =
+        new FileProperties.Retention(retention.maxAge().toMillis(), retention.maxBytes());
+    properties.set(path, (request, at) -> new SetRetention(request, at, limits));
+  }
+
+  /**
+   * Removes the retention that is set on a path, so that it inherits that of the directories above
+   * it.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public void clearRetention(String path) throws OnceFsException {
+    properties.set(path, (request, at) -> new SetRetention(request, at, null));
+  }
+
+  /**
+   * Returns the retention that applies to a path, if any.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public Optional<RetentionInfo> retention(String path) throws OnceFsException {
+    return properties.retention(path);
+  }
+
+  /**
+   * Limits what a directory tree may hold, as {@link QuotaInfo} counts it. The masters count the
+   * tree once, which takes longer for a large one. A tree that already exceeds the quota can only
+   * shrink.
+   *
+   * @param maxNames the number of files and directories below it, or {@link QuotaInfo#UNLIMITED}
+   * @param maxBytes their bytes, or {@link QuotaInfo#UNLIMITED}
+   * @throws InvalidArgument if a limit is negative
+   * @throws NotADirectory if the path is a file
+   * @throws NotFound if the path does not exist
+   */
+  public void setQuota(String directory, long maxNames, long maxBytes) throws OnceFsException {
+    properties.set(
+        directory,
+        (request, at) -> new SetQuota(request, at, new FileProperties.Quota(maxNames, maxBytes)));
+  }
+
+  /**
+   * Removes the quota of a directory, if it has one.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public void clearQuota(String directory) throws OnceFsException {
+    properties.set(directory, (request, at) -> new SetQuota(request, at, null));
+  }
+
+  /**
+   * Returns the usage and quota of a directory that has a quota of its own. It does not walk the
+   * tree.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public Optional<QuotaInfo> quota(String directory) throws OnceFsException {
+    return properties.quota(directory);
+  }
+
+  /**
+   * Sets an attribute of a file or directory. Each can have 64 attributes, with 64 KiB of names and
+   * values together.
+   *
+   * @param name 1 to 255 bytes in UTF-8, without control characters
+   * @throws InvalidArgument if the name is invalid
+   * @throws LimitExceeded if there would be too many attributes or bytes
+   * @throws NotFound if the path does not exist
+   */
+  public void setAttribute(String path, String name, byte[] value) throws OnceFsException {
+    List<Attribute> set = PropertyClient.checked(Map.of(name, value));
+    properties.set(path, (request, at) -> new SetAttributes(request, at, set, List.of()));
+  }
+
+  /**
+   * Removes an attribute, if it exists.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public void removeAttribute(String path, String name) throws OnceFsException {
+    List<String> remove = List.of(PropertyClient.checkedName(name));
+    properties.set(path, (request, at) -> new SetAttributes(request, at, List.of(), remove));
+  }
+
+  /**
+   * Returns the attributes of a file or directory, sorted by name.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public Map<String, byte[]> attributes(String path) throws OnceFsException {
+    return properties.attributes(path);
+  }
+
+  /**
+   * Sets the modification time of a file or directory, in milliseconds since the Unix epoch.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public void setModifiedTime(String path, long millis) throws OnceFsException {
+    properties.set(path, (request, at) -> new SetModified(request, at, millis));
+  }
+
+  /**
+   * Changes the replication of a file. Replicas are added or removed in the background. A chunk
+   * that several files share keeps the highest of their replications.
+   *
+   * @param replication from 1 to 7
+   * @param minimumReplicas see {@link FileSettings#minimumReplicas}; 0 for the cluster's default
+   * @throws InvalidArgument if a value is out of range
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
+  public void setReplication(String path, int replication, int minimumReplicas)
+      throws OnceFsException {
+    if (replication < 1 || replication > Limits.REPLICATION_MAX) {
+      throw new InvalidArgument(
+          "replication must be between 1 and " + Limits.REPLICATION_MAX + "; got " + replication);
+    }
+    properties.set(
+        path, (request, at) -> new SetReplication(request, at, replication, minimumReplicas));
+  }
+
+  /**
+   * Returns the chunks that hold the readable bytes in a range of a file, in order. The first and
+   * the last may extend beyond the range.
+   *
+   * @throws InvalidArgument if the offset or the length is negative
+   * @throws NotFound if the path does not exist
+   * @throws IsADirectory if the path is a directory
+   */
+  public List<ChunkLocation> locations(String path, long offset, long length)
+      throws OnceFsException {
+    return readers.locations(path, offset, length);
+  }
+
+  /**
    * Returns a handle for listing, fencing and removing the writers of a file.
    *
    * @throws NotFound if the path does not exist
@@ -336,7 +658,7 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
-   * Opens a stream over a file, from its start to its current length.
+   * Opens a stream over a file, from its first readable offset to its current length.
    *
    * <p>If the file is deleted or replaced, the stream keeps reading the old file while that is in
    * the trash. After that a read may throw {@link NotFound}. A read can also throw {@link
@@ -353,8 +675,17 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Opens the file with an {@linkplain FileInfo#id id}, like {@link #open(String)}.
+   *
+   * @throws NotFound if it does not exist or is in the trash
+   */
+  public InputStream open(long id) throws OnceFsException {
+    return readers.stream(namespace.status(id));
+  }
+
+  /**
    * Opens a file for random access. A file that is deleted or replaced stays readable as described
-   * for {@link #open}.
+   * for {@link #open(String)}.
    *
    * @throws NotFound if the path does not exist
    * @throws IsADirectory if the path is a directory
@@ -364,15 +695,26 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Opens the file with an {@linkplain FileInfo#id id}, like {@link #channel(String)}.
+   *
+   * @throws NotFound if it does not exist or is in the trash
+   */
+  public ReadChannel channel(long id) throws OnceFsException {
+    return readers.channel(namespace.status(id));
+  }
+
+  /**
    * Opens a stream that follows a file. It returns every byte from an offset on, once and in order,
-   * and blocks at the end of the file until more is appended. It never returns end-of-stream.
-   * Closing it from any thread ends a blocked read with {@link ClientClosed}.
+   * and blocks at the end of the file until more is appended. It returns end-of-stream only at the
+   * end of a {@linkplain #finish(String) finished} file. It throws {@link Truncated} if bytes that
+   * it has returned are cut off, and {@link Trimmed} if the next ones are dropped. Closing it from
+   * any thread ends a blocked read with {@link ClientClosed}.
    *
    * <p>The stream follows the file across renames. If the file is deleted or replaced, the stream
    * returns the remaining bytes and then throws {@link NotFound}. After a {@linkplain
    * OnceFsException#isRetriable retriable} exception, the next read continues at the same byte.
    *
-   * <p>To choose the offset by reading the file, open a {@link #channel} and call {@link
+   * <p>To choose the offset by reading the file, open a {@link #channel(String)} and call {@link
    * ReadChannel#tail}. That guarantees that both refer to the same file.
    *
    * @param from the offset of the first byte, from 0 to the file's length

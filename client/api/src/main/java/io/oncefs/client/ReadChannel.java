@@ -7,11 +7,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.SeekableByteChannel;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A read-only, seekable channel over one file. It stays bound to that file when the path is renamed
- * or replaced, and it sees data that is appended after it was opened. It is thread-safe, but reads
- * run one at a time.
+ * or replaced, and it sees data that is appended after it was opened. It is thread-safe. Reads at a
+ * given offset run in parallel, and other reads run one at a time. Its position starts at the first
+ * readable offset.
  */
 public final class ReadChannel implements SeekableByteChannel {
   private static final int READ_BYTES_MAX = 8 << 20;
@@ -25,15 +27,16 @@ public final class ReadChannel implements SeekableByteChannel {
    * So much was once committed, and is read without asking how long the file is; whether a restore
    * of the masters undid that is for {@link FileReadSession} to notice.
    */
-  private long knownLength;
+  private final AtomicLong knownLength = new AtomicLong();
 
   private volatile boolean closed;
 
   /**
    * @param readAheadBytes for who follows the file
    */
-  ReadChannel(FileReadSession file, SpinWait waits, long readAheadBytes) {
+  ReadChannel(FileReadSession file, long firstOffset, SpinWait waits, long readAheadBytes) {
     this.file = file;
+    this.position = firstOffset;
     this.waits = waits;
     this.readAheadBytes = readAheadBytes;
   }
@@ -47,34 +50,56 @@ public final class ReadChannel implements SeekableByteChannel {
    * @throws Corrupt if no replica has intact data
    * @throws NotFound if the file was deleted and has left the trash
    * @throws RolledBack if a metadata restore removed data that this channel had seen
+   * @throws Trimmed if the position is before the first readable offset
+   * @throws Truncated if the file was truncated below a length that this channel had seen
    */
   @Override
   public synchronized int read(ByteBuffer target) throws ClosedChannelException, OnceFsException {
+    int count = read(target, position);
+    position += Math.max(0, count);
+    return count;
+  }
+
+  /**
+   * Reads like {@link #read(ByteBuffer)} at an offset, without using or changing the position. Many
+   * threads can do so at once.
+   *
+   * @throws IllegalArgumentException if the offset is negative
+   */
+  public int read(ByteBuffer target, long offset) throws ClosedChannelException, OnceFsException {
     checkOpen();
+    if (offset < 0) {
+      throw new IllegalArgumentException("offset must not be negative: " + offset);
+    }
     int wanted = Math.min(target.remaining(), READ_BYTES_MAX);
     if (wanted == 0) {
       return 0;
     }
-    if (position > knownLength - wanted) {
-      knownLength = ExceptionMapper.await(file.length());
+    long length = knownLength.get();
+    if (offset > length - wanted) {
+      length = currentLength();
     }
-    if (position >= knownLength) {
+    if (offset >= length) {
       return -1;
     }
-    int count = (int) Math.min(wanted, knownLength - position);
-    for (Slice each : waits.await(file.read(position, count, knownLength))) {
+    int count = (int) Math.min(wanted, length - offset);
+    for (Slice each : waits.await(file.read(offset, count, length))) {
       target.put(each.buffer());
     }
-    position += count;
     return count;
+  }
+
+  private long currentLength() throws OnceFsException {
+    long length = ExceptionMapper.await(file.length());
+    knownLength.accumulateAndGet(length, Math::max);
+    return length;
   }
 
   /** Returns the file's committed length in bytes at some instant during this call. */
   @Override
   public synchronized long size() throws ClosedChannelException, OnceFsException {
     checkOpen();
-    knownLength = ExceptionMapper.await(file.length());
-    return knownLength;
+    return currentLength();
   }
 
   /**
@@ -85,12 +110,10 @@ public final class ReadChannel implements SeekableByteChannel {
    * @throws InvalidArgument if {@code from} is out of range
    */
   public synchronized InputStream tail(long from) throws OnceFsException {
-    if (from > knownLength) {
-      knownLength = ExceptionMapper.await(file.length());
-    }
-    if (from < 0 || from > knownLength) {
+    long length = from > knownLength.get() ? currentLength() : knownLength.get();
+    if (from < 0 || from > length) {
       throw new InvalidArgument(
-          "cannot follow the file from offset " + from + ": its length is " + knownLength);
+          "cannot follow the file from offset " + from + ": its length is " + length);
     }
     return new TailStream(file.follow(from, readAheadBytes));
   }

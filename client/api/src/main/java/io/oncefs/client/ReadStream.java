@@ -16,12 +16,13 @@ final class ReadStream extends SliceStream {
   /** None once this is closed. */
   private final AtomicReference<@Nullable ReadAhead> coming;
 
-  ReadStream(FileReadSession file, long end, long readAheadBytes) {
+  ReadStream(FileReadSession file, long from, long end, long readAheadBytes) {
     this(
         file,
         end,
         readAheadBytes,
-        new AtomicReference<>(new ReadAhead(file, 0, end, readAheadBytes)));
+        new AtomicReference<>(new ReadAhead(file, from, end, readAheadBytes)));
+    jump(from);
   }
 
   private ReadStream(

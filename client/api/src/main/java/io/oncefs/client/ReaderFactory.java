@@ -2,8 +2,16 @@ package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.ReplicaLocation;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Opens files for reading. */
 final class ReaderFactory {
@@ -23,12 +31,42 @@ final class ReaderFactory {
   }
 
   InputStream stream(String path) throws OnceFsException {
-    return PathOperation.go(
-        () -> namespace.file(path),
-        there -> {
-          FileReadSession reading = reading(there);
-          return new ReadStream(reading, ExceptionMapper.await(reading.length()), readAhead);
-        });
+    return PathOperation.go(() -> namespace.file(path), this::stream);
+  }
+
+  InputStream stream(FileStatus there) throws OnceFsException {
+    FileReadSession reading = reading(there);
+    long length = ExceptionMapper.await(reading.length());
+    return new ReadStream(reading, Math.min(reading.firstOffset(), length), length, readAhead);
+  }
+
+  List<ChunkLocation> locations(String path, long offset, long length) throws OnceFsException {
+    if (offset < 0 || length < 0) {
+      throw new InvalidArgument(
+          "an offset and a length must not be negative: " + offset + ", " + length);
+    }
+    FileInfo file = namespace.info(namespace.file(path));
+    long end = length < file.length() - offset ? offset + length : file.length();
+    List<ChunkLocation> locations = new ArrayList<>();
+    for (long at = Math.max(offset, file.firstOffset()), before = -1; at < end && at > before; ) {
+      before = at;
+      MasterRequest.ListChunks question =
+          new MasterRequest.ListChunks(new FileId(file.id()), at, Limits.PAGE_MAX, true);
+      for (ChunkInfo each :
+          ExceptionMapper.await(session.ask(question, MasterReply.Chunks.class)).chunks()) {
+        long from = Math.max(each.start(), file.firstOffset());
+        long to = each.isOpen() ? file.length() : Math.min(each.end(), file.length());
+        if (from < end && to > Math.max(at, from)) {
+          locations.add(
+              new ChunkLocation(
+                  from,
+                  to - from,
+                  each.description().replicas().stream().map(ReplicaLocation::address).toList()));
+          at = to;
+        }
+      }
+    }
+    return locations;
   }
 
   ReadChannel channel(String path) throws OnceFsException {
@@ -39,11 +77,14 @@ final class ReaderFactory {
     return PathOperation.go(() -> namespace.file(path), there -> channel(there).tail(from));
   }
 
-  private ReadChannel channel(FileStatus there) throws OnceFsException {
-    return new ReadChannel(reading(there), waits, readAhead);
+  ReadChannel channel(FileStatus there) throws OnceFsException {
+    return new ReadChannel(reading(there), there.firstOffset(), waits, readAhead);
   }
 
   private FileReadSession reading(FileStatus there) throws OnceFsException {
+    if (there.directory()) {
+      throw new IsADirectory(there.path() + " is a directory");
+    }
     return ExceptionMapper.await(session.reader(there.file()));
   }
 }

@@ -83,7 +83,7 @@ class ReaderFactoryTest {
 
   /** In a method of its own: nobody has the stream when it returns. */
   private static void readHalf(FileReadSession file) throws Exception {
-    InputStream dropped = new ReadStream(file, 4 << 20, 16 << 20);
+    InputStream dropped = new ReadStream(file, 0, 4 << 20, 16 << 20);
     assertEquals(2 << 20, dropped.readNBytes(2 << 20).length);
   }
 

@@ -128,8 +128,18 @@ public sealed interface ChunkReply {
     }
   }
 
-  /** To CommittedLength: bytes of the chunk. */
-  record CommittedTo(long length) implements ChunkReply {}
+  /**
+   * To CommittedLength.
+   *
+   * @param length the committed bytes of the chunk
+   * @param idleMillis how long ago bytes were last appended to it; -1 if none were, or the server
+   *     does not say
+   */
+  record CommittedTo(long length, long idleMillis) implements ChunkReply {
+    public CommittedTo(long length) {
+      this(length, -1);
+    }
+  }
 
   /**
    * To Read.

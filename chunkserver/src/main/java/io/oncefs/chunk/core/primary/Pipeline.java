@@ -37,6 +37,7 @@ final class Pipeline {
   private Position committedAt = Position.ZERO;
   private long admittedLength;
   private long admittedRecords;
+  private long lastPayloadNanos;
 
   Pipeline(int replicas, long now) {
     this.voted = new long[replicas];
@@ -61,6 +62,9 @@ final class Pipeline {
     round.add(record, payload);
     admittedLength += payload.length();
     admittedRecords++;
+    if (payload.length() > 0) {
+      lastPayloadNanos = now;
+    }
     return round.lsn();
   }
 
@@ -247,6 +251,11 @@ final class Pipeline {
   /** Of the batches that were sent and are not committed. */
   long sentBytes() {
     return sentBytes;
+  }
+
+  /** Returns how long ago bytes were last admitted, or -1 if none were. */
+  long idleMillis(long now) {
+    return admittedLength == 0 ? -1 : Math.max(0, now - lastPayloadNanos) / 1_000_000;
   }
 
   Position committedAt() {

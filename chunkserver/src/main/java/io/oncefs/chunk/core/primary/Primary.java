@@ -197,7 +197,9 @@ public final class Primary {
    */
   public void length(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
     if (turns.knowsLength()) {
-      effects.reply(answer, new ChunkReply.CommittedTo(pipeline.committedAt().length()));
+      effects.reply(
+          answer,
+          new ChunkReply.CommittedTo(pipeline.committedAt().length(), pipeline.idleMillis(now)));
     } else if (state.is(Phase.SERVING)) {
       kept.keep(request, answer, now, effects);
     } else if (!state.isBefore(Phase.REDIRECTING)) {

@@ -217,12 +217,27 @@ public final class ClusterSession implements AutoCloseable {
     return context.onLoop(() -> FileLengthLookup.of(context, chunks.get(file), context.deadline()));
   }
 
-  /** The same for who can do without it: fails after so long at the latest. */
-  public CompletableFuture<Long> lengthWithin(FileId file, long nanos) {
+  /**
+   * The same with the time of the last append. Fails after so long at the latest, or after the
+   * request timeout.
+   */
+  public CompletableFuture<FileLengthLookup.Measured> measure(FileId file, long nanos) {
     return context.onLoop(
         () ->
-            FileLengthLookup.of(
-                context, chunks.get(file), Math.min(context.deadline(), context.now() + nanos)));
+            FileLengthLookup.measure(
+                context,
+                chunks.get(file),
+                context.now() + Math.min(nanos, context.settings().requestNanos())));
+  }
+
+  /** Completes after a pause on the client's clock. */
+  public CompletableFuture<Boolean> pause(long nanos) {
+    return context.onLoop(
+        () -> {
+          CompletableFuture<Boolean> over = new CompletableFuture<>();
+          loop.after(nanos, () -> over.complete(true));
+          return over;
+        });
   }
 
   /** Fails the future if this ends first, so that nobody waits for it for ever. */

@@ -79,7 +79,10 @@ public final class ChunkReplyCodec {
     } else if (reply instanceof FoundRecords found) {
       answer.setFoundRecords(write(found));
     } else if (reply instanceof CommittedTo committed) {
-      answer.setCommittedTo(CommittedToReply.newBuilder().setLength(committed.length()));
+      CommittedToReply.Builder message =
+          CommittedToReply.newBuilder().setLength(committed.length());
+      answer.setCommittedTo(
+          committed.idleMillis() < 0 ? message : message.setIdleMillis(committed.idleMillis()));
     } else if (reply instanceof Batches batches) {
       answer.setBatches(PrepareCodec.write(batches));
     } else if (reply instanceof Replicas replicas) {
@@ -110,7 +113,11 @@ public final class ChunkReplyCodec {
       case FOUND_RECORDS -> read(answer.getFoundRecords());
       case COMMITTED_TO ->
           new CommittedTo(
-              FieldChecks.notNegative("committed_to.length", answer.getCommittedTo().getLength()));
+              FieldChecks.notNegative("committed_to.length", answer.getCommittedTo().getLength()),
+              answer.getCommittedTo().hasIdleMillis()
+                  ? FieldChecks.notNegative(
+                      "committed_to.idle_millis", answer.getCommittedTo().getIdleMillis())
+                  : -1);
       case BATCHES -> PrepareCodec.read(answer.getBatches());
       case REPLICAS -> read(answer.getReplicas());
       case INSPECTED -> read(answer.getInspected());

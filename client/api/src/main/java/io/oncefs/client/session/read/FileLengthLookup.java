@@ -18,8 +18,13 @@ import java.util.concurrent.CompletableFuture;
 public final class FileLengthLookup {
   private FileLengthLookup() {}
 
-  /** A committed length, and the layout that it belongs to. */
-  record Measured(long length, FileLayout layout) {}
+  /**
+   * A committed length, and the layout that it belongs to.
+   *
+   * @param appendedMillis when the open tail was last appended to, by this client's wall clock; 0
+   *     if not known
+   */
+  public record Measured(long length, FileLayout layout, long appendedMillis) {}
 
   /**
    * Looks up the committed length.
@@ -31,7 +36,8 @@ public final class FileLengthLookup {
     return measure(context, chunks, deadlineNanos).thenApply(Measured::length);
   }
 
-  static CompletableFuture<Measured> measure(
+  /** The same, with what else was found out. */
+  public static CompletableFuture<Measured> measure(
       ClientContext context, ChunkLocationCache chunks, long deadlineNanos) {
     return chunks
         .end(true, deadlineNanos)
@@ -42,7 +48,7 @@ public final class FileLengthLookup {
               if (tail == null) {
                 chunks.learn(answer.chunks(), layout.truncations().count(), layout.sealedLength());
                 return CompletableFuture.completedFuture(
-                    new Measured(layout.sealedLength(), layout));
+                    new Measured(layout.sealedLength(), layout, 0));
               }
               return endOf(context, chunks, layout, tail, deadlineNanos)
                   .exceptionallyCompose(
@@ -73,7 +79,9 @@ public final class FileLengthLookup {
               long length =
                   committed != null ? tail.start() + committed.length() : answered.chunk().end();
               chunks.learn(List.of(answered.chunk()), layout.truncations().count(), length);
-              return new Measured(length, layout);
+              long idle = committed == null ? -1 : committed.idleMillis();
+              return new Measured(
+                  length, layout, idle < 0 ? 0 : context.host().clock().wallMillis() - idle);
             });
   }
 }

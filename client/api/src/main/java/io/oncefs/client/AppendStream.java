@@ -1,0 +1,102 @@
+package io.oncefs.client;
+
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An output stream that appends to a file. It cuts what is written into records of up to 1 MiB and
+ * sends them without waiting, so the records of other writers of the file may fall between them.
+ * After a failure the file holds a prefix of what was written, and nothing more is appended. It is
+ * thread-safe.
+ */
+public final class AppendStream extends OutputStream {
+  private static final int RECORD_BYTES = 1 << 20;
+  private static final int FIRST_BUFFER_BYTES = 8 << 10;
+
+  private final Appender appender;
+  private final int recordBytes;
+  private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
+  private int buffered;
+  private boolean closed;
+  private @Nullable OnceFsException failure;
+
+  AppendStream(Appender appender, int recordBytesMax) {
+    this.appender = appender;
+    this.recordBytes = Math.min(RECORD_BYTES, recordBytesMax);
+  }
+
+  @Override
+  public void write(int value) throws OnceFsException {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public synchronized void write(byte[] bytes, int offset, int length) throws OnceFsException {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    checkUsable();
+    for (int done = 0; done < length; ) {
+      int count = Math.min(length - done, recordBytes - buffered);
+      if (buffered + count > buffer.length) {
+        buffer = Arrays.copyOf(buffer, Math.min(recordBytes, 2 * (buffered + count)));
+      }
+      System.arraycopy(bytes, offset + done, buffer, buffered, count);
+      buffered += count;
+      done += count;
+      if (buffered == recordBytes) {
+        flush();
+      }
+    }
+  }
+
+  /** Sends what is buffered, without waiting for its acknowledgement. */
+  @Override
+  public synchronized void flush() throws OnceFsException {
+    checkUsable();
+    if (buffered > 0) {
+      try {
+        appender.appendPart(buffer, buffered);
+      } catch (OnceFsException failed) {
+        // The caller cannot tell how much of its write was taken, so a retry would repeat or skip
+        // bytes.
+        failure = failed;
+        throw failed;
+      }
+      buffered = 0;
+    }
+  }
+
+  /**
+   * Sends what is buffered, and waits until everything that was written is durable and visible to
+   * readers.
+   */
+  public synchronized void sync() throws OnceFsException {
+    flush();
+    appender.flush();
+  }
+
+  /** Syncs and then closes the appender, even if the sync fails. Closing again has no effect. */
+  @Override
+  public synchronized void close() throws OnceFsException {
+    if (closed) {
+      return;
+    }
+    try {
+      sync();
+    } finally {
+      closed = true;
+      appender.end();
+    }
+  }
+
+  private void checkUsable() throws OnceFsException {
+    if (closed) {
+      throw new ClientClosed("the stream is closed");
+    }
+    if (failure != null) {
+      throw new AppenderStopped(
+          "not written, because an earlier write failed: " + failure.getMessage(), failure);
+    }
+  }
+}

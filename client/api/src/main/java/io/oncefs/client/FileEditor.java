@@ -1,0 +1,212 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.DeleteIf;
+import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.FileChange.Trim;
+import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.runtime.Entropy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Sends the changes that edit, share or atomically create the content of files. */
+final class FileEditor {
+  private final ClusterSession session;
+  private final NamespaceClient namespace;
+  private final AppenderFactory appenders;
+  private final SharedAppenderCache shared;
+  private final Entropy entropy;
+
+  FileEditor(
+      ClusterSession session,
+      NamespaceClient namespace,
+      AppenderFactory appenders,
+      SharedAppenderCache shared,
+      Entropy entropy) {
+    this.session = session;
+    this.namespace = namespace;
+    this.appenders = appenders;
+    this.shared = shared;
+    this.entropy = entropy;
+  }
+
+  /** Makes a change after which the paths may lead to other files. */
+  private FileInfo change(Function<RequestId, MasterRequest.Change> change, String... paths)
+      throws OnceFsException {
+    for (String each : paths) {
+      TextChecks.path(each);
+    }
+    return DirectoryLister.info(shared.forgetAfter(() -> namespace.change(change), paths));
+  }
+
+  FileInfo truncate(String path, long length) throws OnceFsException {
+    return tellReaders(change(request -> new Truncate(request, path, length), path));
+  }
+
+  FileInfo trim(String path, long offset) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    return tellReaders(
+        DirectoryLister.info(namespace.change(request -> new Trim(request, checked, offset))));
+  }
+
+  /**
+   * This client's open readers learn of the change at once. If the lookup fails, they learn of it
+   * like all others.
+   */
+  private FileInfo tellReaders(FileInfo changed) throws OnceFsException {
+    ExceptionMapper.await(
+        session
+            .measure(new FileId(changed.id()), TimeUnit.SECONDS.toNanos(1))
+            .handle((measured, failed) -> true));
+    return changed;
+  }
+
+  FileInfo concat(String target, List<String> sources, boolean finish) throws OnceFsException {
+    if (sources.size() > Limits.CONCAT_SOURCES_MAX) {
+      throw new LimitExceeded(
+          "concat takes at most " + Limits.CONCAT_SOURCES_MAX + " sources; got " + sources.size(),
+          Limits.CONCAT_SOURCES_MAX);
+    }
+    return change(
+        request -> new Concat(request, target, sources, finish),
+        Stream.concat(Stream.of(target), sources.stream()).toArray(String[]::new));
+  }
+
+  FileInfo cloneFile(String from, String to) throws OnceFsException {
+    String source = TextChecks.path(from);
+    return change(request -> new Clone(request, to, source), to);
+  }
+
+  FileInfo replaceIf(String from, String to, FileCondition condition) throws OnceFsException {
+    return change(request -> new ReplaceIf(request, to, from, condition.condition()), from, to);
+  }
+
+  void deleteIf(String path, boolean recursive, FileCondition condition) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    shared.forgetAfter(
+        () ->
+            ExceptionMapper.await(
+                session.change(
+                    request -> new DeleteIf(request, checked, recursive, condition.condition()),
+                    MasterReply.Deleted.class)),
+        path);
+  }
+
+  FileInfo create(
+      String path, FileSettings settings, boolean parents, Map<String, byte[]> attributes)
+      throws OnceFsException {
+    FileOptions options =
+        new FileOptions(settings.replication(), settings.minimumReplicas(), settings.chunkBytes());
+    List<Attribute> checked = PropertyClient.checked(attributes);
+    // Masters of every release understand the plain request.
+    return change(
+        request ->
+            checked.isEmpty()
+                ? new MasterRequest.CreateFile(request, path, options, parents, true)
+                : new CreateWithAttributes(request, path, options, parents, checked),
+        path);
+  }
+
+  FileInfo put(
+      String path,
+      FileSettings settings,
+      boolean parents,
+      Map<String, byte[]> attributes,
+      InputStream content,
+      boolean overwrite)
+      throws IOException {
+    refuseEarly(path, overwrite);
+    String temporary = temporaryBeside(path);
+    create(temporary, settings, parents, attributes);
+    try {
+      long length = write(temporary, content);
+      FileStatus moved = shared.forgetAfter(() -> namespace.move(temporary, path, overwrite), path);
+      return DirectoryLister.info(moved, length);
+    } catch (IOException | RuntimeException failed) {
+      discard(temporary, failed);
+      throw failed;
+    }
+  }
+
+  /** Saves the upload if its rename would fail. */
+  private void refuseEarly(String path, boolean overwrite) throws OnceFsException {
+    FileStatus existing;
+    try {
+      existing = namespace.status(path);
+    } catch (NotFound free) {
+      return;
+    }
+    if (!overwrite) {
+      throw new AlreadyExists(path + " already exists");
+    }
+    if (existing.directory()) {
+      throw new IsADirectory(path + " is a directory; a file can only replace a file");
+    }
+  }
+
+  /**
+   * The last bytes go to a temporary file, which one change then joins to the file and finishes it.
+   */
+  FileInfo finish(String path, byte[] last) throws OnceFsException {
+    FileStatus file = namespace.file(path);
+    if (file.access() == Access.FINISHED) {
+      throw new FileFinished(path + " is finished already, so nothing was appended");
+    }
+    if (last.length == 0) {
+      return concat(path, List.of(), true);
+    }
+    String temporary = temporaryBeside(path);
+    FileOptions options = file.options();
+    create(
+        temporary,
+        new FileSettings(options.replication(), options.minimumReplicas(), options.chunkBytes()),
+        false,
+        Map.of());
+    try {
+      try (AppendStream out = appenders.at(temporary).create(false).open().outputStream()) {
+        out.write(last, 0, last.length);
+      }
+      return concat(path, List.of(temporary), true);
+    } catch (OnceFsException failed) {
+      discard(temporary, failed);
+      throw failed;
+    }
+  }
+
+  private long write(String path, InputStream content) throws IOException {
+    try (AppendStream out = appenders.at(path).create(false).open().outputStream()) {
+      return content.transferTo(out);
+    }
+  }
+
+  private String temporaryBeside(String path) {
+    return path.substring(0, path.lastIndexOf('/') + 1)
+        + String.format(Locale.ROOT, ".put-%016x", entropy.nextLong());
+  }
+
+  private void discard(String temporary, Exception failed) {
+    try {
+      namespace.delete(temporary, false);
+    } catch (OnceFsException leftBehind) {
+      failed.addSuppressed(leftBehind);
+    }
+  }
+}

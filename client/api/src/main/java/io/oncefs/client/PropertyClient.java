@@ -1,0 +1,96 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.FileProperties;
+import io.oncefs.protocol.FileProperties.Attribute;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+
+/** Reads and sets attributes, retention and quotas. */
+final class PropertyClient {
+  private final ClusterSession session;
+  private final NamespaceClient namespace;
+
+  PropertyClient(ClusterSession session, NamespaceClient namespace) {
+    this.session = session;
+    this.namespace = namespace;
+  }
+
+  /** Makes a change to what is at a path. */
+  void set(String path, BiFunction<RequestId, String, MasterRequest.Change> change)
+      throws OnceFsException {
+    String checked = TextChecks.path(path);
+    namespace.change(request -> change.apply(request, checked));
+  }
+
+  private FileProperties get(String path) throws OnceFsException {
+    return ExceptionMapper.await(
+            session.ask(
+                new MasterRequest.GetProperties(TextChecks.path(path)),
+                MasterReply.Properties.class))
+        .properties();
+  }
+
+  Map<String, byte[]> attributes(String path) throws OnceFsException {
+    Map<String, byte[]> attributes = new TreeMap<>();
+    get(path).attributes().forEach(each -> attributes.put(each.name(), each.value().toBytes()));
+    return attributes;
+  }
+
+  /** Copies attributes, and refuses those that would not reach the masters unchanged. */
+  static List<Attribute> checked(Map<String, byte[]> attributes) throws OnceFsException {
+    List<Attribute> checked = new ArrayList<>();
+    for (Map.Entry<String, byte[]> each : attributes.entrySet()) {
+      byte[] value = each.getValue();
+      if (value.length > Limits.ATTRIBUTE_BYTES_MAX) {
+        throw new LimitExceeded(
+            "an attribute has "
+                + value.length
+                + " bytes; all attributes of a file or directory can have at most "
+                + Limits.ATTRIBUTE_BYTES_MAX
+                + " together",
+            Limits.ATTRIBUTE_BYTES_MAX);
+      }
+      checked.add(new Attribute(checkedName(each.getKey()), Slice.copyOf(value, 0, value.length)));
+    }
+    return checked;
+  }
+
+  static String checkedName(String name) throws InvalidArgument {
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+      throw new InvalidArgument(
+          "an attribute name is not valid Unicode: it has an unpaired surrogate");
+    }
+    return name;
+  }
+
+  Optional<RetentionInfo> retention(String path) throws OnceFsException {
+    FileProperties properties = get(path);
+    return Optional.ofNullable(properties.retention())
+        .map(
+            found ->
+                new RetentionInfo(
+                    new Retention(Duration.ofMillis(found.maxAgeMillis()), found.maxBytes()),
+                    properties.retentionPath()));
+  }
+
+  Optional<QuotaInfo> quota(String path) throws OnceFsException {
+    FileProperties properties = get(path);
+    FileProperties.Quota quota = properties.quota();
+    FileProperties.Usage usage = properties.usage();
+    return quota == null || usage == null
+        ? Optional.empty()
+        : Optional.of(new QuotaInfo(usage.names(), usage.bytes(), quota.names(), quota.bytes()));
+  }
+}

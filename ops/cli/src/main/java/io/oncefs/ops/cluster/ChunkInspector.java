@@ -12,11 +12,11 @@ import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkCalls;
-import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -27,11 +27,13 @@ import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.client.GrpcMasterCalls;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queries the masters about chunks, and individual chunkservers about their replicas. All calls
@@ -39,6 +41,9 @@ import java.util.function.Consumer;
  */
 public final class ChunkInspector implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+  private static final Comparator<ChunkInfo> FILE_ORDER =
+      Comparator.comparingLong(ChunkInfo::start).thenComparing(each -> each.description().chunk());
 
   private final ClusterSession session;
   private final ChunkCalls chunkCalls;
@@ -136,10 +141,21 @@ public final class ChunkInspector implements AutoCloseable {
     void visit(T each) throws Failed, InterruptedException;
   }
 
-  /** All chunks of a file, in order; also while it lies in the trash. */
+  /** Receives the extents of a file, each with the layout that was read together with it. */
+  public interface ExtentVisitor {
+    void visit(ChunkInfo extent, FileLayout layout) throws Failed, InterruptedException;
+  }
+
+  /** Visits the readable extents of a file in order, also while it is in the trash. */
+  public void forEachExtent(FileId file, ExtentVisitor visitor)
+      throws Failed, InterruptedException {
+    forEachExtent(from -> chunks(file, from, Limits.PAGE_MAX), visitor);
+  }
+
+  /** The same without the layout. A chunk appears once for each extent that refers to it. */
   public void forEachChunk(FileId file, Visitor<ChunkInfo> visitor)
       throws Failed, InterruptedException {
-    forEachChunk(from -> chunks(file, from, Limits.PAGE_MAX), visitor);
+    forEachExtent(file, (extent, layout) -> visitor.visit(extent));
   }
 
   /** Gives chunks of a file from the one that covers an offset on. */
@@ -147,27 +163,49 @@ public final class ChunkInspector implements AutoCloseable {
     MasterReply.Chunks from(long offset) throws Failed, InterruptedException;
   }
 
-  /** Each page begins with the chunk that the one before ended with; ids rise along a file. */
-  static void forEachChunk(ChunkPages pages, Visitor<ChunkInfo> visitor)
+  /** Each page begins with the extent that the one before ended with. */
+  static void forEachExtent(ChunkPages pages, ExtentVisitor visitor)
       throws Failed, InterruptedException {
-    ChunkDescription last = null;
+    ChunkInfo last = null;
     boolean complete = false;
     while (!complete) {
       MasterReply.Chunks page = pages.from(last == null ? 0 : last.start());
+      FileLayout layout = page.layoutOrPlain();
       complete = true;
       for (ChunkInfo each : page.chunks()) {
-        if (last == null || each.description().chunk().compareTo(last.chunk()) > 0) {
-          last = each.description();
+        if (last == null || FILE_ORDER.compare(each, last) > 0) {
+          last = each;
           complete = page.complete();
-          visitor.visit(each);
+          ChunkInfo readable = readablePart(each, layout.firstOffset());
+          if (readable != null) {
+            visitor.visit(readable, layout);
+          }
         }
       }
     }
   }
 
-  /** The chunk that covers the offset, the last one if none does; empty if the file has none. */
+  /** Returns the part of an extent that is not trimmed; null if there is none. */
+  private static @Nullable ChunkInfo readablePart(ChunkInfo extent, long firstOffset) {
+    long trimmed = firstOffset - extent.start();
+    if (trimmed <= 0) {
+      return extent;
+    }
+    return extent.end() <= firstOffset
+        ? null
+        : new ChunkInfo(
+            extent.description(),
+            extent.sealedAt(),
+            new ChunkInfo.Extent(
+                firstOffset, extent.offsetInChunk() + trimmed, extent.end() - firstOffset));
+  }
+
+  /** The extent that covers the offset, or else the nearest one; empty if the file has none. */
   public Optional<ChunkInfo> chunkAt(FileId file, long offset) throws Failed, InterruptedException {
-    return chunks(file, offset, 1).chunks().stream().findFirst();
+    MasterReply.Chunks page = chunks(file, offset, 1);
+    return page.chunks().stream()
+        .findFirst()
+        .map(each -> readablePart(each, page.layoutOrPlain().firstOffset()));
   }
 
   private MasterReply.Chunks chunks(FileId file, long from, int max)

@@ -37,7 +37,7 @@ class ChunkInspectorTest {
   @Test
   void everyChunkOfAFileIsNamedOnce() throws Exception {
     List<Long> seen = new ArrayList<>();
-    ChunkInspector.forEachChunk(
+    ChunkInspector.forEachExtent(
         offset -> {
           long covering = offset / 100;
           List<ChunkInfo> page =
@@ -47,7 +47,7 @@ class ChunkInspectorTest {
           give(page.size(), seen.size());
           return new MasterReply.Chunks(page, covering + PAGE >= ALL);
         },
-        each -> seen.add(each.description().chunk().value()));
+        (each, layout) -> seen.add(each.description().chunk().value()));
     assertEquals(LongStream.rangeClosed(1, ALL).boxed().toList(), seen);
     assertTrue(mostAhead <= 2 * PAGE, () -> mostAhead + " were kept");
   }

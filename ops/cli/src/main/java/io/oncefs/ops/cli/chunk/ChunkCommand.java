@@ -29,13 +29,15 @@ import picocli.CommandLine.Parameters;
     description = "Inspects the chunks of a file and their replicas.")
 public final class ChunkCommand {
   private static final String[] COLUMNS = {
-    "chunk", "start", "length", "state", "lsn", "digest", "replicas"
+    "chunk", "start", "length", "state", "lsn", "digest", "replicas", "offsetInChunk", "writtenTo"
   };
 
   @Command(
       name = "ls",
       mixinStandardHelpOptions = true,
-      description = "Lists the chunks of a file in order.")
+      description =
+          "Lists the chunks of a file in order. Start and length describe the part that the file"
+              + " uses. A chunk that was written to another file shows that file's id.")
   int list(
       @Mixin ClusterOptions cluster,
       @Mixin OutputOptions options,
@@ -85,23 +87,23 @@ public final class ChunkCommand {
   }
 
   private static boolean holds(ChunkInfo chunk, long offset) {
-    long start = chunk.description().start();
-    Position sealedAt = chunk.sealedAt();
-    return offset >= start && (sealedAt == null || offset < start + sealedAt.length());
+    return offset >= chunk.start() && (chunk.isOpen() || offset < chunk.end());
   }
 
   private static @Nullable Object[] cells(ChunkInfo chunk) {
     Position sealedAt = chunk.sealedAt();
     return new @Nullable Object[] {
       chunk.description().chunk().value(),
-      chunk.description().start(),
-      sealedAt == null ? null : sealedAt.length(),
+      chunk.start(),
+      sealedAt == null ? null : chunk.end() - chunk.start(),
       sealedAt == null ? "OPEN" : "SEALED",
       sealedAt == null ? null : sealedAt.lsn(),
       sealedAt == null ? null : sealedAt.digest().toString(),
       chunk.description().replicas().stream()
           .map(ReplicaLocation::address)
-          .collect(Collectors.joining(","))
+          .collect(Collectors.joining(",")),
+      chunk.offsetInChunk(),
+      chunk.description().file().value()
     };
   }
 

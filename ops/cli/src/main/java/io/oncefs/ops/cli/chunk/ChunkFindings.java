@@ -29,16 +29,18 @@ final class ChunkFindings {
   /** Judges a chunk; says who has a replica of it that is to be replaced. */
   Set<StoreId> add(CheckedChunk checked) {
     ChunkId id = checked.chunk().description().chunk();
-    long start = checked.chunk().description().start();
-    boolean misplaced = start != checked.endBefore();
+    long start = checked.chunk().start();
+    boolean misplaced = checked.gap() != 0;
     if (misplaced) {
-      row(checked, "GAP", "", "starts at " + start + ", not " + checked.endBefore());
+      row(checked, "GAP", "", "starts at " + start + ", not " + (start - checked.gap()));
     }
     if (checked.chunk().isOpen()) {
       open++;
     } else {
-      sealed++;
-      replicas += checked.replicas().size();
+      if (!checked.repeated()) {
+        sealed++;
+        replicas += checked.replicas().size();
+      }
       name(checked);
     }
     Set<StoreId> bad =

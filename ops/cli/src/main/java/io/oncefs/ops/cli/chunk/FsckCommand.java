@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Verifies the replicas of all sealed chunks under a path. Each replica is read and compared"
-            + " with the masters' records. Open chunks are counted but skipped. Exits with 10 if"
-            + " there is a problem, or with --repair if one remains.",
+            + " with the masters' records. A shared chunk is read once. Open chunks are counted but"
+            + " skipped. Exits with 10 if there is a problem, or with --repair if one remains.",
     footer = {"oncefs fsck /", "oncefs fsck --repair /logs"})
 public final class FsckCommand implements Callable<Integer> {
   private static final int SECONDS_MAX = 604_800;
@@ -88,7 +88,11 @@ public final class FsckCommand implements Callable<Integer> {
             + " skipped, "
             + Counted.of(problems, "problem")
             + (repair && problems > 0
-                ? ", " + Counted.of(findings.troubles().size(), "chunk") + " left"
+                ? ", "
+                    + Counted.of(
+                        findings.troubles().stream().map(Trouble::chunk).distinct().count(),
+                        "chunk")
+                    + " left"
                 : ""));
     if (check.passedOver() > 0) {
       options.say(

@@ -2,18 +2,20 @@ package io.oncefs.ops.cli.chunk;
 
 import io.oncefs.client.core.Failure;
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.ChunkInspector.Failed;
-import io.oncefs.ops.cluster.ChunkInspector.Visitor;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,11 @@ final class TreeCheck {
   private final Deque<String> directories = new ArrayDeque<>();
   private final OrderedResults<CheckedChunk> underWay =
       new OrderedResults<>(CHUNKS_AT_ONCE, this::judge);
+
+  /** The ids of the chunks that were read, as a sparse bit set, because there may be millions. */
+  private final Map<Long, Long> read = new HashMap<>();
+
+  private final Map<ChunkId, CheckedChunk> damaged = new HashMap<>();
   private long files;
   private long passedOver;
 
@@ -58,42 +65,72 @@ final class TreeCheck {
   private void visit(FileStatus each) throws Failed, InterruptedException {
     if (each.directory()) {
       directories.push(each.path());
-    } else if (isThere(() -> inquiry.forEachChunk(each.file(), new Chunks(each)))) {
+    } else if (isThere(() -> inquiry.forEachExtent(each.file(), new Chunks(each)))) {
       files++;
     }
   }
 
   /** Has the chunks of one file read. */
-  private final class Chunks implements Visitor<ChunkInfo> {
+  private final class Chunks implements ChunkInspector.ExtentVisitor {
     private final FileStatus file;
     private long end;
+    private @Nullable Long truncations;
 
     Chunks(FileStatus file) {
       this.file = file;
     }
 
     @Override
-    public void visit(ChunkInfo chunk) throws Failed, InterruptedException {
-      long endBefore = end;
-      Position sealedAt = chunk.sealedAt();
-      end = chunk.description().start() + (sealedAt == null ? 0 : sealedAt.length());
+    public void visit(ChunkInfo chunk, FileLayout layout) throws Failed, InterruptedException {
+      // After a truncation, the extents that were listed earlier may be gone.
+      boolean truncated = truncations != null && truncations != layout.truncations().count();
+      long gap = truncated ? 0 : chunk.start() - Math.max(end, layout.firstOffset());
+      truncations = layout.truncations().count();
+      end = chunk.end();
+      boolean repeated = !chunk.isOpen() && !markRead(chunk.description().chunk());
+      CompletableFuture<List<ReplicaCheck>> results =
+          repeated ? CompletableFuture.completedFuture(List.of()) : checks.begin(chunk);
       underWay.add(
-          checks
-              .begin(chunk)
-              .thenApply(replicas -> new CheckedChunk(file, chunk, endBefore, replicas)));
+          results.thenApply(replicas -> new CheckedChunk(file, chunk, gap, repeated, replicas)));
     }
   }
 
-  private void judge(CheckedChunk read) throws Failed, InterruptedException {
-    CheckedChunk checked = read.isAtGoal() ? read : asOfNow(read);
+  /** Returns whether this is the first time. */
+  private boolean markRead(ChunkId chunk) {
+    long bit = 1L << (chunk.value() % Long.SIZE);
+    long word = read.getOrDefault(chunk.value() / Long.SIZE, 0L);
+    read.put(chunk.value() / Long.SIZE, word | bit);
+    return (word & bit) == 0;
+  }
+
+  private void judge(CheckedChunk listed) throws Failed, InterruptedException {
+    CheckedChunk known = listed.repeated() ? withEarlierResults(listed) : listed;
+    CheckedChunk checked = known.isAtGoal() ? known : asOfNow(known);
     if (checked == null) {
       return;
     }
+    ChunkId id = checked.chunk().description().chunk();
+    if (checked.wholeReplicas() < checked.replicas().size()) {
+      damaged.put(id, checked);
+    }
     for (StoreId each : findings.add(checked)) {
-      if (report) {
-        inquiry.report(checked.chunk().description().chunk(), each);
+      if (report && !checked.repeated()) {
+        inquiry.report(id, each);
       }
     }
+  }
+
+  /** Results are judged in order, so a chunk that is not known as damaged was found intact. */
+  private CheckedChunk withEarlierResults(CheckedChunk listed) {
+    CheckedChunk earlier = damaged.get(listed.chunk().description().chunk());
+    if (earlier != null) {
+      return listed.with(earlier.chunk(), earlier.replicas());
+    }
+    return listed.with(
+        listed.chunk(),
+        replicas(listed.chunk()).stream()
+            .map(each -> new ReplicaCheck(each, ReplicaCheck.Finding.WHOLE, ""))
+            .toList());
   }
 
   /** Reads the replicas again if they are others by now; null if the chunk has gone. */
@@ -104,7 +141,7 @@ final class TreeCheck {
     }
     return replicas(now).equals(replicas(checked.chunk()))
         ? checked
-        : new CheckedChunk(checked.file(), now, checked.endBefore(), checks.of(now));
+        : checked.with(now, checks.of(now));
   }
 
   private static List<ReplicaLocation> replicas(ChunkInfo chunk) {

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +50,11 @@ class TreeCheckTest {
 
   private final Map<String, FileStatus> paths = new TreeMap<>();
   private final Map<Long, ChunkInfo> chunks = new TreeMap<>();
+
+  /** The extents of files that share the chunks of others. */
+  private final Map<FileId, List<ChunkInfo>> borrowed = new HashMap<>();
+
+  private final AtomicInteger verifications = new AtomicInteger();
 
   /** A server and a chunk that it does not have. */
   private final Set<String> missing = new HashSet<>();
@@ -68,11 +74,13 @@ class TreeCheckTest {
           listener.onReply(reply);
         };
     ChunkCalls servers =
-        (server, request, nanos, listener) ->
-            listener.onReply(
-                missing.contains(server.address() + " " + request.chunk())
-                    ? new Refused(Refused.Code.NOT_HERE, 0, "nothing here")
-                    : new ChunkReply.Done());
+        (server, request, nanos, listener) -> {
+          verifications.incrementAndGet();
+          listener.onReply(
+              missing.contains(server.address() + " " + request.chunk())
+                  ? new Refused(Refused.Code.NOT_HERE, 0, "nothing here")
+                  : new ChunkReply.Done());
+        };
     ClusterSession session =
         new ClusterSession(
             host, servers, masters, List.of("m1"), SessionSettings.DEFAULT, SessionEvents.NONE);
@@ -85,6 +93,9 @@ class TreeCheckTest {
     } else if (request instanceof MasterRequest.ListDirectory list) {
       return found(paths.get(list.path()), this::entries);
     } else if (request instanceof MasterRequest.ListChunks list) {
+      if (borrowed.containsKey(list.file())) {
+        return new MasterReply.Chunks(borrowed.get(list.file()), true);
+      }
       List<ChunkInfo> all =
           chunks.values().stream()
               .filter(each -> each.description().file().equals(list.file()))
@@ -213,6 +224,32 @@ class TreeCheckTest {
     assertFalse(check.isMended(trouble));
     chunks.clear();
     assertTrue(check.isMended(trouble));
+  }
+
+  @Test
+  void aSharedChunkIsReadOnceAndItsDamageIsNamedForEveryFile() throws Exception {
+    directory("/");
+    file("/a", 0, 100);
+    file("/b");
+    borrowed.put(
+        paths.get("/b").file(),
+        List.of(
+            new ChunkInfo(
+                chunks.get(2L).description(),
+                chunks.get(2L).sealedAt(),
+                new ChunkInfo.Extent(0, 60, 40)),
+            new ChunkInfo(
+                chunks.get(1L).description(),
+                chunks.get(1L).sealedAt(),
+                new ChunkInfo.Extent(40, 0, 10))));
+    missing.add("cs2 chunk-1");
+
+    check.run("/");
+
+    assertEquals(
+        List.of("/a 1 MISSING", "/a 1 UNDER_GOAL", "/b 1 MISSING", "/b 1 UNDER_GOAL"), problems());
+    assertEquals(4, verifications.get());
+    assertEquals(2, check.findings().sealed());
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.oncefs.ops.cli;
 
 import io.oncefs.ops.cli.admin.BalanceCommand;
 import io.oncefs.ops.cli.admin.ClusterCommand;
+import io.oncefs.ops.cli.admin.FreeSpaceCommand;
 import io.oncefs.ops.cli.admin.RaftCommand;
 import io.oncefs.ops.cli.admin.ServerCommand;
 import io.oncefs.ops.cli.admin.WriterCommand;
@@ -21,6 +22,8 @@ import io.oncefs.ops.cli.daemon.MasterCommand;
 import io.oncefs.ops.cli.file.AppendCommand;
 import io.oncefs.ops.cli.file.CatCommand;
 import io.oncefs.ops.cli.file.ChecksumCommand;
+import io.oncefs.ops.cli.file.CopyCommand;
+import io.oncefs.ops.cli.file.FindCommand;
 import io.oncefs.ops.cli.file.GetCommand;
 import io.oncefs.ops.cli.file.HeadCommand;
 import io.oncefs.ops.cli.file.ListCommand;
@@ -30,6 +33,7 @@ import io.oncefs.ops.cli.file.PutCommand;
 import io.oncefs.ops.cli.file.RemoveCommand;
 import io.oncefs.ops.cli.file.StatCommand;
 import io.oncefs.ops.cli.file.TailCommand;
+import io.oncefs.ops.cli.file.TestCommand;
 import io.oncefs.ops.cli.file.TouchCommand;
 import io.oncefs.ops.cli.file.TrashCommand;
 import io.oncefs.ops.cli.file.TruncateCommand;
@@ -52,7 +56,9 @@ final class Commands {
   private static final List<Class<?>> FILES =
       List.of(
           ListCommand.class,
+          FindCommand.class,
           StatCommand.class,
+          TestCommand.class,
           CatCommand.class,
           HeadCommand.class,
           TailCommand.class,
@@ -60,11 +66,13 @@ final class Commands {
           GetCommand.class,
           AppendCommand.class,
           MakeDirectoryCommand.class,
+          CopyCommand.class,
           MoveCommand.class,
           RemoveCommand.class,
           UndeleteCommand.class,
           TrashCommand.class,
           UsageCommand.class,
+          FreeSpaceCommand.class,
           ChecksumCommand.class,
           TouchCommand.class,
           TruncateCommand.class);

@@ -1,5 +1,8 @@
 package io.oncefs.ops.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
@@ -12,6 +15,11 @@ public record Ran(int exit, String out, String err) {
   /** The command line with all its commands. */
   public static CommandLine allCommands() {
     return Main.commandLine(Commands.in());
+  }
+
+  /** Parses the output. */
+  public JsonNode json() throws IOException {
+    return new ObjectMapper().readTree(out);
   }
 
   /** Runs the command line. */

@@ -1,5 +1,8 @@
 package io.oncefs.ops.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.master.tables.DurableFiles;
@@ -7,6 +10,7 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +67,25 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   /** Its servers, the master first. */
   public List<LocalCluster.Endpoint> endpoints() {
     return servers.endpoints();
+  }
+
+  /** Runs a command line on it, and asserts the exit code. */
+  public Ran exits(int exit, String... arguments) {
+    Ran ran = run(arguments);
+    assertEquals(exit, ran.exit(), List.of(arguments) + ": " + ran);
+    return ran;
+  }
+
+  /** Appends text to a file. */
+  public void write(String path, String text) throws IOException {
+    fs.append(path, text.getBytes(UTF_8));
+  }
+
+  /** Returns the content of a file as text. */
+  public String read(String path) throws IOException {
+    try (InputStream in = fs.open(path)) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
   }
 
   /** Runs a command line on it. */

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -63,6 +64,17 @@ public final class Masters {
   /** How the whole cluster is, as all that answer know it together. */
   JointHealth health() throws CommandFailure, InterruptedException {
     return JointHealth.of(ask("/v1/cluster/health"));
+  }
+
+  /** The chunkservers as the leader sees them, or as another master does if there is no leader. */
+  JsonNode servers() throws CommandFailure, InterruptedException {
+    Map<String, JsonNode> roles = ask("/raft/status");
+    Map<String, JsonNode> answers = ask("/v1/servers");
+    return answers.entrySet().stream()
+        .filter(each -> isLeaders(roles.getOrDefault(each.getKey(), MissingNode.getInstance())))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElseGet(() -> answers.values().iterator().next());
   }
 
   /** The answer of the leader, or of anybody if there is none. */

@@ -1,7 +1,6 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -13,7 +12,6 @@ import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.AdminState;
 import java.time.Duration;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -145,16 +143,6 @@ public final class ServerCommand {
       description = "Lists the registered chunkservers as the leader sees them.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    Masters masters = new Masters(cluster.masters());
-    Map<String, JsonNode> roles = masters.ask("/raft/status");
-    Map<String, JsonNode> answers = masters.ask("/v1/servers");
-    String leading =
-        roles.entrySet().stream()
-            .filter(each -> each.getValue().path("role").asText().equals("LEADER"))
-            .map(Map.Entry::getKey)
-            .filter(answers::containsKey)
-            .findFirst()
-            .orElseGet(() -> answers.keySet().iterator().next());
     Grid grid =
         Grid.of(
             "store",
@@ -170,7 +158,7 @@ public final class ServerCommand {
             "duty",
             "depending",
             "note");
-    for (JsonNode each : answers.getOrDefault(leading, MissingNode.getInstance())) {
+    for (JsonNode each : new Masters(cluster.masters()).servers()) {
       grid.row(
           each.path("store").asText(),
           each.path("address").asText(),

@@ -23,6 +23,10 @@ final class CommandHints {
 
   private static String masters(CommandSpec running) {
     String option = given(running, "--masters");
+    if (option.isEmpty()) {
+      UriMasters uris = UriMasters.of(running);
+      option = uris.mixed() ? "" : uris.first();
+    }
     OptionSpec defined = running.findOption("-D");
     if (!option.isEmpty() || defined == null) {
       return option;

@@ -40,6 +40,11 @@ public final class GridPrinter {
     }
   }
 
+  /** Whether no row was added. */
+  public boolean isEmpty() {
+    return !begun && page.rows().isEmpty();
+  }
+
   private void print() {
     switch (format) {
       case json -> json();
@@ -88,7 +93,7 @@ public final class GridPrinter {
     return !page.rows().isEmpty()
         && page.rows().stream()
             .map(row -> row.get(column))
-            .allMatch(cell -> cell == null || cell instanceof Number);
+            .allMatch(cell -> cell == null || cell instanceof Number || cell instanceof HumanSize);
   }
 
   private void line(List<String> cells) {

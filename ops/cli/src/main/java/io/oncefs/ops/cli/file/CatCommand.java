@@ -31,7 +31,7 @@ public final class CatCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
       OutputStream out = new StandardOutput();
-      for (String path : paths) {
+      for (String path : Globs.expand(fs, paths)) {
         try (InputStream in = fs.open(path)) {
           in.transferTo(out);
         }

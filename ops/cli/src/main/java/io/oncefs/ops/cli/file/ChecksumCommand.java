@@ -35,7 +35,7 @@ public final class ChecksumCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
       Grid grid = Grid.of("sha256", "length", "path");
-      for (String path : paths) {
+      for (String path : Globs.expand(fs, paths)) {
         MessageDigest digest = Streams.sha256();
         try (InputStream in = fs.open(path);
             Progress progress = Progress.ofBytes(path, fs.length(path))) {

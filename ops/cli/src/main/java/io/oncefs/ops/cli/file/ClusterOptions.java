@@ -9,6 +9,7 @@ import io.oncefs.ops.cli.command.ErrorReport;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.MastersOrigin;
 import io.oncefs.ops.cli.command.Terminal;
+import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
@@ -61,7 +62,13 @@ public final class ClusterOptions implements MastersOrigin {
   }
 
   private Settings settings(Section used) throws CommandFailure {
-    return configuration.load(used, masters == null ? Map.of() : Map.of("oncefs.masters", masters));
+    UriMasters uris = UriMasters.of(command);
+    String named =
+        masters != null || uris.mixed() || uris.first().isEmpty() ? masters : uris.first();
+    Settings settings =
+        configuration.load(used, named == null ? Map.of() : Map.of("oncefs.masters", named));
+    uris.requireAmong(settings.masters());
+    return settings;
   }
 
   /** Another cluster may have the ports of one that was stopped, and no client would notice. */

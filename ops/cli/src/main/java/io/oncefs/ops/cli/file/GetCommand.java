@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file;
 
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -8,8 +9,12 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.StandardOutput;
+import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.file.transfer.AtomicLocalFile;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.LocalTree;
+import io.oncefs.ops.cli.file.tree.TreeCopy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,6 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +38,13 @@ import picocli.CommandLine.Parameters;
     name = "get",
     mixinStandardHelpOptions = true,
     description =
-        "Copies a file from the cluster to the local disk. All checksums are verified, and the"
+        "Copies files from the cluster to the local disk. All checksums are verified, and a"
             + " local file appears only when it is complete.",
-    footer = "oncefs get /backups/db.tar db.tar")
+    footer = {"oncefs get /backups/db.tar db.tar", "oncefs get -r /backups/photos"})
 public final class GetCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private TreeOptions trees = new TreeOptions();
 
   @Option(
       names = {"-f", "--force"},
@@ -47,22 +54,41 @@ public final class GetCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
-      paramLabel = "PATH",
-      converter = ClusterPath.class,
-      description = "The file in the cluster.")
+      paramLabel = "PATH...",
+      converter = ClusterPath.AsTyped.class,
+      description = "The files, directories or globs in the cluster.")
   private String path = "";
 
   @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "LOCAL",
+      index = "1..*",
+      arity = "0..*",
+      paramLabel = "[LOCAL]",
+      hideParamSyntax = true,
+      converter = UriMasters.AllButLast.class,
       description =
           "A local file or directory, or - for standard output. Default: the current directory.")
+  private List<String> rest = List.of();
+
   private @Nullable String local;
 
   @Override
   public Integer call() throws Exception {
+    Operands operands = Operands.of(path, rest.isEmpty() ? List.of(".") : rest);
+    TreeCopy.Options how = trees.with(force);
+    local = rest.isEmpty() ? null : operands.target();
     try (OnceFs fs = cluster.connect()) {
+      List<String> sources = operands.expandForCopy(fs);
+      if (trees.recursive() || sources.size() > 1) {
+        if (Streams.STANDARD.equals(local)) {
+          throw new CommandFailure(
+              ExitCode.USAGE, "standard output takes one file, without -r", "oncefs cat --help");
+        }
+        new TreeCopy(
+                new ClusterTree(fs, FileSettings.DEFAULT), new LocalTree(false), how, options::say)
+            .run(sources, operands.target(), options.output());
+        return 0;
+      }
+      path = ClusterPath.normalize(sources.get(0));
       Path target = target();
       if (Streams.STANDARD.equals(local) || StandardOutput.isAt(target)) {
         copy(fs, new StandardOutput());

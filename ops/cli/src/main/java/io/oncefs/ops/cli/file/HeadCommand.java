@@ -48,7 +48,7 @@ public final class HeadCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.USAGE, "head takes a number of 0 or more, not " + wanted);
     }
     try (OnceFs fs = cluster.connect();
-        InputStream in = new BufferedInputStream(fs.open(path))) {
+        InputStream in = new BufferedInputStream(fs.open(Globs.one(fs, path)))) {
       OutputStream out = new BufferedOutputStream(new StandardOutput());
       if (limit != null) {
         copyBytes(in, out, limit);

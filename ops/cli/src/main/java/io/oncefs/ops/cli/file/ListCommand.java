@@ -5,58 +5,99 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.GridPrinter;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.SizeOptions;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ls}. */
 @Command(
     name = "ls",
     mixinStandardHelpOptions = true,
-    description = "Lists a directory, or shows one file.",
-    footer = {"oncefs ls /logs", "oncefs ls /logs -o json"})
+    description = "Lists directories, or shows files.",
+    footer = {"oncefs ls /logs", "oncefs ls -lRH /logs", "oncefs ls '/logs/*.log' -o json"})
 public final class ListCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private SizeOptions sizes = new SizeOptions();
+
+  @Option(
+      names = {"-l", "--long"},
+      description = "Also show the replication and the chunk size.")
+  private boolean detailed;
+
+  @Option(
+      names = {"-R", "--recursive"},
+      description = "List subdirectories too.")
+  private boolean recursive;
+
+  @Option(
+      names = {"-d", "--directory"},
+      description = "Show directories themselves, not their contents.")
+  private boolean itself;
 
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      arity = "0..1",
-      description = "A file or directory. Default: /.")
-  private String path = "/";
+      arity = "0..*",
+      description = "Files, directories or globs. Default: /.")
+  private List<String> paths = List.of("/");
 
   @Override
   public Integer call() throws Exception {
     InexactLengths unknown = new InexactLengths();
-    try (OnceFs fs = cluster.connect()) {
-      FileInfo asked = fs.stat(path);
-      GridPrinter rows = options.output().pages("type", "length", "chunks", "modified", "path");
-      Consumer<FileInfo> visitor =
-          each -> {
-            row(each, rows);
+    PathFailures failures = new PathFailures();
+    GridPrinter rows = options.output().pages(columns());
+    int depthMax = itself ? 0 : recursive ? Integer.MAX_VALUE : 1;
+    TreeWalk.Visitor visitor =
+        (each, depth) -> {
+          if (depth > 0 || itself || !each.directory()) {
+            rows.row(cells(each));
             unknown.look(each);
-          };
-      if (asked.directory()) {
-        fs.forEachEntry(path, visitor);
-      } else {
-        visitor.accept(asked);
+          }
+        };
+    try (OnceFs fs = cluster.connect()) {
+      List<String> all = Globs.expand(fs, paths);
+      for (String path : all) {
+        failures.attempt(() -> TreeWalk.walk(fs, fs.stat(path), depthMax, visitor));
       }
-      rows.end();
+      if (failures.count() == 0 || !rows.isEmpty()) {
+        rows.end();
+      }
     }
     unknown.say(options);
+    failures.throwIfAny();
     return 0;
   }
 
-  private static void row(FileInfo each, GridPrinter rows) {
-    rows.row(
-        each.directory() ? "dir" : "file",
-        each.directory() || !each.lengthExact() ? null : each.length(),
-        each.directory() ? null : each.chunks(),
-        Instant.ofEpochMilli(each.modifiedMillis()).toString(),
-        each.path());
+  private String[] columns() {
+    List<String> columns = new ArrayList<>(List.of("type", "length", "chunks"));
+    if (detailed) {
+      columns.addAll(List.of("replication", "chunkBytes"));
+    }
+    columns.addAll(List.of("modified", "path"));
+    return columns.toArray(String[]::new);
+  }
+
+  private @Nullable Object[] cells(FileInfo each) {
+    boolean file = !each.directory();
+    List<@Nullable Object> cells = new ArrayList<>();
+    cells.add(file ? "file" : "dir");
+    cells.add(file && each.lengthExact() ? sizes.cell(each.length(), options) : null);
+    cells.add(file ? each.chunks() : null);
+    if (detailed) {
+      cells.add(file ? each.replication() : null);
+      cells.add(file ? sizes.cell(each.chunkBytes(), options) : null);
+    }
+    cells.add(Instant.ofEpochMilli(each.modifiedMillis()).toString());
+    cells.add(each.path());
+    return cells.toArray();
   }
 }

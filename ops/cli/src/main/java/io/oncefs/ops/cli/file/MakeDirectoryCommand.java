@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code mkdir}. */
@@ -16,6 +17,12 @@ import picocli.CommandLine.Parameters;
         "Creates directories and any missing parents. An existing directory is not an error.")
 public final class MakeDirectoryCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
+
+  @Option(
+      names = {"-p", "--parents"},
+      description = "Accepted for compatibility. Missing parents are always created.")
+  @SuppressWarnings("UnusedVariable")
+  private boolean parents;
 
   @Parameters(
       paramLabel = "PATH",

@@ -4,6 +4,9 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.file.tree.TreeCopy;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mv",
     mixinStandardHelpOptions = true,
-    description = "Moves or renames a file or directory. Open appenders continue to work.")
+    description = "Moves or renames files and directories. Open appenders continue to work.",
+    footer = {"oncefs mv /log /log.old", "oncefs mv '/incoming/*.csv' /archive"})
 public final class MoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
@@ -25,31 +29,49 @@ public final class MoveCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
-      paramLabel = "FROM",
+      paramLabel = "FROM...",
       converter = ClusterPath.class,
-      description = "The file or directory to move.")
-  private String from = "";
+      description = "The files, directories or globs to move.")
+  private String first = "";
 
   @Parameters(
-      index = "1",
+      index = "1..*",
+      arity = "1..*",
       paramLabel = "TO",
-      description = "The new path, or a directory to move it into.")
-  private String to = "";
+      hideParamSyntax = true,
+      converter = ClusterPath.AsTyped.class,
+      description = "The new path, or a directory to move them into.")
+  private List<String> rest = List.of();
 
   @Override
   public Integer call() throws Exception {
+    Operands operands = Operands.of(first, rest);
     try (OnceFs fs = cluster.connect()) {
-      String target = target(fs);
-      if (force) {
-        fs.replace(from, target);
+      List<String> sources = operands.expand(fs);
+      if (sources.size() == 1) {
+        move(fs, sources.get(0), target(fs, sources.get(0), operands.target()));
       } else {
-        fs.rename(from, target);
+        TreeCopy.requireDistinctNames(sources.stream().map(ClusterPath::name).toList());
+        String directory = operands.target() + "/";
+        var unused = Destination.resolve(fs, directory, "");
+        PathFailures.forEach(
+            sources,
+            from -> move(fs, from, ClusterPath.normalize(directory + ClusterPath.name(from))));
       }
     }
     return 0;
   }
 
-  private String target(OnceFs fs) throws OnceFsException, CommandFailure {
+  private void move(OnceFs fs, String from, String to) throws OnceFsException {
+    if (force) {
+      fs.replace(from, to);
+    } else {
+      fs.rename(from, to);
+    }
+  }
+
+  private static String target(OnceFs fs, String from, String to)
+      throws OnceFsException, CommandFailure {
     // As in a shell, "mv /old/ /new/" renames a directory if /new does not exist.
     boolean renamesDirectory = ClusterPath.namesDirectory(to) && fs.stat(from).directory();
     return Destination.resolve(

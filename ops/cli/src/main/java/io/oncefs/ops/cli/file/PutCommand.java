@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -9,16 +10,21 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import io.oncefs.ops.cli.file.transfer.UploadedPrefix;
+import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.LocalTree;
+import io.oncefs.ops.cli.file.tree.TreeCopy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +38,19 @@ import picocli.CommandLine.Parameters;
     name = "put",
     mixinStandardHelpOptions = true,
     description =
-        "Copies a local file into the cluster. The file appears only when it is complete. With"
+        "Copies local files into the cluster. A file appears only when it is complete. With"
             + " --writer, the file is written in place, and repeating the command verifies the"
             + " stored part and resumes the upload.",
-    footer = {"oncefs put db.tar /backups", "oncefs put --writer upload db.tar /backups/db.tar"})
+    footer = {
+      "oncefs put db.tar /backups",
+      "oncefs put -r photos /backups",
+      "oncefs put --writer upload db.tar /backups/db.tar"
+    })
 public final class PutCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private TreeOptions trees = new TreeOptions();
+  @Mixin private CreateOptions creation = new CreateOptions();
 
   @Option(
       names = {"-f", "--force"},
@@ -53,18 +65,49 @@ public final class PutCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
-      paramLabel = "LOCAL",
-      description = "The local file, or - for standard input.")
+      paramLabel = "LOCAL...",
+      description = "The local files or directories, or - for standard input.")
   private String local = "";
 
   @Parameters(
-      index = "1",
+      index = "1..*",
+      arity = "1..*",
       paramLabel = "PATH",
-      description = "The new file, or a directory to copy it into.")
+      hideParamSyntax = true,
+      converter = UriMasters.Last.class,
+      description = "The new path, or a directory to copy them into.")
+  private List<String> rest = List.of();
+
   private String path = "";
 
   @Override
   public Integer call() throws Exception {
+    Operands operands = Operands.of(local, rest);
+    TreeCopy.Options how = trees.with(force);
+    FileSettings settings = creation.settings();
+    path = operands.target();
+    if (!trees.recursive() && operands.sources().size() == 1) {
+      putFile(settings);
+      return 0;
+    }
+    if (writer != null || operands.sources().contains(Streams.STANDARD)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--writer and standard input work only for one file, without -r");
+    }
+    try (OnceFs fs = cluster.connect()) {
+      new TreeCopy(new LocalTree(true), new ClusterTree(fs, settings), how, options::say)
+          .run(operands.sources(), path, options.output());
+    }
+    return 0;
+  }
+
+  private void putFile(FileSettings settings) throws IOException, CommandFailure {
+    if (!local.equals(Streams.STANDARD) && Files.isDirectory(Path.of(local))) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "local " + local + " is a directory, not a file",
+          "oncefs put -r " + ShellQuote.of(local) + " " + ShellQuote.of(path));
+    }
     if (force && writer != null) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -84,7 +127,8 @@ public final class PutCommand implements Callable<Integer> {
       }
       Upload upload;
       try (Progress progress = Progress.ofBytes("put " + path, size)) {
-        upload = writer == null ? whole(fs, in, progress) : resumed(fs, in, writer, progress);
+        upload =
+            writer == null ? whole(fs, in, settings, progress) : resumed(fs, in, writer, progress);
       }
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("path", path);
@@ -95,7 +139,6 @@ public final class PutCommand implements Callable<Integer> {
       options.output().print(result);
       sayWhatIsLeftBehind(fs);
     }
-    return 0;
   }
 
   private void sayWhatIsLeftBehind(OnceFs fs) {
@@ -137,35 +180,23 @@ public final class PutCommand implements Callable<Integer> {
 
   private Upload resumed(OnceFs fs, InputStream in, String name, Progress progress)
       throws IOException, CommandFailure {
+    creation.prepare(fs, path);
     try (Appender appender = fs.appender(path).writer(name).open();
         UploadedPrefix stored =
             UploadedPrefix.of(
                 fs, path, appender, new UploadedPrefix.Next(anew(), elsewhere(name)))) {
       Upload upload = Upload.stream(appender, in, stored, progress);
-      requireLength(fs, path, upload, stored);
+      upload.requireLength(fs, path, stored);
       return upload;
     }
   }
 
-  private static void requireLength(OnceFs fs, String path, Upload upload, UploadedPrefix stored)
-      throws OnceFsException, CommandFailure {
-    long length = fs.length(path);
-    if (length != upload.length()) {
-      throw stored.othersAppend(length);
-    }
-  }
-
   /** Under another name until it is complete, so that nobody ever sees half a file. */
-  private Upload whole(OnceFs fs, InputStream in, Progress progress)
+  private Upload whole(OnceFs fs, InputStream in, FileSettings settings, Progress progress)
       throws IOException, CommandFailure {
-    TemporaryUpload unfinished = TemporaryUpload.create(fs, path, options::say);
+    TemporaryUpload unfinished = TemporaryUpload.create(fs, path, settings, options::say);
     try {
-      Upload upload;
-      try (Appender appender = fs.appender(unfinished.path()).open();
-          UploadedPrefix nothing = UploadedPrefix.nothing(unfinished.path())) {
-        upload = Upload.stream(appender, in, nothing, progress);
-        requireLength(fs, unfinished.path(), upload, nothing);
-      }
+      Upload upload = Upload.fill(fs, unfinished.path(), in, progress);
       unfinished.complete(force);
       return upload;
     } catch (IOException | CommandFailure | RuntimeException failed) {

@@ -1,13 +1,18 @@
 package io.oncefs.ops.cli.file;
 
-import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.text.Counted;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,17 +23,22 @@ import picocli.CommandLine.Parameters;
     name = "rm",
     mixinStandardHelpOptions = true,
     description =
-        "Moves a file or directory to the trash. A non-empty directory requires -r. Deleted files"
+        "Moves files and directories to the trash. A non-empty directory requires -r. Deleted files"
             + " can be restored, and use disk space, until they expire or you run `oncefs trash"
             + " empty`.",
-    footer = {"oncefs rm /log", "oncefs rm -r --yes /logs"})
+    footer = {"oncefs rm /log", "oncefs rm -f '/tmp/*.part'", "oncefs rm -r --yes /logs"})
 public final class RemoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Option(
-      names = {"-r", "--recursive"},
-      description = "Remove a directory and its contents. Requires --yes.")
+      names = {"-r", "-R", "--recursive"},
+      description = "Remove a directory and its contents. Requires --yes or -f.")
   private boolean recursive;
+
+  @Option(
+      names = {"-f", "--force"},
+      description = "Ignore paths that do not exist, and do not require --yes.")
+  private boolean force;
 
   @Option(
       names = "--yes",
@@ -38,30 +48,56 @@ public final class RemoveCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      description = "The file or directory to remove.")
-  private String path = "";
+      arity = "1..*",
+      description = "The files, directories or globs to remove.")
+  private List<String> paths = List.of();
 
   @Override
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
-      FileInfo info = fs.stat(path);
-      if (recursive && info.directory() && !yes) {
-        Usage usage = Usage.of(fs, info, file -> {});
-        throw new CommandFailure(
-            ExitCode.USAGE,
-            "this would remove "
-                + (usage.tooDeep() > 0 ? "at least " : "")
-                + Counted.of(usage.files(), "file")
-                + " ("
-                + Counted.of(usage.bytes(), "byte")
-                + ") and "
-                + Counted.of(usage.directories(), "directory", "directories")
-                + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
-                + "; nothing was removed (a removed tree stays in the trash for a while)",
-            "oncefs rm -r --yes " + ShellQuote.of(path));
+      List<String> all = Globs.expand(fs, paths).stream().distinct().toList();
+      if (recursive && !yes && !force) {
+        requireNoDirectory(fs, all);
       }
-      fs.delete(path, recursive);
+      PathFailures.forEach(all, path -> remove(fs, path));
     }
     return 0;
+  }
+
+  private void remove(OnceFs fs, String path) throws OnceFsException {
+    try {
+      // If no master answers this lookup, it is certain that nothing was removed.
+      var unused = fs.exists(path);
+      fs.delete(path, recursive);
+    } catch (NotFound | NotADirectory absent) {
+      if (!force) {
+        throw absent;
+      }
+    }
+  }
+
+  private void requireNoDirectory(OnceFs fs, List<String> all)
+      throws OnceFsException, CommandFailure {
+    Usage usage = new Usage(file -> {});
+    for (String path : all) {
+      if (fs.exists(path)) {
+        usage.add(fs, fs.stat(path));
+      }
+    }
+    if (usage.directories() > 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "this would remove "
+              + (usage.tooDeep() > 0 ? "at least " : "")
+              + Counted.of(usage.files(), "file")
+              + " ("
+              + Counted.of(usage.bytes(), "byte")
+              + ") and "
+              + Counted.of(usage.directories(), "directory", "directories")
+              + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
+              + "; nothing was removed (a removed tree stays in the trash for a while)",
+          "oncefs rm -r --yes "
+              + paths.stream().map(ShellQuote::of).collect(Collectors.joining(" ")));
+    }
   }
 }

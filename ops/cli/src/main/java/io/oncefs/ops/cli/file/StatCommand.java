@@ -4,8 +4,11 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.SizeOptions;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,33 +19,41 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stat",
     mixinStandardHelpOptions = true,
-    description = "Shows the metadata of a file or directory.")
+    description = "Shows the metadata of files and directories.")
 public final class StatCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private SizeOptions sizes = new SizeOptions();
 
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      description = "A file or directory.")
-  private String path = "";
+      arity = "1..*",
+      description = "Files, directories or globs.")
+  private List<String> paths = List.of();
 
   @Override
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
-      FileInfo info = fs.stat(path);
-      Map<String, Object> parts = new LinkedHashMap<>();
-      parts.put("path", info.path());
-      parts.put("type", info.directory() ? "dir" : "file");
-      if (!info.directory()) {
-        parts.put("length", info.length());
-        parts.put("chunks", info.chunks());
-        parts.put("replication", info.replication());
-      }
-      parts.put("created", Instant.ofEpochMilli(info.createdMillis()).toString());
-      parts.put("modified", Instant.ofEpochMilli(info.modifiedMillis()).toString());
-      options.output().print(parts);
+      PathFailures.forEach(Globs.expand(fs, paths), path -> print(fs.stat(path)));
     }
     return 0;
+  }
+
+  private void print(FileInfo info) {
+    Map<String, Object> parts = new LinkedHashMap<>();
+    parts.put("path", info.path());
+    parts.put("type", info.directory() ? "dir" : "file");
+    if (!info.directory()) {
+      parts.put("length", sizes.cell(info.length(), options));
+      parts.put("chunks", info.chunks());
+      parts.put("replication", info.replication());
+    }
+    parts.put("created", Instant.ofEpochMilli(info.createdMillis()).toString());
+    parts.put("modified", Instant.ofEpochMilli(info.modifiedMillis()).toString());
+    if (!info.directory()) {
+      parts.put("chunkBytes", sizes.cell(info.chunkBytes(), options));
+    }
+    options.output().print(parts);
   }
 }

@@ -65,7 +65,7 @@ public final class TailCommand implements Callable<Integer> {
           ExitCode.USAGE, "tail takes a number of 0 or more, not " + wanted.number());
     }
     try (OnceFs fs = cluster.connect();
-        ReadChannel channel = fs.channel(path)) {
+        ReadChannel channel = fs.channel(Globs.one(fs, path))) {
       long length = channel.size();
       long from = begin(wanted, channel, length);
       OutputStream out = output(wanted, from);

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file;
 
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import java.util.List;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Parameters;
 public final class TouchCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
 
+  @Mixin private CreateOptions creation = new CreateOptions();
+
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
@@ -25,12 +28,13 @@ public final class TouchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    FileSettings settings = creation.settings();
     try (OnceFs fs = cluster.connect()) {
       for (String path : paths) {
         if (fs.exists(path)) {
           fs.touch(path);
         } else {
-          fs.create(path);
+          fs.create(path, settings);
         }
       }
     }

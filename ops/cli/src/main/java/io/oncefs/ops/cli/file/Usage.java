@@ -22,7 +22,7 @@ final class Usage {
 
   private long tooDeep;
 
-  private Usage(Consumer<FileInfo> seen) {
+  Usage(Consumer<FileInfo> seen) {
     this.seen = seen;
   }
 
@@ -33,15 +33,20 @@ final class Usage {
    */
   static Usage of(OnceFs fs, FileInfo top, Consumer<FileInfo> seen) throws OnceFsException {
     Usage usage = new Usage(seen);
-    usage.count(top);
-    while (!usage.waiting.isEmpty()) {
+    usage.add(fs, top);
+    return usage;
+  }
+
+  /** Walks another tree and adds it to the totals. */
+  void add(OnceFs fs, FileInfo top) throws OnceFsException {
+    count(top);
+    while (!waiting.isEmpty()) {
       try {
-        fs.forEachEntry(usage.waiting.pop(), usage::count);
+        fs.forEachEntry(waiting.pop(), this::count);
       } catch (InvalidArgument noPath) {
-        usage.tooDeep++;
+        tooDeep++;
       }
     }
-    return usage;
   }
 
   private void count(FileInfo each) {

@@ -4,11 +4,13 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code du}. */
@@ -21,12 +23,19 @@ import picocli.CommandLine.Parameters;
 public final class UsageCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private SizeOptions sizes = new SizeOptions();
+
+  @Option(
+      names = {"-s", "--summarize"},
+      description = "Accepted for compatibility. There is always one row for each path.")
+  @SuppressWarnings("UnusedVariable")
+  private boolean summarize;
 
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
       arity = "0..*",
-      description = "A file or directory. Default: /.")
+      description = "Files, directories or globs. Default: /.")
   private List<String> paths = List.of("/");
 
   @Override
@@ -35,7 +44,7 @@ public final class UsageCommand implements Callable<Integer> {
       Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
       AbandonedUploads left = AbandonedUploads.byThisClock();
       InexactLengths unknown = new InexactLengths();
-      for (String path : paths) {
+      for (String path : Globs.expand(fs, paths)) {
         Usage usage =
             Usage.of(
                 fs,
@@ -47,7 +56,12 @@ public final class UsageCommand implements Callable<Integer> {
         if (usage.tooDeep() > 0) {
           options.say(path + ": " + usage.remark());
         }
-        grid.row(usage.bytes(), usage.files(), usage.directories(), usage.chunks(), path);
+        grid.row(
+            sizes.cell(usage.bytes(), options),
+            usage.files(),
+            usage.directories(),
+            usage.chunks(),
+            path);
       }
       options.output().print(grid);
       unknown.say(options);

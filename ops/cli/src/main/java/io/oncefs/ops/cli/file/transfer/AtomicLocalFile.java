@@ -33,21 +33,28 @@ public final class AtomicLocalFile implements AutoCloseable {
   private final Path part;
   private final FileChannel channel;
 
-  private AtomicLocalFile(Path target, FileAttribute<?>... attributes) throws IOException {
-    // Nobody else's: the same file may be fetched to the same place by two at once. And without the
-    // target's name, which may be as long as names can be.
-    long random = new RealHost(new HaltOnFault()).entropy().nextLong();
+  private AtomicLocalFile(Path target, String partName, FileAttribute<?>... attributes)
+      throws IOException {
     this.target = target;
-    this.part = target.resolveSibling("get-" + Long.toHexString(random) + ".part");
-    part.toFile().deleteOnExit();
+    this.part = target.resolveSibling(partName);
     this.channel = FileChannel.open(part, Set.of(CREATE_NEW, WRITE), attributes);
   }
 
   /** Empty so far. If the target is a link to a file, that file is meant. */
   public static AtomicLocalFile begin(Path target) throws IOException {
+    // Nobody else's: the same file may be fetched to the same place by two at once. And without the
+    // target's name, which may be as long as names can be.
+    long random = new RealHost(new HaltOnFault()).entropy().nextLong();
+    AtomicLocalFile file = begin(target, "get-" + Long.toHexString(random) + ".part");
+    file.part.toFile().deleteOnExit();
+    return file;
+  }
+
+  /** The same under a given temporary name, which the caller cleans up if the process ends. */
+  public static AtomicLocalFile begin(Path target, String partName) throws IOException {
     return Files.exists(target)
-        ? new AtomicLocalFile(target.toRealPath(), PRIVATE)
-        : new AtomicLocalFile(target);
+        ? new AtomicLocalFile(target.toRealPath(), partName, PRIVATE)
+        : new AtomicLocalFile(target, partName);
   }
 
   /** Takes its bytes; not to be closed. */

@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.transfer;
 
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  */
 public final class TemporaryUpload {
   /** What the names of such files begin with. */
-  static final String PREFIX = ".put-";
+  public static final String PREFIX = ".put-";
 
   private static final long GOODBYE_SECONDS = 5;
 
@@ -47,13 +48,14 @@ public final class TemporaryUpload {
    *
    * @param say hears what became of it if the process is asked to end
    */
-  public static TemporaryUpload create(OnceFs fs, String target, Consumer<String> say)
+  public static TemporaryUpload create(
+      OnceFs fs, String target, FileSettings settings, Consumer<String> say)
       throws OnceFsException, InterruptedIOException {
     long random = new RealHost(new HaltOnFault()).entropy().nextLong();
     String path = directory(target) + PREFIX + String.format(Locale.ROOT, "%016x", random);
     TemporaryUpload file = new TemporaryUpload(fs, path, target, say);
     Threads.atExit("goodbye-put", file::sayGoodbye);
-    file.create();
+    file.create(settings);
     return file;
   }
 
@@ -61,10 +63,11 @@ public final class TemporaryUpload {
     return path;
   }
 
-  private synchronized void create() throws OnceFsException, InterruptedIOException {
+  private synchronized void create(FileSettings settings)
+      throws OnceFsException, InterruptedIOException {
     requireGoingOn();
     there = true;
-    fs.create(path);
+    fs.create(path, settings);
   }
 
   /** Takes its name, in one step. */

@@ -2,6 +2,9 @@ package io.oncefs.ops.cli.file.transfer;
 
 import io.oncefs.client.AppendCondition;
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.Progress;
@@ -14,13 +17,38 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that went into a file as records of 1 MiB, whose sequence says where they stand.
+ * Bytes that went into a file as records of equal size, whose sequence says where they stand.
  *
  * @param records how many the stream made
  * @param resumedAt bytes that were there already
  */
 public record Upload(long length, long records, long resumedAt, String sha256) {
-  static final int RECORD_BYTES = 1 << 20;
+  private static final int RECORD_BYTES_MAX = 1 << 20;
+
+  /** Returns the size of the records for a file. No record may be larger than a chunk. */
+  public static int recordBytes(FileInfo file) {
+    return (int) Math.min(RECORD_BYTES_MAX, file.chunkBytes());
+  }
+
+  /** Fills an empty file that nobody else writes to. */
+  public static Upload fill(OnceFs fs, String path, InputStream in, Progress progress)
+      throws IOException, CommandFailure {
+    try (Appender appender = fs.appender(path).open();
+        UploadedPrefix nothing = UploadedPrefix.nothing(fs.stat(path))) {
+      Upload upload = stream(appender, in, nothing, progress);
+      upload.requireLength(fs, path, nothing);
+      return upload;
+    }
+  }
+
+  /** Fails if the file holds more than this upload. */
+  public void requireLength(OnceFs fs, String path, UploadedPrefix stored)
+      throws OnceFsException, CommandFailure {
+    long actual = fs.length(path);
+    if (actual != length) {
+      throw stored.othersAppend(actual);
+    }
+  }
 
   /**
    * Appends the whole stream; records that an earlier run of the writer left are passed over.
@@ -32,15 +60,15 @@ public record Upload(long length, long records, long resumedAt, String sha256) {
       throws IOException, CommandFailure {
     MessageDigest digest = Streams.sha256();
     AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
-    byte[] buffer = new byte[RECORD_BYTES];
+    byte[] buffer = new byte[stored.recordBytes()];
     long sequence = 0;
     long length = 0;
     long resumedAt = 0;
-    int read = in.readNBytes(buffer, 0, RECORD_BYTES);
+    int read = in.readNBytes(buffer, 0, buffer.length);
     while (read > 0 && failed.get() == null) {
       sequence++;
       digest.update(buffer, 0, read);
-      byte[] bytes = read == RECORD_BYTES ? buffer : Arrays.copyOf(buffer, read);
+      byte[] bytes = read == buffer.length ? buffer : Arrays.copyOf(buffer, read);
       if (sequence <= stored.records()) {
         stored.requireSame(buffer, read);
         resumedAt += read;
@@ -52,7 +80,7 @@ public record Upload(long length, long records, long resumedAt, String sha256) {
         send(appender, sequence, bytes, failed, progress);
       }
       length += read;
-      read = in.readNBytes(buffer, 0, RECORD_BYTES);
+      read = in.readNBytes(buffer, 0, buffer.length);
     }
     stored.requireNoMore();
     appender.flush();

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.file.transfer;
 
 import io.oncefs.client.Appender;
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Resolution;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -22,22 +23,19 @@ public final class UploadedPrefix implements AutoCloseable {
   private final String writer;
   private final @Nullable Next next;
   private final long records;
+  private final int recordBytes;
   private final long length;
   private final InputStream content;
   private long compared;
 
   private UploadedPrefix(
-      String path,
-      String writer,
-      @Nullable Next next,
-      long records,
-      long length,
-      InputStream content) {
-    this.path = path;
+      FileInfo file, String writer, @Nullable Next next, long records, InputStream content) {
+    this.path = file.path();
+    this.recordBytes = Upload.recordBytes(file);
     this.writer = writer;
     this.next = next;
     this.records = records;
-    this.length = length;
+    this.length = file.length();
     this.content = content;
   }
 
@@ -50,8 +48,8 @@ public final class UploadedPrefix implements AutoCloseable {
   public record Next(String anew, String elsewhere) {}
 
   /** Of a file that was just made. */
-  public static UploadedPrefix nothing(String path) {
-    return new UploadedPrefix(path, "", null, 0, 0, InputStream.nullInputStream());
+  static UploadedPrefix nothing(FileInfo file) {
+    return new UploadedPrefix(file, "", null, 0, InputStream.nullInputStream());
   }
 
   /**
@@ -63,8 +61,9 @@ public final class UploadedPrefix implements AutoCloseable {
   public static UploadedPrefix of(OnceFs fs, String path, Appender appender, Next next)
       throws IOException, CommandFailure {
     long records = appender.lastSequence();
-    long length = fs.length(path);
-    if (length != uploaded(appender, records)) {
+    FileInfo file = fs.stat(path);
+    long length = file.length();
+    if (length != uploaded(appender, records, Upload.recordBytes(file))) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           path
@@ -77,18 +76,23 @@ public final class UploadedPrefix implements AutoCloseable {
               + ")",
           next.elsewhere());
     }
-    return new UploadedPrefix(path, appender.writer(), next, records, length, fs.open(path));
+    return new UploadedPrefix(file, appender.writer(), next, records, fs.open(path));
   }
 
   /** The bytes of so many records of an upload; -1 if others stand between them. */
-  private static long uploaded(Appender appender, long records) throws IOException {
+  private static long uploaded(Appender appender, long records, int recordBytes)
+      throws IOException {
     if (records == 0) {
       return 0;
     }
-    long before = (records - 1) * Upload.RECORD_BYTES;
+    long before = (records - 1) * recordBytes;
     return appender.resolve(records) instanceof Resolution.Committed last && last.offset() == before
         ? before + last.length()
         : -1;
+  }
+
+  int recordBytes() {
+    return recordBytes;
   }
 
   long records() {
@@ -97,7 +101,7 @@ public final class UploadedPrefix implements AutoCloseable {
 
   /** The next record of the local file must be the stored one. */
   void requireSame(byte[] local, int localLength) throws IOException, CommandFailure {
-    int expected = (int) Math.min(Upload.RECORD_BYTES, length - compared);
+    int expected = (int) Math.min(recordBytes, length - compared);
     byte[] stored = content.readNBytes(expected);
     int differs = Arrays.mismatch(stored, 0, stored.length, local, 0, localLength);
     if (differs >= 0) {

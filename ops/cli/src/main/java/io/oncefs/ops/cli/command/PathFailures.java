@@ -1,0 +1,83 @@
+package io.oncefs.ops.cli.command;
+
+import io.oncefs.ops.text.Counted;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Lets a command continue with its other paths after one has failed, as {@code rm} and {@code cp}
+ * do. It is thread-safe.
+ */
+public final class PathFailures {
+  private static final int SHOWN_MAX = 100;
+
+  /** These would affect the remaining paths too. */
+  private static final Set<ExitCode> FATAL = Set.of(ExitCode.UNAVAILABLE, ExitCode.OUTCOME_UNKNOWN);
+
+  private final List<CommandFailure> shown = new ArrayList<>();
+  private long count;
+  private boolean stopped;
+
+  /** The work for one path. */
+  public interface Step {
+    void run() throws IOException, CommandFailure;
+  }
+
+  /** The work for each of several paths. */
+  public interface Action {
+    void run(String path) throws IOException, CommandFailure;
+  }
+
+  /** Runs the action for each path, and then fails if any of them did. */
+  public static void forEach(List<String> paths, Action action) throws CommandFailure {
+    PathFailures failures = new PathFailures();
+    paths.forEach(path -> failures.attempt(() -> action.run(path)));
+    failures.throwIfAny();
+  }
+
+  /** Runs a step and records its failure. Does nothing once the cluster was found unavailable. */
+  public void attempt(Step step) {
+    if (!isStopped()) {
+      try {
+        step.run();
+      } catch (IOException | CommandFailure failed) {
+        add(FailureMapper.of(failed));
+      }
+    }
+  }
+
+  private synchronized boolean isStopped() {
+    return stopped;
+  }
+
+  private synchronized void add(CommandFailure failure) {
+    count++;
+    if (FATAL.contains(failure.code()) && !stopped) {
+      stopped = true;
+      shown.add(0, failure);
+    } else if (shown.size() < SHOWN_MAX) {
+      shown.add(failure);
+    }
+  }
+
+  public synchronized long count() {
+    return count;
+  }
+
+  /** Throws the failure that stopped the command, or else the first, with the others attached. */
+  public synchronized void throwIfAny() throws CommandFailure {
+    if (shown.isEmpty()) {
+      return;
+    }
+    CommandFailure first = shown.get(0);
+    shown.stream().skip(1).forEach(first::addSuppressed);
+    if (count > shown.size()) {
+      first.addSuppressed(
+          new CommandFailure(
+              first.code(), Counted.of(count - shown.size(), "more path") + " failed"));
+    }
+    throw first;
+  }
+}

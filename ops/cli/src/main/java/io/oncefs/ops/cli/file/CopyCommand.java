@@ -1,0 +1,63 @@
+package io.oncefs.ops.cli.file;
+
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.TreeCopy;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code cp}. */
+@Command(
+    name = "cp",
+    mixinStandardHelpOptions = true,
+    description =
+        "Copies files and directories within the cluster. Each file appears only when it is"
+            + " complete.",
+    footer = {"oncefs cp /log /log.saved", "oncefs cp -r /tables/orders /backups"})
+public final class CopyCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private TreeOptions trees = new TreeOptions();
+  @Mixin private CreateOptions creation = new CreateOptions();
+
+  @Option(
+      names = {"-f", "--force"},
+      description = "Atomically replace an existing file. The old file goes to the trash.")
+  private boolean force;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM...",
+      converter = ClusterPath.AsTyped.class,
+      description = "The files, directories or globs to copy.")
+  private String first = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "TO",
+      hideParamSyntax = true,
+      converter = ClusterPath.AsTyped.class,
+      description = "The new path, or a directory to copy them into.")
+  private List<String> rest = List.of();
+
+  @Override
+  public Integer call() throws Exception {
+    Operands operands = Operands.of(first, rest);
+    TreeCopy.Options how = trees.with(force);
+    FileSettings settings = creation.settings();
+    try (OnceFs fs = cluster.connect()) {
+      ClusterTree tree = new ClusterTree(fs, settings);
+      new TreeCopy(tree, tree, how, options::say)
+          .run(operands.expandForCopy(fs), operands.target(), options.output());
+    }
+    return 0;
+  }
+}

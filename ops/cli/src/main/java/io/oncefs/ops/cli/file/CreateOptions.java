@@ -1,0 +1,53 @@
+package io.oncefs.ops.cli.file;
+
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.config.Quantities;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The storage settings of the files that a command creates. */
+final class CreateOptions {
+  @Option(
+      names = "--replication",
+      paramLabel = "N",
+      description = "The number of replicas of a new file. Default: the cluster's setting.")
+  private @Nullable Integer replication;
+
+  @Option(
+      names = "--chunk-size",
+      paramLabel = "SIZE",
+      converter = Quantities.Bytes.class,
+      description = "The chunk size of a new file, from 64K to 1G. Default: the cluster's setting.")
+  private @Nullable Long chunkBytes;
+
+  /** Validates the options. */
+  FileSettings settings() throws CommandFailure {
+    if (replication != null) {
+      RangeCheck.check("--replication", replication, 1, Limits.REPLICATION_MAX);
+    }
+    if (chunkBytes != null) {
+      RangeCheck.check("--chunk-size", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
+    }
+    return new FileSettings(
+        replication == null ? 0 : replication, 0, chunkBytes == null ? 0 : chunkBytes);
+  }
+
+  /** Creates a missing file before an appender would create it with the default settings. */
+  void prepare(OnceFs fs, String path) throws OnceFsException, CommandFailure {
+    FileSettings settings = settings();
+    if (!settings.equals(FileSettings.DEFAULT)) {
+      try {
+        fs.create(path, settings);
+      } catch (AlreadyExists existing) {
+        // An existing file keeps its settings.
+        return;
+      }
+    }
+  }
+}

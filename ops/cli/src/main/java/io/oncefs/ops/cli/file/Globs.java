@@ -1,0 +1,105 @@
+package io.oncefs.ops.cli.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.ShellQuote;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/**
+ * Expands {@code *}, {@code ?}, {@code [a-z]} and <code>{a,b}</code> in cluster paths as a shell
+ * does. A name that exists literally is never a pattern, and a wildcard does not match a leading
+ * dot. A pattern without a match stays as it is, so that the command reports it as not found.
+ */
+final class Globs {
+  private static final Pattern SPECIAL = Pattern.compile("[*?\\[{\\\\]");
+
+  private Globs() {}
+
+  /** Returns the matches of each pattern, sorted by name within each directory. */
+  static List<String> expand(OnceFs fs, List<String> patterns) throws OnceFsException {
+    List<String> paths = new ArrayList<>();
+    for (String pattern : patterns) {
+      boolean literal = !pattern.startsWith("/") || !SPECIAL.matcher(pattern).find();
+      List<String> found = literal ? List.of() : matches(fs, pattern);
+      paths.addAll(found.isEmpty() ? List.of(pattern) : found);
+    }
+    return paths;
+  }
+
+  /** Expands the pattern of a command that takes one path. */
+  static String one(OnceFs fs, String pattern) throws OnceFsException, CommandFailure {
+    List<String> paths = expand(fs, List.of(pattern));
+    if (paths.size() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          pattern + " matches " + paths.size() + " paths, but this command takes one",
+          "oncefs ls -d " + ShellQuote.of(pattern));
+    }
+    return paths.get(0);
+  }
+
+  /**
+   * Returns a test for names.
+   *
+   * @throws PatternSyntaxException if the pattern is malformed
+   */
+  static Predicate<String> matcher(String pattern) {
+    PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
+    return name -> matcher.matches(Path.of(name));
+  }
+
+  private static List<String> matches(OnceFs fs, String pattern) throws OnceFsException {
+    List<String> found = List.of("/");
+    for (String component : pattern.substring(1).split("/", -1)) {
+      List<String> below = new ArrayList<>();
+      for (String directory : found) {
+        try {
+          addMatches(fs, directory, component, below);
+        } catch (NotFound | NotADirectory noMatch) {
+          // A path that leads nowhere has no matches.
+        }
+      }
+      found = below;
+    }
+    return found;
+  }
+
+  private static void addMatches(OnceFs fs, String directory, String pattern, List<String> found)
+      throws OnceFsException {
+    String literal = ClusterPath.child(directory, pattern);
+    // A list of alternatives may be longer than any name.
+    if (pattern.getBytes(UTF_8).length <= Limits.NAME_BYTES_MAX && fs.exists(literal)) {
+      found.add(literal);
+    } else if (SPECIAL.matcher(pattern).find()) {
+      Predicate<String> matcher;
+      try {
+        matcher = matcher(pattern);
+      } catch (PatternSyntaxException noPattern) {
+        return;
+      }
+      fs.forEachEntry(
+          directory,
+          each -> {
+            boolean hidden = each.name().startsWith(".") && !pattern.startsWith(".");
+            if (!hidden && matcher.test(each.name())) {
+              found.add(each.path());
+            }
+          });
+    }
+  }
+}

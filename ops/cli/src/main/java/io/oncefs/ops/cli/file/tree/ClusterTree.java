@@ -1,0 +1,127 @@
+package io.oncefs.ops.cli.file.tree;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.Progress;
+import io.oncefs.ops.cli.file.transfer.Upload;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster as one end of a copy. */
+public final class ClusterTree implements FileTree {
+  private final OnceFs fs;
+  private final FileSettings settings;
+
+  /**
+   * Uses a client, which the caller closes.
+   *
+   * @param settings for the files that are written
+   */
+  public ClusterTree(OnceFs fs, FileSettings settings) {
+    this.fs = fs;
+    this.settings = settings;
+  }
+
+  @Override
+  public String absolute(String typed) {
+    return ClusterPath.normalize(typed);
+  }
+
+  @Override
+  public Entry stat(String path) throws OnceFsException {
+    return entry(fs.stat(path));
+  }
+
+  @Override
+  public @Nullable Entry find(String path) throws OnceFsException {
+    try {
+      return stat(path);
+    } catch (NotFound absent) {
+      return null;
+    }
+  }
+
+  @Override
+  public List<Entry> list(String directory) throws OnceFsException {
+    List<Entry> entries = new ArrayList<>();
+    for (FileInfo each : fs.list(directory)) {
+      entries.add(entry(each));
+    }
+    return entries;
+  }
+
+  private Entry entry(FileInfo info) throws OnceFsException {
+    if (info.directory()) {
+      return new Entry(info.path(), Kind.DIRECTORY, 0, "");
+    }
+    FileInfo exact = info.lengthExact() ? info : fs.stat(info.path());
+    return new Entry(info.path(), Kind.FILE, exact.length(), "");
+  }
+
+  @Override
+  public InputStream open(String path) throws OnceFsException {
+    return fs.open(path);
+  }
+
+  @Override
+  public void makeDirectory(String path) throws OnceFsException {
+    fs.mkdirs(path);
+  }
+
+  @Override
+  public void makeDirectory(String path, String file) throws OnceFsException {
+    fs.create(ClusterPath.child(path, file));
+  }
+
+  @Override
+  public void deleteAll(String directory, String prefix, String except) throws OnceFsException {
+    if (!fs.exists(directory)) {
+      return;
+    }
+    // A copy leaves at most one file for each of its threads.
+    for (FileInfo each : fs.list(directory, prefix, TreeCopy.THREADS_MAX + 1)) {
+      if (each.name().startsWith(prefix) && !each.name().equals(except)) {
+        fs.delete(each.path(), false);
+      }
+    }
+  }
+
+  @Override
+  public void write(Transfer transfer, Progress progress) throws IOException, CommandFailure {
+    String target = transfer.target();
+    String temporary = ClusterPath.child(ClusterPath.parent(target), transfer.temporary());
+    // Fails on an invalid name before any data is sent.
+    var unused = fs.exists(target);
+    try {
+      fill(temporary, transfer, progress);
+      if (transfer.replace()) {
+        fs.replace(temporary, target);
+      } else {
+        fs.rename(temporary, target);
+      }
+    } catch (IOException | CommandFailure failed) {
+      try {
+        fs.delete(temporary, false);
+      } catch (OnceFsException leftBehind) {
+        failed.addSuppressed(leftBehind);
+      }
+      throw failed;
+    }
+  }
+
+  private void fill(String path, Transfer transfer, Progress progress)
+      throws IOException, CommandFailure {
+    try (InputStream in = transfer.from().open(transfer.source().path())) {
+      fs.create(path, settings);
+      var unused = Upload.fill(fs, path, in, progress);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.oncefs.ops.cli.file.tree;
+
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.Progress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One end of a copy: the local file system or the cluster. Its methods are thread-safe. */
+public interface FileTree {
+  /** What a path leads to. */
+  enum Kind {
+    FILE,
+    DIRECTORY,
+    /** A symbolic link that is not followed. */
+    LINK,
+    /** Something without content to copy, such as a socket or a broken link. */
+    SPECIAL,
+    /** Something that cannot be copied, such as a file whose name is not valid UTF-8. */
+    INVALID
+  }
+
+  /**
+   * A file, directory or link.
+   *
+   * @param bytes the number of bytes to copy
+   * @param detail the target of a link, or the reason why the entry is not copied
+   */
+  record Entry(String path, Kind kind, long bytes, String detail) {
+    String name() {
+      return ClusterPath.name(path);
+    }
+  }
+
+  /** Returns the absolute form of a path as it was typed. */
+  String absolute(String typed);
+
+  /** Looks up a path from the command line, following links. */
+  Entry stat(String path) throws IOException;
+
+  /** Looks up the target of a copy; returns null if nothing is there. */
+  @Nullable Entry find(String path) throws IOException;
+
+  List<Entry> list(String directory) throws IOException;
+
+  InputStream open(String path) throws IOException;
+
+  void makeDirectory(String path) throws IOException;
+
+  /** Creates a directory together with an empty file in it, so that it is never seen without. */
+  void makeDirectory(String path, String file) throws IOException;
+
+  /** Deletes the files of a directory whose names have the prefix, except one. */
+  void deleteAll(String directory, String prefix, String except) throws IOException;
+
+  /** Copies a file to a temporary name beside the target, and renames it when it is complete. */
+  void write(Transfer transfer, Progress progress) throws IOException, CommandFailure;
+
+  /**
+   * One file to copy.
+   *
+   * @param temporary a name that nobody else uses
+   * @param replace whether the target exists and may be replaced
+   */
+  record Transfer(FileTree from, Entry source, String target, String temporary, boolean replace) {}
+}

@@ -1,0 +1,298 @@
+package io.oncefs.ops.cli.file.tree;
+
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Output;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.Progress;
+import io.oncefs.ops.cli.file.tree.FileTree.Entry;
+import io.oncefs.ops.cli.file.tree.FileTree.Kind;
+import io.oncefs.ops.cli.file.tree.FileTree.Transfer;
+import io.oncefs.runtime.real.Threads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies files and directory trees from one {@link FileTree} to another, several files at a time.
+ *
+ * <p>An interrupted copy can be run again. Each file gets its name only when it is complete, a
+ * target file with the same content is left alone, and temporary files of earlier runs are deleted.
+ * A failure affects only its own file.
+ */
+public final class TreeCopy {
+  public static final int THREADS_MAX = 64;
+
+  private static final int COMPARE_BYTES = 1 << 18;
+
+  private final FileTree from;
+  private final FileTree to;
+  private final Options options;
+  private final Consumer<String> say;
+  private final PathFailures failures = new PathFailures();
+  private final List<Task> tasks = new ArrayList<>();
+  private final AtomicLong copied = new AtomicLong();
+  private final AtomicLong copiedBytes = new AtomicLong();
+  private final AtomicLong unchanged = new AtomicLong();
+  private long directories;
+  private long skipped;
+
+  /**
+   * How to copy.
+   *
+   * @param recursive whether a source may be a directory
+   * @param force whether to replace a target file that differs
+   */
+  public record Options(boolean recursive, boolean force, int threads) {}
+
+  private record Task(Entry source, String target, @Nullable Entry existing) {}
+
+  /**
+   * Prepares one copy.
+   *
+   * @param say receives remarks for the user
+   */
+  public TreeCopy(FileTree from, FileTree to, Options options, Consumer<String> say) {
+    this.from = from;
+    this.to = to;
+    this.options = options;
+    this.say = say;
+  }
+
+  /** Fails if two sources would get the same name in the target directory. */
+  public static void requireDistinctNames(List<String> names) throws CommandFailure {
+    Set<String> seen = new HashSet<>();
+    for (String name : names) {
+      if (!seen.add(name)) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "more than one source is named " + name + "; nothing was done");
+      }
+    }
+  }
+
+  /**
+   * Copies the sources to the target, both as they were typed, and prints the totals.
+   *
+   * @throws CommandFailure if any source or file failed
+   */
+  public void run(List<String> sources, String typedTarget, Output output)
+      throws IOException, CommandFailure {
+    if (sources.contains("") || typedTarget.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "a path must not be empty");
+    }
+    requireDistinctNames(
+        sources.stream().map(each -> ClusterPath.name(from.absolute(each))).toList());
+    String target = to.absolute(typedTarget);
+    TemporaryNames names = new TemporaryNames(from.absolute(sources.get(0)), target);
+    Entry existing = to.find(target);
+    boolean directory = existing != null && existing.kind() == Kind.DIRECTORY;
+    boolean into = sources.size() > 1 || namesDirectory(typedTarget);
+    if (into && !directory) {
+      throw existing == null
+          ? new CommandFailure(ExitCode.NOT_FOUND, "no such directory: " + target)
+          : new CommandFailure(ExitCode.USAGE, target + " is not a directory");
+    }
+    for (String typed : sources) {
+      failures.attempt(() -> planSource(typed, target, existing, into, names));
+    }
+    if (!tasks.isEmpty()) {
+      to.deleteAll(directory ? target : ClusterPath.parent(target), names.prefix(), names.marker());
+    }
+    copyFiles(target, names);
+    if (failures.count() == 0 && directories > 0) {
+      to.deleteAll(target, names.prefix(), names.prefix());
+    }
+    if (failures.count() == 0 || copied.get() + unchanged.get() > 0) {
+      output.print(totals());
+    }
+    failures.throwIfAny();
+  }
+
+  private static boolean namesDirectory(String typed) {
+    return ClusterPath.namesDirectory(typed) || ClusterPath.name(typed).matches("\\.\\.?");
+  }
+
+  private void planSource(
+      String typed, String target, @Nullable Entry existing, boolean into, TemporaryNames names)
+      throws IOException, CommandFailure {
+    Entry source = from.stat(from.absolute(typed));
+    if (source.kind() == Kind.SPECIAL) {
+      throw new CommandFailure(ExitCode.USAGE, "cannot copy " + typed + ": " + source.detail());
+    }
+    boolean tree = source.kind() == Kind.DIRECTORY;
+    if (tree && !options.recursive()) {
+      throw new CommandFailure(ExitCode.USAGE, typed + " is a directory; add -r to copy it");
+    }
+    // As for cp, DIR/. stands for the contents of DIR.
+    boolean contents = source.name().isEmpty() || ClusterPath.name(typed).matches("\\.\\.?");
+    boolean inside =
+        existing != null
+            && existing.kind() == Kind.DIRECTORY
+            && !(tree && (contents || (!into && isEarlierCopy(source, target, names))));
+    String path = inside ? ClusterPath.child(target, source.name()) : target;
+    if (from.equals(to)
+        && ClusterPath.child(path, "").startsWith(ClusterPath.child(source.path(), ""))) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "cannot copy " + source.path() + " to itself: " + path);
+    }
+    if (tree && existing == null) {
+      to.makeDirectory(target, names.marker());
+    }
+    plan(source, path, to.find(path), names);
+  }
+
+  /**
+   * A second {@code cp -r DIR NEW} would create NEW/DIR. To be repeatable, this copy recognizes its
+   * own target: by the marker if it is incomplete, and otherwise by the names in it.
+   */
+  private boolean isEarlierCopy(Entry source, String target, TemporaryNames names)
+      throws IOException {
+    boolean earlier = to.find(ClusterPath.child(target, names.marker())) != null;
+    if (!earlier) {
+      Set<String> present = namesIn(to, target);
+      earlier =
+          !present.isEmpty()
+              && !present.equals(Set.of(source.name()))
+              && present.equals(namesIn(from, source.path()));
+    }
+    if (earlier) {
+      say.accept("continuing the earlier copy of " + source.path() + " at " + target);
+    }
+    return earlier;
+  }
+
+  private static Set<String> namesIn(FileTree tree, String directory) throws IOException {
+    return tree.list(directory).stream()
+        .filter(each -> each.kind() != Kind.SPECIAL && !TemporaryNames.isTemporary(each.name()))
+        .map(Entry::name)
+        .collect(Collectors.toSet());
+  }
+
+  /** Creates the directories, and collects the files to copy. */
+  private void plan(Entry source, String target, @Nullable Entry existing, TemporaryNames names)
+      throws IOException, CommandFailure {
+    if (source.kind() == Kind.INVALID) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "cannot copy " + source.path() + ": " + source.detail());
+    }
+    if (source.kind() == Kind.SPECIAL) {
+      skipped++;
+      say.accept("skipped " + source.path() + ": " + source.detail());
+      return;
+    }
+    boolean tree = source.kind() == Kind.DIRECTORY;
+    if (existing != null
+        && (existing.kind() == Kind.SPECIAL || tree != (existing.kind() == Kind.DIRECTORY))) {
+      throw new CommandFailure(
+          ExitCode.EXISTS, target + " exists and is not a " + (tree ? "directory" : "file"));
+    }
+    if (!tree) {
+      tasks.add(new Task(source, target, existing));
+      return;
+    }
+    Map<String, Entry> present = new HashMap<>();
+    if (existing == null) {
+      to.makeDirectory(target);
+    } else {
+      to.deleteAll(target, names.prefix(), names.marker());
+      to.list(target).forEach(each -> present.put(each.name(), each));
+    }
+    directories++;
+    for (Entry each : from.list(source.path())) {
+      if (!TemporaryNames.isTemporary(each.name())) {
+        String path = ClusterPath.child(target, each.name());
+        failures.attempt(() -> plan(each, path, present.get(each.name()), names));
+      }
+    }
+  }
+
+  private void copyFiles(String target, TemporaryNames names) throws InterruptedIOException {
+    long total = tasks.stream().mapToLong(each -> each.source().bytes()).sum();
+    ExecutorService threads = Threads.bounded("copy", options.threads(), tasks.size() + 1);
+    try (Progress progress = Progress.ofBytes("copy to " + target, total)) {
+      List<Future<?>> started = new ArrayList<>();
+      for (Task each : tasks) {
+        started.add(threads.submit(() -> failures.attempt(() -> copy(each, names, progress))));
+      }
+      for (Future<?> each : started) {
+        each.get();
+      }
+    } catch (ExecutionException failed) {
+      throw new IllegalStateException("a file could not be copied", failed.getCause());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while copying");
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private void copy(Task task, TemporaryNames names, Progress progress)
+      throws IOException, CommandFailure {
+    Entry source = task.source();
+    Entry existing = task.existing();
+    if (existing != null && isSame(source, existing)) {
+      unchanged.incrementAndGet();
+      progress.step(source.bytes());
+      return;
+    }
+    if (existing != null && !options.force()) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          task.target()
+              + " exists and differs from "
+              + source.path()
+              + "; add --force to replace it");
+    }
+    to.write(new Transfer(from, source, task.target(), names.next(), existing != null), progress);
+    copied.incrementAndGet();
+    copiedBytes.addAndGet(source.bytes());
+  }
+
+  private boolean isSame(Entry source, Entry existing) throws IOException {
+    if (source.kind() != existing.kind() || source.bytes() != existing.bytes()) {
+      return false;
+    }
+    if (source.kind() == Kind.LINK) {
+      return source.detail().equals(existing.detail());
+    }
+    try (InputStream wanted = from.open(source.path());
+        InputStream present = to.open(existing.path())) {
+      byte[] piece;
+      do {
+        piece = wanted.readNBytes(COMPARE_BYTES);
+        if (!Arrays.equals(piece, present.readNBytes(COMPARE_BYTES))) {
+          return false;
+        }
+      } while (piece.length > 0);
+      return true;
+    }
+  }
+
+  private Map<String, Long> totals() {
+    Map<String, Long> totals = new LinkedHashMap<>();
+    totals.put("directories", directories);
+    totals.put("copied", copied.get());
+    totals.put("bytes", copiedBytes.get());
+    totals.put("unchanged", unchanged.get());
+    totals.put("skipped", skipped);
+    totals.put("failed", failures.count());
+    return totals;
+  }
+}

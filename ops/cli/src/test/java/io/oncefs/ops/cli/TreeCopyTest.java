@@ -1,0 +1,176 @@
+package io.oncefs.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code put -r}, {@code get -r} and {@code cp}. */
+class TreeCopyTest {
+  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+
+  @TempDir private Path directory;
+  private final OnceFs fs = cluster.fs();
+  private Path tree;
+
+  @BeforeEach
+  void createTree() throws IOException {
+    tree = directory.resolve("tree");
+    Files.createDirectories(tree.resolve("sub/empty"));
+    Files.writeString(tree.resolve("a b*[1].txt"), "one\r\n");
+    Files.writeString(tree.resolve(".hidden"), "");
+    Files.writeString(tree.resolve("sub/" + "n".repeat(255)), "two");
+  }
+
+  private static Map<String, String> contents(Path root) throws IOException {
+    Map<String, String> contents = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path each : all.toList()) {
+        contents.put(
+            root.relativize(each).toString(),
+            Files.isDirectory(each) ? "/" : Files.readString(each));
+      }
+    }
+    return contents;
+  }
+
+  private Map<String, String> fetched(String path) throws IOException {
+    Path copy = Files.createTempDirectory(directory, "get").resolve("copy");
+    cluster.exits(0, "get", "-r", path, copy.toString());
+    return contents(copy);
+  }
+
+  private static JsonNode totals(int exit, String verb, Object from, Object to) throws IOException {
+    return cluster.exits(exit, verb, "-r", "-o", "json", from.toString(), to.toString()).json();
+  }
+
+  private List<String> names(String path) throws IOException {
+    return fs.list(path).stream().map(FileInfo::name).toList();
+  }
+
+  @Test
+  void aTreeRoundTripsAndASecondRunCopiesNothing() throws IOException {
+    Path back = directory.resolve("back");
+    for (int copied : new int[] {3, 0}) {
+      for (JsonNode each :
+          List.of(
+              totals(0, "put", tree, "/round"),
+              totals(0, "cp", "/round", "/trip"),
+              totals(0, "get", "/trip", back))) {
+        assertEquals(copied, each.get("copied").asInt(), each.toString());
+        assertEquals(3 - copied, each.get("unchanged").asInt(), each.toString());
+      }
+      assertEquals(contents(tree), contents(back));
+      assertEquals(List.of(".hidden", "a b*[1].txt", "sub"), names("/round"));
+    }
+  }
+
+  @Test
+  void aTreeGoesInsideAnExistingDirectoryUnlessItsContentsAreNamed() throws IOException {
+    cluster.exits(0, "mkdir", "/inside", "/merged");
+
+    totals(0, "put", tree, "/inside");
+    totals(0, "put", tree, "/inside");
+    totals(0, "cp", "/inside/tree/.", "/merged");
+
+    assertEquals(List.of("tree"), names("/inside"));
+    assertEquals(contents(tree), fetched("/merged"));
+  }
+
+  @Test
+  void anIncompleteCopyIsContinuedAndItsTemporaryFilesAreRemoved() throws IOException {
+    Path odd = Files.writeString(tree.resolve("line\nbreak"), "three");
+    assertEquals(1, totals(2, "put", tree, "/again").get("failed").asInt());
+    String marker =
+        names("/again").stream().filter(each -> each.startsWith(".put-")).findAny().orElseThrow();
+    cluster.write("/again/sub/" + marker.replaceFirst(".$", "1"), "half a file");
+    fs.create("/again/sub/.put-0123456789abcdef");
+    Files.move(odd, tree.resolve("renamed"));
+
+    assertEquals(1, totals(0, "put", tree, "/again").get("copied").asInt());
+
+    assertEquals(List.of(".hidden", "a b*[1].txt", "renamed", "sub"), names("/again"));
+    assertEquals(List.of(".put-0123456789abcdef", "empty", "n".repeat(255)), names("/again/sub"));
+    assertEquals(contents(tree), fetched("/again"));
+  }
+
+  @Test
+  void aFileThatDiffersIsReplacedOnlyWithForce() throws IOException {
+    totals(0, "put", tree, "/differs");
+    Files.writeString(tree.resolve("a b*[1].txt"), "ONE\r\n");
+
+    totals(5, "put", tree, "/differs");
+    totals(5, "get", "/differs", tree);
+    assertEquals("one\r\n", cluster.read("/differs/a b*[1].txt"));
+
+    cluster.exits(0, "put", "-rf", tree.toString(), "/differs");
+    assertEquals("ONE\r\n", cluster.read("/differs/a b*[1].txt"));
+  }
+
+  @Test
+  void linksAreFollowedAndThoseThatLeadNowhereAreSkipped() throws IOException {
+    Files.createSymbolicLink(tree.resolve("file"), Path.of("a b*[1].txt"));
+    Files.createSymbolicLink(tree.resolve("dir"), Path.of("sub"));
+    Files.createSymbolicLink(tree.resolve("broken"), Path.of("absent"));
+    Files.createSymbolicLink(tree.resolve("loop"), Path.of("."));
+
+    assertEquals(2, totals(0, "put", tree, "/links").get("skipped").asInt());
+
+    assertEquals("one\r\n", cluster.read("/links/file"));
+    assertEquals(names("/links/sub"), names("/links/dir"));
+  }
+
+  @Test
+  void getDoesNotWriteThroughALinkInTheTargetTree() throws IOException {
+    cluster.write("/through/file", "new");
+    cluster.write("/through/dir/outside", "new");
+    Path outside = Files.writeString(directory.resolve("outside"), "old");
+    Files.createSymbolicLink(tree.resolve("file"), outside);
+    Files.createSymbolicLink(tree.resolve("dir"), directory);
+
+    cluster.exits(5, "get", "-rf", "/through/.", tree.toString());
+
+    assertEquals("old", Files.readString(outside));
+    assertEquals("new", Files.readString(tree.resolve("file")));
+  }
+
+  @Test
+  void severalFilesGoIntoADirectory() throws IOException {
+    String one = Files.writeString(directory.resolve("1.csv"), "1").toString();
+    String two = Files.writeString(directory.resolve("2.csv"), "2").toString();
+    cluster.exits(3, "put", one, two, "/several");
+    fs.mkdirs("/several");
+
+    cluster.exits(0, "put", one, two, "/several");
+    cluster.exits(0, "get", "/several/*.csv", tree + "/sub/empty");
+
+    assertEquals(Map.of("", "/", "1.csv", "1", "2.csv", "2"), contents(tree.resolve("sub/empty")));
+  }
+
+  @Test
+  void cpRefusesWhatCoreutilsRefuses() throws IOException {
+    cluster.write("/cp/d/f", "text");
+
+    cluster.exits(2, "cp", "/cp/d", "/cp/e");
+    cluster.exits(2, "cp", "-r", "/cp/d", "/cp/d/inner");
+    cluster.exits(2, "cp", "-f", "/cp/d/f", "/cp/d");
+    cluster.exits(3, "cp", "/cp/absent", "/cp/g");
+    cluster.exits(0, "cp", "/cp/d/f", "/cp/d/f2");
+
+    assertEquals(List.of("d"), names("/cp"));
+    assertEquals(List.of("f", "f2"), names("/cp/d"));
+    assertEquals("text", cluster.read("/cp/d/f2"));
+  }
+}

@@ -11,6 +11,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.RowPrinter;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.file.follow.LogShipper;
 import io.oncefs.ops.cli.file.transfer.AppendFeed;
 import io.oncefs.ops.cli.file.transfer.AppendReport;
 import io.oncefs.ops.cli.file.transfer.LineRecords;
@@ -18,6 +19,9 @@ import io.oncefs.ops.cli.file.transfer.SequencedSender;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -38,11 +42,13 @@ import picocli.CommandLine.Parameters;
             + " same offsets, marked as duplicates.",
     footer = {
       "date | oncefs append /log",
-      "oncefs append /log events.txt --lines --writer me --sequence 1"
+      "oncefs append /log events.txt --lines --writer me --sequence 1",
+      "oncefs append /logs/app --follow /var/log/app.log"
     })
 public final class AppendCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private CreateOptions creation = new CreateOptions();
 
   @Option(
       names = {"-l", "--lines"},
@@ -66,6 +72,18 @@ public final class AppendCommand implements Callable<Integer> {
           "Sequence number of the first record; later records count up from it. Requires --writer.")
   private @Nullable Long sequence;
 
+  @Option(
+      names = "--follow",
+      paramLabel = "LOG",
+      description =
+          "Keep appending the complete lines of this local log as it grows, also after it is"
+              + " rotated or truncated. A restart continues where the last run ended. The default"
+              + " writer is named after this host and the log's path.")
+  private @Nullable Path log;
+
+  @Option(names = "--once", description = "With --follow, exit at the end of the log.")
+  private boolean once;
+
   @Parameters(
       index = "0",
       paramLabel = "PATH",
@@ -82,6 +100,14 @@ public final class AppendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    var unused = creation.settings();
+    if (log != null) {
+      follow(log);
+      return 0;
+    }
+    if (once) {
+      throw new CommandFailure(ExitCode.USAGE, "--once requires --follow");
+    }
     if (sequence != null && writer == null) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -105,6 +131,21 @@ public final class AppendCommand implements Callable<Integer> {
     return 0;
   }
 
+  private void follow(Path file) throws IOException, CommandFailure, InterruptedException {
+    if (sequence != null || !local.equals(Streams.STANDARD)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--follow cannot be combined with --sequence or FILE");
+    }
+    if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+      throw new CommandFailure(ExitCode.USAGE, "local " + file + " is not a regular file");
+    }
+    try (OnceFs fs = cluster.connect();
+        RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
+      creation.prepare(fs, path);
+      new LogShipper(fs, path, writer, file, options::say).run(once, rows);
+    }
+  }
+
   private static AppendFeed.Records after(byte @Nullable [] first, @Nullable LineRecords more) {
     Iterator<byte[]> begun =
         first == null ? Collections.emptyIterator() : List.of(first).iterator();
@@ -123,7 +164,8 @@ public final class AppendCommand implements Callable<Integer> {
     }
   }
 
-  private Appender open(OnceFs fs) throws IOException {
+  private Appender open(OnceFs fs) throws IOException, CommandFailure {
+    creation.prepare(fs, path);
     AppenderBuilder builder = fs.appender(path);
     return (writer == null ? builder : builder.writer(writer)).open();
   }

@@ -1,0 +1,178 @@
+package io.oncefs.ops.cli.file.follow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.AppendResult;
+import io.oncefs.client.Appender;
+import io.oncefs.client.DeadlineExceeded;
+import io.oncefs.client.InvalidArgument;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.OutcomeUnknown;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.client.Resolution;
+import io.oncefs.client.Unavailable;
+import io.oncefs.common.Limits;
+import io.oncefs.common.Printable;
+import io.oncefs.ops.cli.command.RowPrinter;
+import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.cli.file.transfer.Upload;
+import io.oncefs.runtime.real.Threads;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the lines of a growing local log to a file, exactly once across restarts. It resumes at
+ * the {@link LogPosition} in the writer's last sequence, after comparing the last shipped bytes
+ * with the local file.
+ */
+public final class LogShipper {
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final int IDLE_POLLS_MAX = 5;
+
+  /** The most records that are read back to recognize the local file. */
+  private static final int FINGERPRINT_RECORDS_MAX = 8;
+
+  private final OnceFs fs;
+  private final String path;
+  private final String writer;
+  private final Path log;
+  private final Consumer<String> say;
+
+  /**
+   * Prepares to ship a log.
+   *
+   * @param writer the writer's name; null for one that is derived from this host and the log's path
+   */
+  public LogShipper(OnceFs fs, String path, @Nullable String writer, Path log, Consumer<String> say)
+      throws IOException {
+    this.fs = fs;
+    this.path = path;
+    this.writer = writer == null ? defaultWriter(log) : writer;
+    this.log = log;
+    this.say = say;
+  }
+
+  private static String defaultWriter(Path log) throws IOException {
+    // The kernel knows the name even if it does not resolve.
+    Path kernel = Path.of("/proc/sys/kernel/hostname");
+    String host =
+        Files.exists(kernel)
+            ? Files.readString(kernel).strip()
+            : InetAddress.getLocalHost().getHostName();
+    // The same name for every spelling of the directory. The log itself may be a changing link.
+    Path real = log.resolveSibling(".").toRealPath().resolve(log.getFileName());
+    String name = Printable.of("follow:" + host + ":" + real);
+    if (name.getBytes(UTF_8).length <= Limits.WRITER_NAME_BYTES_MAX) {
+      return name;
+    }
+    MessageDigest digest = Streams.sha256();
+    digest.update(name.getBytes(UTF_8));
+    return "follow:" + Streams.hex(digest);
+  }
+
+  /**
+   * Ships the log, and prints each acknowledgement.
+   *
+   * @param once whether to return at the end of the log, instead of waiting for more
+   */
+  public void run(boolean once, RowPrinter rows) throws IOException, InterruptedException {
+    try (Sender sender = new Sender(once);
+        LogReader reader = resume(sender.appender, once ? 0 : IDLE_POLLS_MAX)) {
+      int recordBytes = Upload.recordBytes(fs.stat(path));
+      while (true) {
+        byte[] lines = reader.poll(recordBytes);
+        if (lines.length > 0) {
+          AppendResult result = sender.append(reader.position().sequence(), lines);
+          rows.row(result.sequence(), result.offset(), result.length(), result.duplicate());
+          rows.requireWritten();
+        } else if (once) {
+          return;
+        } else {
+          Threads.pause(POLL);
+        }
+      }
+    }
+  }
+
+  private LogReader resume(Appender appender, int idlePollsMax) throws IOException {
+    LogPosition position = LogPosition.ofSequence(appender.lastSequence());
+    say.accept("following " + log + " from byte " + position.offset() + " as writer " + writer);
+    return new LogReader(log, position, lastShipped(appender, position), idlePollsMax, say);
+  }
+
+  /** Reads back the bytes that the local file had just before the position. */
+  private byte[] lastShipped(Appender appender, LogPosition position) throws IOException {
+    byte[] shipped = new byte[0];
+    LogPosition end = position;
+    try (ReadChannel channel = fs.channel(path)) {
+      for (int i = 0;
+          i < FINGERPRINT_RECORDS_MAX
+              && end.offset() > 0
+              && shipped.length < LogReader.FINGERPRINT_BYTES;
+          i++) {
+        if (!(appender.resolve(end.sequence()) instanceof Resolution.Committed last)
+            || last.length() > end.offset()) {
+          throw new InvalidArgument(
+              "the writer "
+                  + writer
+                  + " of "
+                  + path
+                  + " was used without --follow; choose another name");
+        }
+        byte[] bytes =
+            Channels.newInputStream(channel.position(last.offset())).readNBytes(last.length());
+        shipped =
+            ByteBuffer.allocate(bytes.length + shipped.length).put(bytes).put(shipped).array();
+        end = end.plus(-last.length());
+      }
+    }
+    return shipped;
+  }
+
+  /** An appender that is reopened for as long as the cluster is unavailable. */
+  private final class Sender implements Closeable {
+    private final boolean once;
+    private Appender appender = open();
+
+    Sender(boolean once) throws OnceFsException {
+      this.once = once;
+    }
+
+    private Appender open() throws OnceFsException {
+      return fs.appender(path).writer(writer).open();
+    }
+
+    AppendResult append(long sequence, byte[] lines) throws OnceFsException, InterruptedException {
+      for (boolean first = true; ; first = false) {
+        try {
+          if (!first) {
+            appender.close();
+            appender = open();
+          }
+          return appender.append(sequence, lines);
+        } catch (Unavailable | OutcomeUnknown | DeadlineExceeded failed) {
+          if (once) {
+            throw failed;
+          }
+          say.accept("trying again: " + failed.getMessage());
+          Threads.pause(POLL);
+        }
+      }
+    }
+
+    @Override
+    public void close() throws OnceFsException {
+      appender.close();
+    }
+  }
+}

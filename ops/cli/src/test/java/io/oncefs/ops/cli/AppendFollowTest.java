@@ -1,0 +1,84 @@
+package io.oncefs.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code append --follow} across restarts. */
+class AppendFollowTest {
+  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
+
+  @TempDir private Path directory;
+  private int writes;
+
+  private void write(String name, String text) throws IOException {
+    Path file = directory.resolve(name);
+    Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1_000L * ++writes));
+  }
+
+  private String ship(String path) throws IOException {
+    cluster.exits(0, "append", path, "--once", "--follow", directory + "/app.log");
+    return cluster.read(path);
+  }
+
+  @Test
+  void eachRunShipsOnlyTheNewCompleteLines() throws IOException {
+    write("app.log", "one\r\ntw");
+    assertEquals("one\r\n", ship("/grows"));
+    cluster.write("/grows", "another writer\n");
+    assertEquals("one\r\nanother writer\n", ship("/grows"));
+
+    write("app.log", "o\nthree\n");
+
+    assertEquals("one\r\nanother writer\ntwo\nthree\n", ship("/grows"));
+  }
+
+  @Test
+  void rotationsBetweenRunsLoseNothing() throws IOException {
+    write("app.log.3", "from before the first run\n");
+    write("app.log", "1\n");
+    ship("/rotated");
+    Files.move(directory.resolve("app.log"), directory.resolve("app.log.2"));
+    write("app.log.2", "2\n");
+    write("app.log.1", "3\n");
+    write("app-errors.log", "another log\n");
+    write("app.log", "4\n");
+
+    assertEquals("1\n2\n3\n4\n", ship("/rotated"));
+    assertEquals("1\n2\n3\n4\n", ship("/rotated"));
+  }
+
+  @Test
+  void aReplacedLogIsRecognizedThoughItsLastLineIsTheSame() throws IOException {
+    write("app.log", "old\n");
+    ship("/replaced");
+    write("app.log", "\n");
+    ship("/replaced");
+
+    Files.writeString(directory.resolve("app.log"), "new\n\nmore\n");
+
+    assertEquals("old\n\nnew\n\nmore\n", ship("/replaced"));
+  }
+
+  @Test
+  void badInputCreatesNothing() throws IOException {
+    write("app.log", "line\n");
+    String log = directory + "/app.log";
+
+    cluster.exits(3, "append", "/bad", "--follow", log + ".absent");
+    cluster.exits(2, "append", "/bad", "--follow", directory.toString());
+    cluster.exits(2, "append", "/bad", "--follow", log, "--writer", "w", "--sequence", "1");
+    cluster.exits(2, "append", "/bad", log, "--once");
+
+    assertFalse(cluster.fs().exists("/bad"));
+  }
+}

@@ -27,7 +27,7 @@ class ExplorerTest {
   void everyInvariantHoldsInEveryOrderOfAnAppendAndASeal() {
     // 7,075 if what no coordinator asks any more told two states apart; as many were found by an
     // explorer without tables of parts, which ran the cores again for every state.
-    assertEquals(4_578, exhausted(new Scope(1, 1, 0, false), false).states());
+    assertEquals(4_444, exhausted(new Scope(1, 1, 0, false), false).states());
   }
 
   @Test

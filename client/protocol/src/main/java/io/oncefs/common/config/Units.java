@@ -15,6 +15,10 @@ final class Units {
     if (!parts.matches()) {
       return text.strip();
     }
+    if (parts.group(2).equals("M")) {
+      // It could mean months, so it stays as it is and HOCON refuses it.
+      return text.strip();
+    }
     String unit = parts.group(2).toLowerCase(Locale.ROOT);
     return parts.group(1)
         + switch (unit) {

@@ -69,7 +69,7 @@ public final class DeploymentHome {
     String data = environment.get("XDG_DATA_HOME");
     Path base =
         data == null || data.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".local", "share")
+            ? UserHome.resolve(environment, ".local/share", "oncefs/" + cluster)
             : Path.of(data);
     return new DeploymentHome(base.resolve("oncefs").resolve(cluster));
   }

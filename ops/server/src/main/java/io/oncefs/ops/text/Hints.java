@@ -93,7 +93,7 @@ public record Hints(String launcher, String config, String masters) {
   }
 
   private String clusterOptions(String arguments) {
-    if (COMPLETE.matcher(arguments).find()) {
+    if (COMPLETE.matcher(arguments.replaceAll("'[^']*'", "''")).find()) {
       return "";
     }
     String file = config.isEmpty() ? "" : " --config " + ShellWord.of(config);

@@ -83,12 +83,14 @@ public final class QuorumChanges {
         cause);
   }
 
-  /** The id of a voter that is given by id or by host:port of its gRPC service. */
+  /** The id of a voter that is given by id or by the host:port of its gRPC or Raft service. */
   public String voter(String named) throws CommandFailure, InterruptedException {
     JsonNode leader = leader();
     String raft = named.contains(":") ? MasterPorts.raft(named) : named;
     for (Map.Entry<String, String> each : voters(leader).entrySet()) {
-      if (each.getKey().equals(named) || each.getValue().equals(raft)) {
+      if (each.getKey().equals(named)
+          || each.getValue().equals(raft)
+          || each.getValue().equals(named)) {
         return each.getKey();
       }
     }

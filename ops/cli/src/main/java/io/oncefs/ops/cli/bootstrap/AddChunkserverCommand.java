@@ -91,6 +91,11 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     List<String> stopped = servers.stopped();
     int missing = Math.max(0, wanted - (existing.size() - stopped.size()));
     List<String> again = stopped.subList(0, Math.min(missing, stopped.size()));
+    if (!onlyExisting) {
+      for (String each : again) {
+        attempts.succeeds(() -> servers.formatIfNew(each));
+      }
+    }
     // None is made in the place of one that does not start: that one is to come back.
     List<String> fresh = new ArrayList<>();
     attempts.succeeds(() -> make(missing - again.size(), servers, fresh));

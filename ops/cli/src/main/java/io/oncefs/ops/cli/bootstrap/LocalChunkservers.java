@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -135,6 +136,15 @@ final class LocalChunkservers {
       }
     }
     return left;
+  }
+
+  /**
+   * Formats the directory of a chunkserver that never ran if it is empty, as a new mount point is.
+   */
+  void formatIfNew(String name) throws IOException, CommandFailure {
+    if (home.address(name).isEmpty() && DataDirectory.isEmpty(home.data(name))) {
+      ChunkStores.format(home.data(name), quorum.cluster());
+    }
   }
 
   /** How one is started that is there. */

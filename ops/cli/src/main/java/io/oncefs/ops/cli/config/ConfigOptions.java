@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.config;
 
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cluster.UserHome;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ public final class ConfigOptions {
     String home = environment.get("XDG_CONFIG_HOME");
     Path base =
         home == null || home.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".config")
+            ? UserHome.resolve(environment, ".config", "oncefs/oncefs.conf")
             : Path.of(home);
     Path usual = base.resolve("oncefs").resolve("oncefs.conf");
     return Files.isRegularFile(usual) ? usual : null;

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.config;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -40,10 +41,15 @@ final class KnownKeys {
     return keys.keySet();
   }
 
-  /** Refuses a file that sets an unknown key under {@code oncefs}. */
+  /** Refuses an unknown key under {@code oncefs}. An empty section sets nothing. */
   void check(Config file) throws CommandFailure {
     for (Map.Entry<String, ConfigValue> each : Validated.leaves(file).entrySet()) {
-      check(each.getKey(), "in " + Finding.origin(each.getValue()));
+      boolean emptySection =
+          each.getValue() instanceof ConfigObject
+              && keys.keySet().stream().anyMatch(known -> known.startsWith(each.getKey() + "."));
+      if (!emptySection) {
+        check(each.getKey(), "in " + Finding.origin(each.getValue()));
+      }
     }
   }
 

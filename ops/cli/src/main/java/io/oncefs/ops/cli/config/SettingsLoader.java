@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Validated;
@@ -40,7 +41,7 @@ public final class SettingsLoader {
       Config reference = ConfigFactory.defaultReferenceUnresolved();
       KnownKeys known = KnownKeys.of(reference);
       Config fromFile = file == null ? ConfigFactory.empty() : parse(file);
-      known.check(fromFile);
+      known.check(fromFile.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true)));
       for (String key : defined.keySet()) {
         known.check(key, "given with -D");
       }

@@ -24,9 +24,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about appends, one at a time, against the writer table with everything admitted so far
- * folded in. What it admits joins the pipeline; what it answers may be told only when the newest
- * record the answer rests on is committed.
+ * Decides whether each append is new, a duplicate or refused. It checks the writer table, which
+ * includes everything admitted so far, and adds new records to the pipeline. An answer is sent only
+ * when the newest record that it depends on is committed.
  */
 final class Admission {
   private final ChunkDescription chunk;

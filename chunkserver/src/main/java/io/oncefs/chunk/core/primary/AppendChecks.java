@@ -21,7 +21,7 @@ final class AppendChecks {
           "a named writer needs an epoch, and an anonymous writer must use epoch 0");
     }
     if (request.previousSequence() < 0 || request.ackedThrough() < 0) {
-      return Refusals.invalid("seqs are not negative");
+      return Refusals.invalid("a sequence must not be negative");
     }
     long previous = request.previousSequence();
     for (AppendRecord each : request.records()) {

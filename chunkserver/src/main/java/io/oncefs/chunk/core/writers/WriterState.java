@@ -78,7 +78,7 @@ public final class WriterState {
    */
   public void fold(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
     boolean folded = tryFold(chunk, lsn, record, nowNanos);
-    invariant(folded, "%s at LSN %s: nobody admits %s here", chunk, lsn, record);
+    invariant(folded, "%s at LSN %s: no primary could have admitted %s", chunk, lsn, record);
   }
 
   /** False, and nothing is changed, if no correct primary could have admitted the record here. */

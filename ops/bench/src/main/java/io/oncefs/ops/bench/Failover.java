@@ -102,7 +102,7 @@ public final class Failover {
       longestChange = metadata.end();
       Exception survived = failed.get();
       if (survived != null) {
-        throw new IOException("nobody was struck", survived);
+        throw new IOException("the fault hit no server", survived);
       }
       if (!free.tryAcquire(OUTSTANDING, SETTLE_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("appends have no outcome " + SETTLE_SECONDS + " s after the end");

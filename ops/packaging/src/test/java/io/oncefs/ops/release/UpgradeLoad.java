@@ -3,6 +3,7 @@ package io.oncefs.ops.release;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.AppenderBuilder;
+import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -60,6 +61,10 @@ public final class UpgradeLoad {
 
   /** Appends in rounds while a tailer follows, then reads the whole file. */
   private String write(String path, boolean named, int inFlight, int size) throws Exception {
+    if (size < 10_000) {
+      // Small chunks, so that many are sealed and opened between old and new servers.
+      fs.create(path, new FileSettings(0, 0, 64 << 10));
+    }
     AppenderBuilder builder = named ? fs.appender(path).writer("load") : fs.appender(path);
     long count = 0;
     try (Appender appender = builder.open();

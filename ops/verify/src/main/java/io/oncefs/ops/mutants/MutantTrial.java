@@ -115,7 +115,7 @@ public final class MutantTrial {
     }
     String finding = String.join(" ", lines);
     return finding.isEmpty()
-        ? "failed without a word"
+        ? "failed without output"
         : finding.substring(0, Math.min(FINDING_CHARS_MAX, finding.length()));
   }
 

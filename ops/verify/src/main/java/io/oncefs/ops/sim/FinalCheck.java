@@ -69,7 +69,7 @@ final class FinalCheck {
           run.await(
               SimFollower.follow(client, each, content.length), each.path() + " to be followed");
       if (!Arrays.equals(followed, content)) {
-        run.anomaly("who follows " + each.path() + " gets other bytes than who reads it");
+        run.anomaly("a tailer of " + each.path() + " gets other bytes than a reader");
       }
       ReplicaComparison.check(cluster.servers, chunks(each), content).forEach(run::anomaly);
     }
@@ -83,7 +83,7 @@ final class FinalCheck {
               && Slice.of(content).slice((int) piece.offset(), piece.length()).crc32c()
                   == piece.crc32c();
       if (!same) {
-        run.anomaly("who followed the file was given other bytes: " + piece);
+        run.anomaly("a tailer was given wrong bytes: " + piece);
       }
     }
   }

@@ -46,6 +46,10 @@ final class QuiescenceCheck {
           "snapshot to complete");
       missing.addAll(underGoal(view::rows, cluster));
       for (SimServer each : cluster.servers) {
+        if (!each.isUp()) {
+          missing.add(each + " is down");
+          continue;
+        }
         missing.addAll(strangers(view::rows, each));
         each.rotten().forEach(chunk -> missing.add(chunk + " on " + each + " is damaged still"));
       }

@@ -247,7 +247,7 @@ public final class Simulation implements EditWorkload.Run {
       }
       atOneInstant = cluster.scheduler.nowNanos() == before ? atOneInstant + 1 : 0;
       if (atOneInstant > EVENTS_AT_ONE_INSTANT_MAX) {
-        throw new StuckException("somebody spins, and time stands still, before " + what);
+        throw new StuckException("a busy loop keeps time from advancing, before " + what);
       }
       events++;
       trace = trace * 31 + cluster.scheduler.nowNanos();

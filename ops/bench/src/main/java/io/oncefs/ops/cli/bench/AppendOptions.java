@@ -18,7 +18,7 @@ final class AppendOptions {
 
   @Option(
       names = "--size",
-      paramLabel = "BYTES,...",
+      paramLabel = "BYTES",
       split = ",",
       defaultValue = "1024",
       description = "Size of each append. Default: ${DEFAULT-VALUE}.")
@@ -26,7 +26,7 @@ final class AppendOptions {
 
   @Option(
       names = "--outstanding",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1,16,256",
       description =
@@ -37,7 +37,7 @@ final class AppendOptions {
 
   @Option(
       names = "--files",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1",
       description = "Number of files to append to, 1 to " + MANY + ". Default: ${DEFAULT-VALUE}.")
@@ -45,7 +45,7 @@ final class AppendOptions {
 
   @Option(
       names = "--writers",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1",
       description =

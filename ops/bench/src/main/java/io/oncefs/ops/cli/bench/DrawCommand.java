@@ -25,7 +25,7 @@ final class DrawCommand implements Callable<Integer> {
 
   @Option(
       names = "--results",
-      paramLabel = "FILE,...",
+      paramLabel = "FILE",
       split = ",",
       required = true,
       description = "Files of JSON lines that the scale benchmarks wrote with --results.")

@@ -43,7 +43,7 @@ final class FailoverBenchCommand implements Callable<Integer> {
   @Option(
       names = "--kill",
       split = ",",
-      paramLabel = "VICTIM,...",
+      paramLabel = "VICTIM",
       description =
           "Servers to kill with SIGKILL: REPLICA, PRIMARY, LEADER or NONE. Default:"
               + " REPLICA,PRIMARY,LEADER, unless --pause is given.")
@@ -52,7 +52,7 @@ final class FailoverBenchCommand implements Callable<Integer> {
   @Option(
       names = "--pause",
       split = ",",
-      paramLabel = "VICTIM,...",
+      paramLabel = "VICTIM",
       description =
           "Servers to freeze with SIGSTOP until the measurement ends. Takes the same values as"
               + " --kill.")

@@ -31,7 +31,7 @@ final class LongBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--chunks",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1,10,100,1000",
       description =

@@ -26,7 +26,7 @@ final class MetaBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--threads",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1,16",
       description = "Client threads. Default: ${DEFAULT-VALUE}.")

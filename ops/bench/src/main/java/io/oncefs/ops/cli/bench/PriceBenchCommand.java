@@ -56,7 +56,7 @@ final class PriceBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--size",
-      paramLabel = "BYTES,...",
+      paramLabel = "BYTES",
       split = ",",
       defaultValue = "1024",
       description = "Size of each append. Default: ${DEFAULT-VALUE}.")
@@ -64,7 +64,7 @@ final class PriceBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--outstanding",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1,16,256",
       description = "Unacknowledged appends. Default: ${DEFAULT-VALUE}.")

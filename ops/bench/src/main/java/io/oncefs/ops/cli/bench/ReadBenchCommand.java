@@ -43,7 +43,7 @@ final class ReadBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--threads",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1,16",
       description = "Threads for random reads. Default: ${DEFAULT-VALUE}.")
@@ -51,7 +51,7 @@ final class ReadBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--random",
-      paramLabel = "BYTES,...",
+      paramLabel = "BYTES",
       split = ",",
       defaultValue = "4096,65536",
       description = "Size of each random read. Default: ${DEFAULT-VALUE}.")

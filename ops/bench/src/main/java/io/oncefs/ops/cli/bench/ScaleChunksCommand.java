@@ -29,7 +29,7 @@ final class ScaleChunksCommand implements Callable<Integer> {
 
   @Option(
       names = "--chunks",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1000,10000,100000,1000000",
       description = "Chunk counts, 1 to " + CHUNKS_MAX + ". Default: ${DEFAULT-VALUE}.")

@@ -30,7 +30,7 @@ final class ScaleFilesCommand implements Callable<Integer> {
 
   @Option(
       names = "--files",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "10000,100000,1000000,10000000",
       description = "File counts, 1 to " + Population.FILES_MAX + ". Default: ${DEFAULT-VALUE}.")

@@ -35,7 +35,7 @@ final class ScaleServersCommand implements Callable<Integer> {
 
   @Option(
       names = "--servers",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "3,10,100,1000",
       description =

@@ -26,7 +26,7 @@ final class TailBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--size",
-      paramLabel = "BYTES,...",
+      paramLabel = "BYTES",
       split = ",",
       defaultValue = "1024",
       description = "Size of each append. Default: ${DEFAULT-VALUE}.")
@@ -34,7 +34,7 @@ final class TailBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--outstanding",
-      paramLabel = "N,...",
+      paramLabel = "N",
       split = ",",
       defaultValue = "1,16",
       description =

@@ -35,7 +35,7 @@ final class Target {
 
   @Option(
       names = "--pids",
-      paramLabel = "PID,...",
+      paramLabel = "PID",
       split = ",",
       description = "Also report the CPU time of these server processes.")
   private List<Long> pids = List.of();

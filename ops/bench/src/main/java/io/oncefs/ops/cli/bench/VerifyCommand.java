@@ -60,7 +60,7 @@ final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--kill",
       split = ",",
-      paramLabel = "VICTIM,...",
+      paramLabel = "VICTIM",
       defaultValue = "LEADING_MASTER,PRIMARY_CHUNKSERVER,OTHER_CHUNKSERVER",
       description = "Servers to kill, one per round. Default: ${DEFAULT-VALUE}.")
   private List<Victim> victims = List.of();

@@ -13,7 +13,7 @@ import java.util.Set;
 final class DiskFaults {
   private static final Duration AWHILE = Duration.ofSeconds(5);
 
-  /** The reserve is what {@code Ground} sets: 64 MiB. */
+  /** The reserve is what {@code Testbed} sets: 64 MiB. */
   private static final long HALF_RESERVE = 32 << 20;
 
   private static final Duration DOWN = Duration.ofSeconds(2);

@@ -67,7 +67,7 @@ public final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--fault",
       split = ",",
-      paramLabel = "NAME,...",
+      paramLabel = "NAME",
       description = "Inject only these faults.")
   private List<String> faults = List.of();
 

@@ -179,7 +179,7 @@ final class RecordSearch {
   }
 
   private void refresh(Wanted wanted) {
-    start(wanted, this::lastChunk, context.now());
+    start(wanted, () -> lastChunk(wanted), context.now());
   }
 
   /**
@@ -205,16 +205,21 @@ final class RecordSearch {
         });
   }
 
-  private CompletableFuture<Optional<ChunkInfo>> lastChunk() {
+  private CompletableFuture<Optional<ChunkInfo>> lastChunk(Wanted wanted) {
     long deadlineNanos = context.deadline();
-    return end == null
-        ? context.lastChunk(file, deadlineNanos)
-        : LastTailSealer.of(context, end, deadlineNanos)
-            .thenApply(Optional::of)
-            .exceptionallyCompose(RecordSearch::emptied);
+    if (end == null) {
+      return context.lastChunk(file, deadlineNanos);
+    }
+    CompletableFuture<Optional<ChunkInfo>> sealedEnd =
+        LastTailSealer.of(context, end, deadlineNanos).thenApply(Optional::of);
+    // If that chunk is freed, an earlier one that got the record may live on in the target of a
+    // concat.
+    return wanted.firstChunk() < end.chunk().value()
+        ? sealedEnd
+        : sealedEnd.exceptionallyCompose(RecordSearch::emptied);
   }
 
-  /** What has left the trash never comes back, nor does what was appended to it. */
+  /** A chunk that the masters do not know was freed, with all its records. */
   private static CompletableFuture<Optional<ChunkInfo>> emptied(Throwable thrown) {
     Failure failure = OperationFailed.failureOf(thrown);
     return failure.kind() == Failure.Kind.NOT_FOUND

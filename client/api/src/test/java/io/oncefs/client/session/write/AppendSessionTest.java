@@ -302,6 +302,7 @@ class AppendSessionTest {
         world.await(world.newClient().appender(FakeCluster.FILE, "w", World.TERMS));
     int asked = world.cluster.asked.size();
     for (long sequence = 1; sequence <= 5_000; sequence += 1) {
+      asked++; // Each repetition that comes alone asks whether the file was truncated.
       String text = "r" + sequence;
       Appended again =
           world.await(second.append(sequence, World.bytes(text), AppendRecord.ANY_LENGTH));

@@ -137,7 +137,7 @@ public final class Invariants {
     ChunkRow last = null;
     for (FileExtent extent : extents) {
       ChunkRow chunk = extent.chunk();
-      references.merge(new Reference(chunk.id(), file.id()), 1L, Long::sum);
+      references.merge(Reference.of(chunk.id(), file), 1L, Long::sum);
       require(extent.start() == end, extent, " does not start at ", end);
       require(
           extent.span().offset() + extent.end() - extent.start() <= chunk.sealedLength(),
@@ -156,7 +156,7 @@ public final class Invariants {
     }
     ChunkId pinned = edits.pinned();
     if (pinned != null) {
-      references.merge(new Reference(pinned, file.id()), 1L, Long::sum);
+      references.merge(Reference.of(pinned, file), 1L, Long::sum);
     }
     require(extents.size() == file.chunks(), file, " has ", extents.size(), " extents");
     require(
@@ -173,7 +173,7 @@ public final class Invariants {
       require(file.sealedLength() == end, file, " is sealed up to ", end);
       ChunkId inherited = last != null && last.isOpen() ? last.predecessor() : file.lastChunk();
       require(
-          inherited == null || references.containsKey(new Reference(inherited, file.id())),
+          inherited == null || references.containsKey(Reference.of(inherited, file)),
           file,
           " has lost the writer table in ",
           inherited);

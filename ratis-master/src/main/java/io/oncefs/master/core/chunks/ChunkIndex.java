@@ -34,13 +34,14 @@ import io.oncefs.protocol.MasterReply.DropOrder;
 import io.oncefs.protocol.MasterReply.SealOrder;
 import io.oncefs.protocol.ReplicaLocation;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The chunks as their rows show them; changes nothing. */
 public final class ChunkIndex {
+  private static final int OWNERS_MAX = 16;
+
   private final RowSource source;
   private final Rows<ChunkId, ChunkRow> chunks;
   private final Rows<Place, ChunkSpan> places;
@@ -126,26 +127,25 @@ public final class ChunkIndex {
 
   /**
    * Returns the file whose options decide how a chunk is replicated. Of the files that share it,
-   * that is the one with the highest replication; files that are being cleared away come last.
+   * that is the one with the highest replication. A few files that are being cleared away are
+   * passed over.
    */
   public @Nullable FileRow owner(ChunkRow chunk) {
-    FileTree tree = new FileTree(source);
-    if (!chunk.shared()) {
-      return tree.row(chunk.file());
+    FileId owner = chunk.shared() ? null : chunk.file();
+    if (owner == null) {
+      try (Cursor<Reference, Long> cursor =
+          source
+              .rows(ChunkTables.REFERENCES)
+              .scan(Reference.first(chunk.id()), Reference.end(chunk.id()))) {
+        for (int i = 0; i < OWNERS_MAX && cursor.next(); i++) {
+          owner = cursor.key().file();
+          if (source.rows(NamespaceTables.DETACHED).get(owner) == null) {
+            break;
+          }
+        }
+      }
     }
-    Rows<FileId, Long> detached = source.rows(NamespaceTables.DETACHED);
-    return Scans.keys(
-            source
-                .rows(ChunkTables.REFERENCES)
-                .scan(Reference.first(chunk.id()), Reference.end(chunk.id())),
-            Integer.MAX_VALUE)
-        .stream()
-        .map(reference -> tree.existing(reference.file()))
-        .max(
-            Comparator.comparing((FileRow file) -> detached.get(file.id()) == null)
-                .thenComparingInt(file -> file.options().replication())
-                .thenComparingInt(file -> file.options().minimumReplicas()))
-        .orElse(null);
+    return owner == null ? null : new FileTree(source).row(owner);
   }
 
   /**

@@ -2,12 +2,13 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.FileId;
 import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Replica;
 import io.oncefs.master.tables.Table;
 import java.util.Objects;
@@ -21,36 +22,47 @@ final class ChunkReferences {
   private final Table<Reference, Long> counts;
   private final ReplicaCommands orders;
   private final ChunkIndex index;
+  private final FileTree tree;
 
   ChunkReferences(TableSource tables, ChunkRows chunks, ReplicaCommands orders) {
     this.chunks = chunks;
     this.counts = tables.table(ChunkTables.REFERENCES);
     this.orders = orders;
     this.index = new ChunkIndex(tables::table);
+    this.tree = new FileTree(tables::table);
   }
 
-  void add(ChunkId chunk, FileId file) {
+  void add(ChunkId chunk, FileRow file) {
     ChunkRow row = index.existing(chunk);
     Checks.invariant(!row.isOpen(), "%s is open and cannot be shared", chunk);
     if (!row.shared()) {
-      counts.put(new Reference(chunk, row.file()), 1L);
+      counts.put(Reference.of(chunk, tree.existing(row.file())), 1L);
       chunks.put(row.asShared());
     }
-    Reference reference = new Reference(chunk, file);
+    Reference reference = Reference.of(chunk, file);
     counts.put(reference, Objects.requireNonNullElse(counts.get(reference), 0L) + 1);
     // The chunk may have another owner now, and so another replication.
     chunks.changed();
   }
 
-  void release(ChunkId chunk, FileId file) {
+  void release(ChunkId chunk, FileRow file) {
     ChunkRow row = index.existing(chunk);
-    if (row.shared() && isUsedAfterRelease(new Reference(chunk, file))) {
+    if (row.shared() && isUsedAfterRelease(Reference.of(chunk, file))) {
       chunks.changed();
       return;
     }
     chunks.delete(row);
     for (Replica replica : row.replicas()) {
       orders.drop(new Copy(replica.store(), chunk.value()));
+    }
+  }
+
+  /** Lists a file's references to a chunk under its new replication. */
+  void move(ChunkId chunk, FileRow before, FileRow after) {
+    Long count = counts.get(Reference.of(chunk, before));
+    if (count != null) {
+      counts.delete(Reference.of(chunk, before));
+      counts.put(Reference.of(chunk, after), count);
     }
   }
 

@@ -41,11 +41,24 @@ public final class ChunkTables {
   public static final TableSpec<Place, ChunkSpan> PLACES =
       new TableSpec<>("file-chunks", PLACE, FileRowCodecs.SPAN);
 
-  /** How often each file refers to each {@linkplain ChunkRow#shared shared} chunk. */
+  /**
+   * How often each file refers to each {@linkplain ChunkRow#shared shared} chunk. The files of one
+   * chunk are sorted by descending replication, so the first one says how many replicas it needs.
+   */
   public static final TableSpec<Reference, Long> REFERENCES =
       new TableSpec<>(
           "chunk-references",
-          KeyCodecs.pair(Keys.CHUNK, Keys.FILE, Reference::new, Reference::chunk, Reference::file),
+          KeyCodecs.pair(
+              Keys.CHUNK,
+              KeyCodecs.pair(
+                  KeyCodecs.unsignedLong(),
+                  Keys.FILE,
+                  (rank, file) -> new Referrer((int) ~rank.longValue(), file),
+                  referrer -> ~(long) referrer.replication(),
+                  Referrer::file),
+              (chunk, referrer) -> new Reference(chunk, referrer.replication(), referrer.file()),
+              Reference::chunk,
+              reference -> new Referrer(reference.replication(), reference.file())),
           Keys.NUMBER);
 
   /** Open chunks that a file in a snapshot gets as its last extent when they are sealed. */
@@ -113,10 +126,16 @@ public final class ChunkTables {
     }
   }
 
-  /** A file that refers to a chunk. */
-  public record Reference(ChunkId chunk, FileId file) {
+  private record Referrer(int replication, FileId file) {}
+
+  /** A file that refers to a chunk, with that file's replication. */
+  public record Reference(ChunkId chunk, int replication, FileId file) {
+    public static Reference of(ChunkId chunk, FileRow file) {
+      return new Reference(chunk, file.options().replication(), file.id());
+    }
+
     static Reference first(ChunkId chunk) {
-      return new Reference(chunk, FileRow.ROOT);
+      return new Reference(chunk, Integer.MAX_VALUE, FileRow.ROOT);
     }
 
     static Reference end(ChunkId chunk) {

@@ -12,6 +12,7 @@ import io.oncefs.master.model.ChunkSpan;
 import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus.Access;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -119,10 +120,20 @@ public final class Extents {
     return append(copy.withExtents(first, 0).with(copy.edits().trimmedTo(first)), List.of(source));
   }
 
-  /** Stores a file whose access or replication has changed. */
-  public FileRow update(FileRow file) {
+  /** Gives a file other options, which its shared chunks must follow too. */
+  public FileRow setOptions(FileRow file, FileOptions options) {
+    FileRow next = file.with(options);
+    for (FileExtent each : index.firstExtents(file.id(), Integer.MAX_VALUE)) {
+      if (each.chunk().shared()) {
+        references.move(each.chunk().id(), file, next);
+      }
+    }
+    ChunkId pinned = file.edits().pinned();
+    if (pinned != null) {
+      references.move(pinned, file, next);
+    }
     chunks.changed();
-    return store(file);
+    return store(next);
   }
 
   private FileRow borrow(FileRow file, ChunkId chunk, long offset, long length) {
@@ -131,7 +142,7 @@ public final class Extents {
     }
     places.put(
         new Place(file.id(), file.sealedLength(), chunk.value()), new ChunkSpan(offset, length));
-    references.add(chunk, file.id());
+    references.add(chunk, file);
     return file.withExtents(file.sealedLength() + length, file.chunks() + 1)
         .with(file.edits().borrowing());
   }
@@ -143,7 +154,7 @@ public final class Extents {
     if (file.edits().pinned() == null && chunk.equals(lastSealed(file))) {
       return next.with(next.edits().pinning(chunk));
     }
-    references.release(chunk, file.id());
+    references.release(chunk, file);
     return next;
   }
 
@@ -179,7 +190,7 @@ public final class Extents {
     FileRow file = namespace.tree().existing(chunk.file());
     ChunkId pinned = file.edits().pinned();
     if (pinned != null && !chunk.isRemoved()) {
-      references.release(pinned, file.id());
+      references.release(pinned, file);
       store(file.with(file.edits().pinning(null)));
     }
     FileId waiting = awaited.get(chunk.id());
@@ -193,7 +204,7 @@ public final class Extents {
   }
 
   /** Releases a chunk that was sealed empty and so is in no extent. */
-  void releaseRemoved(ChunkId chunk, FileId file) {
+  void releaseRemoved(ChunkId chunk, FileRow file) {
     references.release(chunk, file);
   }
 
@@ -210,20 +221,20 @@ public final class Extents {
       for (ChunkId last = file.lastChunk(); last != null && rows < max; rows++) {
         ChunkRow row = index.existing(last);
         places.delete(Place.of(row));
-        references.release(last, file.id());
+        references.release(last, file);
         last = row.predecessor();
         next = next.withoutTail(last);
       }
     } else {
       for (FileExtent each : index.firstExtents(file.id(), max)) {
         places.delete(each.place());
-        references.release(each.chunk().id(), file.id());
+        references.release(each.chunk().id(), file);
         next = next.withExtents(next.sealedLength(), next.chunks() - 1);
         rows++;
       }
       ChunkId pinned = file.edits().pinned();
       if (rows < max && pinned != null) {
-        references.release(pinned, file.id());
+        references.release(pinned, file);
       }
       toRelease.delete(file.id());
     }

@@ -220,7 +220,7 @@ public final class Seals {
                 new Removed(new FileId(file.id().value() + 1), Removed.FIRST)),
             max)) {
       removed.delete(each);
-      extents.releaseRemoved(each.chunk(), file.id());
+      extents.releaseRemoved(each.chunk(), file);
       rows++;
     }
     return rows + extents.reclaim(file, max - rows);

@@ -77,7 +77,7 @@ public record OperationContext(
   static Refused tooManyExtents(String advice) {
     return new Refused(
         Code.LIMIT,
-        "one operation can move at most " + Limits.EXTENTS_PER_CHANGE_MAX + " chunks; " + advice,
+        "one operation can change at most " + Limits.EXTENTS_PER_CHANGE_MAX + " chunks; " + advice,
         Limits.EXTENTS_PER_CHANGE_MAX);
   }
 

@@ -42,10 +42,13 @@ final class SetReplicationOperation implements PathOperation<SetReplication> {
     if (options.equals(file.options())) {
       return OperationContext.status(change.path(), file);
     }
+    if (file.chunks() > Limits.EXTENTS_PER_CHANGE_MAX) {
+      return OperationContext.tooManyExtents("trim the file first");
+    }
     Result blocked = OperationContext.sealFirst(List.of(file));
     if (blocked != null) {
       return blocked;
     }
-    return OperationContext.status(change.path(), context.extents().update(file.with(options)));
+    return OperationContext.status(change.path(), context.extents().setOptions(file, options));
   }
 }

@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
       AppendBenchCommand.class,
       ReadBenchCommand.class,
       MetaBenchCommand.class,
+      EditsBenchCommand.class,
       MachineBenchCommand.class,
       TailBenchCommand.class,
       LongBenchCommand.class,

@@ -77,8 +77,7 @@ final class Target {
   void requireLocal() throws CommandFailure {
     if (local == null) {
       throw new CommandFailure(
-          ExitCode.USAGE,
-          "killing servers requires a cluster started by the benchmark: add --local DIR");
+          ExitCode.USAGE, "this benchmark needs a cluster that it starts itself: add --local DIR");
     }
   }
 
@@ -114,8 +113,7 @@ final class Target {
     long[] chunkStarts(String path) throws IOException, InterruptedException {
       try (ChunkInspector inquiry = ChunkInspector.connect(MasterList.parse(masters))) {
         LongStream.Builder starts = LongStream.builder();
-        inquiry.forEachChunk(
-            inquiry.stat(path).file(), each -> starts.add(each.description().start()));
+        inquiry.forEachChunk(inquiry.stat(path).file(), each -> starts.add(each.start()));
         return starts.build().toArray();
       } catch (ChunkInspector.Failed failed) {
         throw new IOException("the masters did not list the chunks of " + path, failed);

@@ -62,8 +62,8 @@ public final class FileBuilder {
   /**
    * Creates the file with all bytes of a stream, atomically: readers find the whole file at the
    * path or nothing of it. The bytes go to a temporary file in the same directory, whose name
-   * starts with {@code .put-}, and that is renamed. It is deleted if this method fails, but stays
-   * if the process is killed. The stream is not closed.
+   * starts with {@code .put-}, and that is renamed. It is deleted permanently if this method fails,
+   * but stays if the process is killed. The stream is not closed.
    *
    * @throws AlreadyExists if the path exists and is not to be {@linkplain #overwrite overwritten}
    * @throws IsADirectory if a directory would be overwritten

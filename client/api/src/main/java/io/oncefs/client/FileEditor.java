@@ -3,19 +3,23 @@ package io.oncefs.client;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
 import io.oncefs.protocol.FileChange.DeleteIf;
 import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileChange.Trim;
 import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.runtime.Entropy;
 import java.io.IOException;
@@ -29,6 +33,8 @@ import java.util.stream.Stream;
 
 /** Sends the changes that edit, share or atomically create the content of files. */
 final class FileEditor {
+  private static final FileProperties.Retention KEEP_ALL = new FileProperties.Retention(0, 0);
+
   private final ClusterSession session;
   private final NamespaceClient namespace;
   private final AppenderFactory appenders;
@@ -135,9 +141,10 @@ final class FileEditor {
       throws IOException {
     refuseEarly(path, overwrite);
     String temporary = temporaryBeside(path);
-    create(temporary, settings, parents, attributes);
+    FileId file = new FileId(create(temporary, settings, parents, attributes).id());
     try {
       long length = write(temporary, content);
+      sealTail(file, length);
       FileStatus moved = shared.forgetAfter(() -> namespace.move(temporary, path, overwrite), path);
       return DirectoryLister.info(moved, length);
     } catch (IOException | RuntimeException failed) {
@@ -154,6 +161,7 @@ final class FileEditor {
     } catch (NotFound free) {
       return;
     }
+    refuseSnapshot(existing);
     if (!overwrite) {
       throw new AlreadyExists(path + " already exists");
     }
@@ -167,6 +175,7 @@ final class FileEditor {
    */
   FileInfo finish(String path, byte[] last) throws OnceFsException {
     FileStatus file = namespace.file(path);
+    refuseSnapshot(file);
     if (file.access() == Access.FINISHED) {
       throw new FileFinished(path + " is finished already, so nothing was appended");
     }
@@ -181,6 +190,8 @@ final class FileEditor {
         false,
         Map.of());
     try {
+      // A retention that trimmed the temporary file would remove bytes from the middle of the file.
+      namespace.change(request -> new SetRetention(request, temporary, KEEP_ALL));
       try (AppendStream out = appenders.at(temporary).create(false).open().outputStream()) {
         out.write(last, 0, last.length);
       }
@@ -197,6 +208,27 @@ final class FileEditor {
     }
   }
 
+  /** An open tail would count against quotas at its full size until it is sealed, a day later. */
+  private void sealTail(FileId file, long length) throws OnceFsException {
+    MasterRequest.ListChunks last = new MasterRequest.ListChunks(file, length, 1, true);
+    ChunkInfo tail =
+        ExceptionMapper.await(session.ask(last, MasterReply.Chunks.class))
+            .layoutOrPlain()
+            .openTail();
+    if (tail != null) {
+      MasterRequest.SealChunk seal =
+          new MasterRequest.SealChunk(
+              tail.description().chunk(), SealReason.REQUESTED, null, false);
+      ExceptionMapper.await(session.ask(seal, MasterReply.SealDecided.class));
+    }
+  }
+
+  private static void refuseSnapshot(FileStatus target) throws ReadOnly {
+    if (target.access() == Access.SNAPSHOT) {
+      throw new ReadOnly(target.path() + " is in a snapshot, which is read-only");
+    }
+  }
+
   private String temporaryBeside(String path) {
     return path.substring(0, path.lastIndexOf('/') + 1)
         + String.format(Locale.ROOT, ".put-%016x", entropy.nextLong());
@@ -205,6 +237,7 @@ final class FileEditor {
   private void discard(String temporary, Exception failed) {
     try {
       namespace.delete(temporary, false);
+      new TrashClient(session).empty(temporary);
     } catch (OnceFsException leftBehind) {
       failed.addSuppressed(leftBehind);
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists, fences and removes the writers of one file. This is an administrative interface;
  * applications use {@link Appender}. It stays bound to the file across renames. Its methods throw
- * {@link IllegalArgumentException} for a {@linkplain AppenderBuilder#writer malformed name}.
+ * {@link IllegalArgumentException} for a {@linkplain AppenderBuilder#writer malformed name}. They
+ * throw {@link FileFinished} once the file is final.
  */
 public final class FileWriters {
   private final ClusterSession session;

@@ -68,6 +68,10 @@ final class PropertyClient {
   }
 
   static String checkedName(String name) throws InvalidArgument {
+    if (name.length() > Limits.NAME_BYTES_MAX) {
+      throw new InvalidArgument(
+          "an attribute name must have at most " + Limits.NAME_BYTES_MAX + " bytes");
+    }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
       throw new InvalidArgument(
           "an attribute name is not valid Unicode: it has an unpaired surrogate");

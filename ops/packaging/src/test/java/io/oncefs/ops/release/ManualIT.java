@@ -14,8 +14,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
- * Follows the README and the Java guide on an installed copy. It saves each {@code java} block, and
- * runs each command of a {@code console} block. Every line shown must be printed; {@code ...}
+ * Follows the README and the Java guides on an installed copy. It saves each {@code java} block,
+ * and runs each command of a {@code console} block. Every line shown must be printed; {@code ...}
  * stands for others.
  */
 class ManualIT {
@@ -31,7 +31,7 @@ class ManualIT {
   void theExamplesWorkAsShown() throws Exception {
     installed = new Installation();
     firstPort = new Ports().freeRow(19);
-    for (String page : List.of("README.md", "ops/docs/java.md")) {
+    for (String page : List.of("README.md", "ops/docs/java.md", "ops/docs/files.md")) {
       Matcher block = BLOCK.matcher(Files.readString(installed.directory().resolve(page)));
       while (block.find()) {
         if (block.group(1).equals("java")) {

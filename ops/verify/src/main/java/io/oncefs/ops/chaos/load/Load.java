@@ -63,6 +63,7 @@ public final class Load {
     }
     clients.add(new OneByOneWriter(desk, files.get(0), ++writer, LARGE_SIZE, false, BETWEEN_LARGE));
     clients.add(new NamespaceClient(desk));
+    clients.add(new EditingClient(desk));
   }
 
   private boolean isConditional(String file) {

@@ -620,6 +620,7 @@ public final class OnceFs implements AutoCloseable {
    *
    * @param replication from 1 to 7
    * @param minimumReplicas see {@link FileSettings#minimumReplicas}; 0 for the cluster's default
+   * @throws LimitExceeded if the file has more than 65,536 chunks
    * @throws InvalidArgument if a value is out of range
    * @throws NotFound if the path does not exist
    * @throws IsADirectory if the path is a directory

@@ -36,9 +36,18 @@ import io.oncefs.ops.cli.file.TailCommand;
 import io.oncefs.ops.cli.file.TestCommand;
 import io.oncefs.ops.cli.file.TouchCommand;
 import io.oncefs.ops.cli.file.TrashCommand;
-import io.oncefs.ops.cli.file.TruncateCommand;
 import io.oncefs.ops.cli.file.UndeleteCommand;
 import io.oncefs.ops.cli.file.UsageCommand;
+import io.oncefs.ops.cli.file.edit.AttributeCommand;
+import io.oncefs.ops.cli.file.edit.CloneCommand;
+import io.oncefs.ops.cli.file.edit.ConcatCommand;
+import io.oncefs.ops.cli.file.edit.FinishCommand;
+import io.oncefs.ops.cli.file.edit.QuotaCommand;
+import io.oncefs.ops.cli.file.edit.RetentionCommand;
+import io.oncefs.ops.cli.file.edit.SetReplicationCommand;
+import io.oncefs.ops.cli.file.edit.SnapshotCommand;
+import io.oncefs.ops.cli.file.edit.TrimCommand;
+import io.oncefs.ops.cli.file.edit.TruncateCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -74,8 +83,20 @@ final class Commands {
           UsageCommand.class,
           FreeSpaceCommand.class,
           ChecksumCommand.class,
-          TouchCommand.class,
-          TruncateCommand.class);
+          TouchCommand.class);
+
+  private static final List<Class<?>> FILE_CHANGES =
+      List.of(
+          TruncateCommand.class,
+          TrimCommand.class,
+          RetentionCommand.class,
+          ConcatCommand.class,
+          CloneCommand.class,
+          SnapshotCommand.class,
+          FinishCommand.class,
+          AttributeCommand.class,
+          QuotaCommand.class,
+          SetReplicationCommand.class);
 
   private static final List<Class<?>> SETUP =
       List.of(
@@ -105,7 +126,7 @@ final class Commands {
       List.of(CdsTraining.class, Completion.class, Version.class, HelpCommand.class);
 
   private static final List<Class<?>> BUILT_IN =
-      Stream.of(FILES, SETUP, ADMINISTRATION, OTHER).flatMap(List::stream).toList();
+      Stream.of(FILES, FILE_CHANGES, SETUP, ADMINISTRATION, OTHER).flatMap(List::stream).toList();
 
   /** These tell about the others. */
   private static final Set<Class<?>> NEED_ALL = Set.of(Completion.class, HelpCommand.class);
@@ -142,6 +163,7 @@ final class Commands {
   static Map<String, List<Class<?>>> byHeading() {
     Map<String, List<Class<?>>> groups = new LinkedHashMap<>();
     groups.put("Files", FILES);
+    groups.put("Changing files", FILE_CHANGES);
     groups.put("Cluster set-up", SETUP);
     groups.put("Administration", ADMINISTRATION);
     // Sorted, so that the help does not depend on the order of the class path.

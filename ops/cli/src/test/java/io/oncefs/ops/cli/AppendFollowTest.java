@@ -70,6 +70,20 @@ class AppendFollowTest {
   }
 
   @Test
+  void linesThatWereTrimmedOrCutOffAreNotShippedAgain() throws IOException {
+    write("app.log", "one\n");
+    ship("/edited");
+    cluster.fs().trim("/edited", 4);
+    write("app.log", "two\n");
+    assertEquals("two\n", ship("/edited"));
+
+    cluster.fs().truncate("/edited", 4);
+    write("app.log", "three\n");
+
+    assertEquals("three\n", ship("/edited"));
+  }
+
+  @Test
   void badInputCreatesNothing() throws IOException {
     write("app.log", "line\n");
     String log = directory + "/app.log";

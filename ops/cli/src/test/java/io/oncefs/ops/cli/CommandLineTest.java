@@ -107,13 +107,6 @@ class CommandLineTest {
   }
 
   @Test
-  void whatIsNotThereYetSaysSo() {
-    Ran truncate = Ran.command("truncate", "/f", "3");
-    assertEquals(2, truncate.exit());
-    assertTrue(truncate.err().contains("not supported: truncate /f 3"), truncate.err());
-  }
-
-  @Test
   void masterThatIsNoAddressIsUsage() {
     assertEquals(2, Ran.command("raft", "status", "--masters", "nowhere").exit());
   }

@@ -38,6 +38,20 @@ class TailTest {
   }
 
   @Test
+  void aTrimmedFileBeginsAtItsFirstOffsetAndAFinishedOneEnds() throws Exception {
+    cluster.write("/trimmed", "zero\none\ntwo\n");
+    fs.trim("/trimmed", 5);
+    fs.finish("/trimmed");
+
+    Process lines = tail("-fn", "10", "/trimmed");
+    Process bytes = tail("-c", "+2", "/trimmed");
+
+    assertEquals("one\ntwo\n", new String(lines.getInputStream().readAllBytes(), UTF_8));
+    assertEquals(0, lines.waitFor());
+    assertEquals("ne\ntwo\n", new String(bytes.getInputStream().readAllBytes(), UTF_8));
+  }
+
+  @Test
   void itIsFollowedFromThereToo() throws IOException {
     fs.append("/followed", "one\ntwo\n".getBytes(UTF_8));
     Process tail = tail("-fn", "+2", "/followed");

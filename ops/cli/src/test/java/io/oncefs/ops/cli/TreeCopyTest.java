@@ -1,10 +1,12 @@
 package io.oncefs.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.QuotaInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -133,6 +135,22 @@ class TreeCopyTest {
   }
 
   @Test
+  void linksRoundTripIfTheyAreNotFollowed() throws IOException {
+    Files.createSymbolicLink(tree.resolve("dir"), Path.of("sub"));
+    Files.createSymbolicLink(tree.resolve("broken"), Path.of("../absent"));
+    Path back = directory.resolve("back");
+
+    for (int run = 0; run < 2; run++) {
+      cluster.exits(0, "put", "-rP", tree.toString(), "/kept");
+      totals(0, "get", "/kept", back);
+    }
+
+    assertEquals(Path.of("sub"), Files.readSymbolicLink(back.resolve("dir")));
+    assertEquals(Path.of("../absent"), Files.readSymbolicLink(back.resolve("broken")));
+    assertFalse(fs.exists("/kept/tree"));
+  }
+
+  @Test
   void getDoesNotWriteThroughALinkInTheTargetTree() throws IOException {
     cluster.write("/through/file", "new");
     cluster.write("/through/dir/outside", "new");
@@ -144,6 +162,16 @@ class TreeCopyTest {
 
     assertEquals("old", Files.readString(outside));
     assertEquals("new", Files.readString(tree.resolve("file")));
+  }
+
+  @Test
+  void aQuotaChargesACopiedFileAtItsLength() throws IOException {
+    fs.mkdirs("/charged");
+    fs.setQuota("/charged", QuotaInfo.UNLIMITED, 1L << 30);
+
+    totals(0, "put", tree, "/charged");
+
+    assertEquals(8, fs.quota("/charged").orElseThrow().bytes());
   }
 
   @Test

@@ -10,6 +10,7 @@ public enum ExitCode {
   DENIED(4),
   /** It exists already, or another precondition does not hold. */
   EXISTS(5),
+  QUOTA_EXCEEDED(6),
   UNHEALTHY(10),
   /** Not now; trying again is safe and may help. */
   UNAVAILABLE(11),

@@ -5,6 +5,7 @@ import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.AppenderStopped;
 import io.oncefs.client.DeadlineExceeded;
 import io.oncefs.client.DirectoryNotEmpty;
+import io.oncefs.client.FileFinished;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.LimitExceeded;
@@ -14,7 +15,12 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.OutOfSequence;
 import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.ReadOnly;
+import io.oncefs.client.RecordTrimmed;
 import io.oncefs.client.SequenceReused;
+import io.oncefs.client.Trimmed;
+import io.oncefs.client.Truncated;
 import io.oncefs.client.Unavailable;
 import io.oncefs.client.WriterExpired;
 import io.oncefs.client.WriterFenced;
@@ -41,6 +47,7 @@ public final class FailureMapper {
   private static final Map<ExitCode, String> NEXT =
       Map.of(
           ExitCode.NOT_FOUND, "oncefs ls /",
+          ExitCode.QUOTA_EXCEEDED, "oncefs quota show DIR",
           ExitCode.UNAVAILABLE, "oncefs cluster health",
           ExitCode.OUTCOME_UNKNOWN, "repeat this command");
 
@@ -70,6 +77,12 @@ public final class FailureMapper {
     CODES.put(SequenceReused.class, ExitCode.EXISTS);
     CODES.put(WriterFenced.class, ExitCode.EXISTS);
     CODES.put(WriterExpired.class, ExitCode.EXISTS);
+    CODES.put(FileFinished.class, ExitCode.EXISTS);
+    CODES.put(Trimmed.class, ExitCode.EXISTS);
+    CODES.put(Truncated.class, ExitCode.EXISTS);
+    CODES.put(RecordTrimmed.class, ExitCode.EXISTS);
+    CODES.put(ReadOnly.class, ExitCode.DENIED);
+    CODES.put(QuotaExceeded.class, ExitCode.QUOTA_EXCEEDED);
     CODES.put(InvalidArgument.class, ExitCode.USAGE);
     CODES.put(LimitExceeded.class, ExitCode.USAGE);
     CODES.put(IsADirectory.class, ExitCode.USAGE);

@@ -42,7 +42,7 @@ public final class PathFailures {
     if (!isStopped()) {
       try {
         step.run();
-      } catch (IOException | CommandFailure failed) {
+      } catch (IOException | CommandFailure | IllegalArgumentException failed) {
         add(FailureMapper.of(failed));
       }
     }

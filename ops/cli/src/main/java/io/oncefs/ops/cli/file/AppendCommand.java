@@ -1,8 +1,10 @@
 package io.oncefs.ops.cli.file;
 
+import io.oncefs.client.AppendCondition;
 import io.oncefs.client.Appender;
 import io.oncefs.client.AppenderBuilder;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Limits;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -17,6 +19,7 @@ import io.oncefs.ops.cli.file.transfer.AppendReport;
 import io.oncefs.ops.cli.file.transfer.LineRecords;
 import io.oncefs.ops.cli.file.transfer.SequencedSender;
 import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.text.Counted;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -72,6 +75,16 @@ public final class AppendCommand implements Callable<Integer> {
           "Sequence number of the first record; later records count up from it. Requires --writer.")
   private @Nullable Long sequence;
 
+  @Option(names = "--no-create", description = "Exit with 3 if PATH does not exist.")
+  private boolean noCreate;
+
+  @Option(
+      names = "--if-length",
+      paramLabel = "BYTES",
+      description =
+          "Append one record only if the file has this length, and otherwise exit with 5.")
+  private @Nullable Long ifLength;
+
   @Option(
       names = "--follow",
       paramLabel = "LOG",
@@ -100,7 +113,14 @@ public final class AppendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    var unused = creation.settings();
+    var unused = creation.newFile();
+    if (ifLength != null) {
+      RangeCheck.check("--if-length", ifLength, 0, Long.MAX_VALUE);
+      if (lines || log != null) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--if-length cannot be combined with --lines or --follow");
+      }
+    }
     if (log != null) {
       follow(log);
       return 0;
@@ -141,7 +161,7 @@ public final class AppendCommand implements Callable<Integer> {
     }
     try (OnceFs fs = cluster.connect();
         RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
-      creation.prepare(fs, path);
+      prepare(fs);
       new LogShipper(fs, path, writer, file, options::say).run(once, rows);
     }
   }
@@ -162,15 +182,33 @@ public final class AppendCommand implements Callable<Integer> {
       }
       throw cut;
     }
+    if (report.truncated() > 0) {
+      options.say(
+          Counted.of(report.truncated(), "duplicate was", "duplicates were")
+              + " cut off by a truncate, and not appended again");
+    }
+  }
+
+  private void prepare(OnceFs fs) throws OnceFsException, CommandFailure {
+    if (noCreate) {
+      var unused = fs.stat(path);
+    } else {
+      creation.prepare(fs, path);
+    }
   }
 
   private Appender open(OnceFs fs) throws IOException, CommandFailure {
-    creation.prepare(fs, path);
-    AppenderBuilder builder = fs.appender(path);
+    prepare(fs);
+    AppenderBuilder builder = fs.appender(path).create(!noCreate);
     return (writer == null ? builder : builder.writer(writer)).open();
   }
 
   private AppendFeed.Sending sending(Appender appender) {
+    if (ifLength != null) {
+      AppendCondition condition = AppendCondition.ifLength(ifLength);
+      long number = sequence == null ? appender.lastSequence() + 1 : sequence;
+      return bytes -> appender.appendAsync(number, bytes, condition);
+    }
     return sequence == null ? appender::appendAsync : new SequencedSender(appender, sequence);
   }
 

@@ -5,6 +5,7 @@ import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
+import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -38,7 +39,7 @@ public final class ChecksumCommand implements Callable<Integer> {
       for (String path : Globs.expand(fs, paths)) {
         MessageDigest digest = Streams.sha256();
         try (InputStream in = fs.open(path);
-            Progress progress = Progress.ofBytes(path, fs.length(path))) {
+            Progress progress = Progress.ofBytes(path, ReadableBytes.of(fs.stat(path)))) {
           long length =
               Streams.copy(in, OutputStream.nullOutputStream(), Long.MAX_VALUE, digest, progress);
           grid.row(Streams.hex(digest), length, path);

@@ -1,9 +1,9 @@
 package io.oncefs.ops.cli.file;
 
-import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.tree.ClusterTree;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
 import java.util.List;
@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     name = "cp",
     mixinStandardHelpOptions = true,
     description =
-        "Copies files and directories within the cluster. Each file appears only when it is"
-            + " complete.",
+        "Copies files and directories within the cluster. Each copy is a clone: it shares the"
+            + " chunks of its source, and has its settings and attributes.",
     footer = {"oncefs cp /log /log.saved", "oncefs cp -r /tables/orders /backups"})
 public final class CopyCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -31,6 +31,11 @@ public final class CopyCommand implements Callable<Integer> {
       names = {"-f", "--force"},
       description = "Atomically replace an existing file. The old file goes to the trash.")
   private boolean force;
+
+  @Option(
+      names = "--no-clone",
+      description = "Copy the data. This is implied by --replication, --chunk-size and --attr.")
+  private boolean copyData;
 
   @Parameters(
       index = "0",
@@ -52,9 +57,9 @@ public final class CopyCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Operands operands = Operands.of(first, rest);
     TreeCopy.Options how = trees.with(force);
-    FileSettings settings = creation.settings();
+    NewFile newFile = creation.newFile();
     try (OnceFs fs = cluster.connect()) {
-      ClusterTree tree = new ClusterTree(fs, settings);
+      ClusterTree tree = new ClusterTree(fs, newFile, !copyData && newFile.equals(NewFile.DEFAULT));
       new TreeCopy(tree, tree, how, options::say)
           .run(operands.expandForCopy(fs), operands.target(), options.output());
     }

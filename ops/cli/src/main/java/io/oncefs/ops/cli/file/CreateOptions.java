@@ -8,10 +8,13 @@ import io.oncefs.common.Limits;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The storage settings of the files that a command creates. */
+/** The storage settings and attributes of the files that a command creates. */
 final class CreateOptions {
   @Option(
       names = "--replication",
@@ -26,24 +29,29 @@ final class CreateOptions {
       description = "The chunk size of a new file, from 64K to 1G. Default: the cluster's setting.")
   private @Nullable Long chunkBytes;
 
+  @Option(names = "--attr", paramLabel = "NAME=VALUE", description = "An attribute of a new file.")
+  private Map<String, String> attributes = new HashMap<>();
+
   /** Validates the options. */
-  FileSettings settings() throws CommandFailure {
+  NewFile newFile() throws CommandFailure {
     if (replication != null) {
       RangeCheck.check("--replication", replication, 1, Limits.REPLICATION_MAX);
     }
     if (chunkBytes != null) {
       RangeCheck.check("--chunk-size", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
     }
-    return new FileSettings(
-        replication == null ? 0 : replication, 0, chunkBytes == null ? 0 : chunkBytes);
+    return new NewFile(
+        new FileSettings(
+            replication == null ? 0 : replication, 0, chunkBytes == null ? 0 : chunkBytes),
+        attributes);
   }
 
   /** Creates a missing file before an appender would create it with the default settings. */
   void prepare(OnceFs fs, String path) throws OnceFsException, CommandFailure {
-    FileSettings settings = settings();
-    if (!settings.equals(FileSettings.DEFAULT)) {
+    NewFile file = newFile();
+    if (!file.equals(NewFile.DEFAULT)) {
       try {
-        fs.create(path, settings);
+        file.create(fs, path);
       } catch (AlreadyExists existing) {
         // An existing file keeps its settings.
         return;

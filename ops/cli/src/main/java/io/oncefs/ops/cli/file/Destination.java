@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves the target of {@code put} and {@code mv}, which may be a directory as for {@code cp}.
  */
-final class Destination {
+public final class Destination {
   private Destination() {}
 
   /**
@@ -20,7 +20,7 @@ final class Destination {
    *
    * @param name of the source; null if it has none
    */
-  static String resolve(OnceFs fs, String typed, @Nullable String name)
+  public static String resolve(OnceFs fs, String typed, @Nullable String name)
       throws OnceFsException, CommandFailure {
     String path = ClusterPath.normalize(typed);
     boolean directory;

@@ -12,6 +12,7 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.io.PrintWriter;
@@ -177,7 +178,8 @@ public final class FindCommand implements Callable<Integer> {
       // find(1) marks bytes with c.
       LongPredicate bytes =
           comparison("-size", text.replaceFirst("(?<=\\d)c$", ""), new Quantities.Bytes()::convert);
-      tests.add(each -> !each.directory() && each.lengthExact() && bytes.test(each.length()));
+      tests.add(
+          each -> !each.directory() && each.lengthExact() && bytes.test(ReadableBytes.of(each)));
     }
     for (String text : days) {
       tests.add(age("-mtime", text, TimeUnit.DAYS));

@@ -1,6 +1,5 @@
 package io.oncefs.ops.cli.file;
 
-import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -11,6 +10,8 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.StandardOutput;
 import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.file.transfer.AtomicLocalFile;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.tree.ClusterTree;
 import io.oncefs.ops.cli.file.tree.LocalTree;
@@ -84,7 +85,10 @@ public final class GetCommand implements Callable<Integer> {
               ExitCode.USAGE, "standard output takes one file, without -r", "oncefs cat --help");
         }
         new TreeCopy(
-                new ClusterTree(fs, FileSettings.DEFAULT), new LocalTree(false), how, options::say)
+                new ClusterTree(fs, NewFile.DEFAULT, false),
+                new LocalTree(false),
+                how,
+                options::say)
             .run(sources, operands.target(), options.output());
         return 0;
       }
@@ -166,7 +170,7 @@ public final class GetCommand implements Callable<Integer> {
     MessageDigest digest = Streams.sha256();
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("path", path);
-    try (Progress progress = Progress.ofBytes("get " + path, fs.length(path));
+    try (Progress progress = Progress.ofBytes("get " + path, ReadableBytes.of(fs.stat(path)));
         InputStream in = fs.open(path)) {
       result.put("length", Streams.copy(in, out, Long.MAX_VALUE, digest, progress));
     }

@@ -25,13 +25,13 @@ import java.util.regex.PatternSyntaxException;
  * does. A name that exists literally is never a pattern, and a wildcard does not match a leading
  * dot. A pattern without a match stays as it is, so that the command reports it as not found.
  */
-final class Globs {
+public final class Globs {
   private static final Pattern SPECIAL = Pattern.compile("[*?\\[{\\\\]");
 
   private Globs() {}
 
   /** Returns the matches of each pattern, sorted by name within each directory. */
-  static List<String> expand(OnceFs fs, List<String> patterns) throws OnceFsException {
+  public static List<String> expand(OnceFs fs, List<String> patterns) throws OnceFsException {
     List<String> paths = new ArrayList<>();
     for (String pattern : patterns) {
       boolean literal = !pattern.startsWith("/") || !SPECIAL.matcher(pattern).find();

@@ -11,17 +11,18 @@ final class LastLines {
   private LastLines() {}
 
   /**
-   * The offset of the first of so many last lines; 0 if there are not so many. What follows the
-   * last line feed is a line, unless it is nothing.
+   * The offset of the first of so many last lines; {@code first} if there are not so many. What
+   * follows the last line feed is a line, unless it is nothing.
    */
-  static long begin(SeekableByteChannel channel, long length, long lines) throws IOException {
+  static long begin(SeekableByteChannel channel, long first, long length, long lines)
+      throws IOException {
     if (lines == 0) {
       return length;
     }
     long left = lines;
     ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-    for (long end = length; end > 0; ) {
-      long start = Math.max(0, end - PIECE_BYTES);
+    for (long end = length; end > first; ) {
+      long start = Math.max(first, end - PIECE_BYTES);
       int count = fill(channel.position(start), piece.clear().limit((int) (end - start)));
       for (int i = count - 1; i >= 0; i--) {
         long after = start + i + 1;
@@ -31,7 +32,7 @@ final class LastLines {
       }
       end = start;
     }
-    return 0;
+    return first;
   }
 
   private static int fill(SeekableByteChannel channel, ByteBuffer piece) throws IOException {

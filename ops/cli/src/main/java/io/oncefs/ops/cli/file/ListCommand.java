@@ -30,7 +30,8 @@ public final class ListCommand implements Callable<Integer> {
 
   @Option(
       names = {"-l", "--long"},
-      description = "Also show the replication and the chunk size.")
+      description =
+          "Also show the id, replication, chunk size, first offset and whether a file is finished.")
   private boolean detailed;
 
   @Option(
@@ -80,7 +81,7 @@ public final class ListCommand implements Callable<Integer> {
   private String[] columns() {
     List<String> columns = new ArrayList<>(List.of("type", "length", "chunks"));
     if (detailed) {
-      columns.addAll(List.of("replication", "chunkBytes"));
+      columns.addAll(List.of("id", "replication", "chunkBytes", "firstOffset", "finished"));
     }
     columns.addAll(List.of("modified", "path"));
     return columns.toArray(String[]::new);
@@ -93,8 +94,11 @@ public final class ListCommand implements Callable<Integer> {
     cells.add(file && each.lengthExact() ? sizes.cell(each.length(), options) : null);
     cells.add(file ? each.chunks() : null);
     if (detailed) {
+      cells.add(each.id());
       cells.add(file ? each.replication() : null);
       cells.add(file ? sizes.cell(each.chunkBytes(), options) : null);
+      cells.add(file ? sizes.cell(each.firstOffset(), options) : null);
+      cells.add(file ? each.finished() : null);
     }
     cells.add(Instant.ofEpochMilli(each.modifiedMillis()).toString());
     cells.add(each.path());

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
     footer = {"oncefs mv /log /log.old", "oncefs mv '/incoming/*.csv' /archive"})
 public final class MoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConditionOptions condition = new ConditionOptions();
 
   @Option(
       names = {"-f", "--force"},
@@ -48,6 +49,7 @@ public final class MoveCommand implements Callable<Integer> {
     Operands operands = Operands.of(first, rest);
     try (OnceFs fs = cluster.connect()) {
       List<String> sources = operands.expand(fs);
+      condition.requireOne(sources);
       if (sources.size() == 1) {
         move(fs, sources.get(0), target(fs, sources.get(0), operands.target()));
       } else {
@@ -63,7 +65,9 @@ public final class MoveCommand implements Callable<Integer> {
   }
 
   private void move(OnceFs fs, String from, String to) throws OnceFsException {
-    if (force) {
+    if (condition.isGiven()) {
+      fs.replace(from, to, condition.on(fs, to));
+    } else if (force) {
       fs.replace(from, to);
     } else {
       fs.rename(from, to);

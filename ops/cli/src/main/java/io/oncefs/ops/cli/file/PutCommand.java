@@ -1,7 +1,6 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.Appender;
-import io.oncefs.client.FileSettings;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -12,6 +11,7 @@ import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
+import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
@@ -63,6 +63,13 @@ public final class PutCommand implements Callable<Integer> {
       description = "Upload as this named writer, which makes the upload resumable.")
   private @Nullable String writer;
 
+  @Option(
+      names = {"-P", "--no-dereference"},
+      description =
+          "With -r, store symbolic links so that get -r restores them, instead of copying what they"
+              + " lead to.")
+  private boolean keepLinks;
+
   @Parameters(
       index = "0",
       paramLabel = "LOCAL...",
@@ -84,10 +91,10 @@ public final class PutCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Operands operands = Operands.of(local, rest);
     TreeCopy.Options how = trees.with(force);
-    FileSettings settings = creation.settings();
+    NewFile newFile = creation.newFile();
     path = operands.target();
     if (!trees.recursive() && operands.sources().size() == 1) {
-      putFile(settings);
+      putFile(newFile);
       return 0;
     }
     if (writer != null || operands.sources().contains(Streams.STANDARD)) {
@@ -95,13 +102,14 @@ public final class PutCommand implements Callable<Integer> {
           ExitCode.USAGE, "--writer and standard input work only for one file, without -r");
     }
     try (OnceFs fs = cluster.connect()) {
-      new TreeCopy(new LocalTree(true), new ClusterTree(fs, settings), how, options::say)
+      new TreeCopy(
+              new LocalTree(!keepLinks), new ClusterTree(fs, newFile, false), how, options::say)
           .run(operands.sources(), path, options.output());
     }
     return 0;
   }
 
-  private void putFile(FileSettings settings) throws IOException, CommandFailure {
+  private void putFile(NewFile newFile) throws IOException, CommandFailure {
     if (!local.equals(Streams.STANDARD) && Files.isDirectory(Path.of(local))) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -128,7 +136,7 @@ public final class PutCommand implements Callable<Integer> {
       Upload upload;
       try (Progress progress = Progress.ofBytes("put " + path, size)) {
         upload =
-            writer == null ? whole(fs, in, settings, progress) : resumed(fs, in, writer, progress);
+            writer == null ? whole(fs, in, newFile, progress) : resumed(fs, in, writer, progress);
       }
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("path", path);
@@ -192,9 +200,9 @@ public final class PutCommand implements Callable<Integer> {
   }
 
   /** Under another name until it is complete, so that nobody ever sees half a file. */
-  private Upload whole(OnceFs fs, InputStream in, FileSettings settings, Progress progress)
+  private Upload whole(OnceFs fs, InputStream in, NewFile newFile, Progress progress)
       throws IOException, CommandFailure {
-    TemporaryUpload unfinished = TemporaryUpload.create(fs, path, settings, options::say);
+    TemporaryUpload unfinished = TemporaryUpload.create(fs, path, newFile, options::say);
     try {
       Upload upload = Upload.fill(fs, unfinished.path(), in, progress);
       unfinished.complete(force);

@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
     footer = {"oncefs rm /log", "oncefs rm -f '/tmp/*.part'", "oncefs rm -r --yes /logs"})
 public final class RemoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private ConditionOptions condition = new ConditionOptions();
 
   @Option(
       names = {"-r", "-R", "--recursive"},
@@ -56,6 +57,7 @@ public final class RemoveCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
       List<String> all = Globs.expand(fs, paths).stream().distinct().toList();
+      condition.requireOne(all);
       if (recursive && !yes && !force) {
         requireNoDirectory(fs, all);
       }
@@ -68,7 +70,11 @@ public final class RemoveCommand implements Callable<Integer> {
     try {
       // If no master answers this lookup, it is certain that nothing was removed.
       var unused = fs.exists(path);
-      fs.delete(path, recursive);
+      if (condition.isGiven()) {
+        fs.delete(path, recursive, condition.on(fs, path));
+      } else {
+        fs.delete(path, recursive);
+      }
     } catch (NotFound | NotADirectory absent) {
       if (!force) {
         throw absent;
@@ -96,8 +102,10 @@ public final class RemoveCommand implements Callable<Integer> {
               + Counted.of(usage.directories(), "directory", "directories")
               + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
               + "; nothing was removed (a removed tree stays in the trash for a while)",
-          "oncefs rm -r --yes "
-              + paths.stream().map(ShellQuote::of).collect(Collectors.joining(" ")));
+          condition.isGiven()
+              ? "add --yes"
+              : "oncefs rm -r --yes "
+                  + paths.stream().map(ShellQuote::of).collect(Collectors.joining(" ")));
     }
   }
 }

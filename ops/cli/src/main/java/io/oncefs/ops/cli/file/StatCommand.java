@@ -3,6 +3,8 @@ package io.oncefs.ops.cli.file;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.SizeOptions;
@@ -11,8 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code stat}. */
@@ -25,16 +29,28 @@ public final class StatCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
   @Mixin private SizeOptions sizes = new SizeOptions();
 
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "Show the file with this id, wherever it is.")
+  private @Nullable Long id;
+
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
-      arity = "1..*",
+      arity = "0..*",
       description = "Files, directories or globs.")
   private List<String> paths = List.of();
 
   @Override
   public Integer call() throws Exception {
+    if ((id == null) == paths.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "give either paths or --id", "oncefs stat --help");
+    }
     try (OnceFs fs = cluster.connect()) {
+      if (id != null) {
+        print(fs.stat(id));
+      }
       PathFailures.forEach(Globs.expand(fs, paths), path -> print(fs.stat(path)));
     }
     return 0;
@@ -51,9 +67,13 @@ public final class StatCommand implements Callable<Integer> {
     }
     parts.put("created", Instant.ofEpochMilli(info.createdMillis()).toString());
     parts.put("modified", Instant.ofEpochMilli(info.modifiedMillis()).toString());
+    parts.put("id", info.id());
     if (!info.directory()) {
       parts.put("chunkBytes", sizes.cell(info.chunkBytes(), options));
+      parts.put("firstOffset", sizes.cell(info.firstOffset(), options));
+      parts.put("finished", info.finished());
     }
+    parts.put("inSnapshot", info.inSnapshot());
     options.output().print(parts);
   }
 }

@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Writes the end of a file to standard output. With -f, it then prints appended data, each"
-            + " byte once and in order, until it is interrupted or the file is deleted. It keeps"
-            + " waiting while the cluster is unavailable.",
+            + " byte once and in order, until it is interrupted or the file is finished or deleted."
+            + " It keeps waiting while the cluster is unavailable.",
     footer = "oncefs tail -n 100 -f /log")
 public final class TailCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 20;
@@ -67,40 +67,41 @@ public final class TailCommand implements Callable<Integer> {
     try (OnceFs fs = cluster.connect();
         ReadChannel channel = fs.channel(Globs.one(fs, path))) {
       long length = channel.size();
-      long from = begin(wanted, channel, length);
-      OutputStream out = output(wanted, from);
+      // A new channel is at the first byte that was not trimmed.
+      long first = channel.position();
+      long from = begin(wanted, channel, first, length);
+      OutputStream out = output(wanted, from - first);
       if (!follow) {
         copy(channel, from, length, out);
         return 0;
       }
       try (InputStream in = channel.tail(from)) {
-        while (true) {
-          pass(in, out);
-        }
+        pass(in, out);
       }
     }
+    return 0;
   }
 
   /** Where reading begins. */
-  private long begin(TailRange wanted, SeekableByteChannel channel, long length)
+  private long begin(TailRange wanted, SeekableByteChannel channel, long first, long length)
       throws IOException {
     if (bytes == null) {
-      return wanted.fromStart() ? 0 : LastLines.begin(channel, length, wanted.number());
+      return wanted.fromStart() ? first : LastLines.begin(channel, first, length, wanted.number());
     }
     return wanted.fromStart()
-        ? Math.min(length, wanted.before())
-        : Math.max(0, length - wanted.number());
+        ? first + Math.min(length - first, wanted.before())
+        : Math.max(first, length - wanted.number());
   }
 
   /** What is wanted may begin behind where reading does, and even where the file does not reach. */
-  private OutputStream output(TailRange wanted, long from) {
+  private OutputStream output(TailRange wanted, long skipped) {
     OutputStream out = new StandardOutput();
     if (!wanted.fromStart()) {
       return out;
     }
     return bytes == null
         ? new SkippingOutput(out, 0, wanted.before())
-        : new SkippingOutput(out, wanted.before() - from, 0);
+        : new SkippingOutput(out, wanted.before() - skipped, 0);
   }
 
   private static void copy(SeekableByteChannel channel, long from, long end, OutputStream out)
@@ -116,15 +117,20 @@ public final class TailCommand implements Callable<Integer> {
     }
   }
 
-  /** Passes on what comes next, however long that takes: the client says why it waits. */
+  /** Copies until the file is finished, however long that takes: the client says why it waits. */
   private static void pass(InputStream in, OutputStream out) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
-    try {
-      int count = in.read(buffer);
-      out.write(buffer, 0, count);
-    } catch (OnceFsException failed) {
-      if (!failed.isRetriable()) {
-        throw failed;
+    while (true) {
+      try {
+        int count = in.read(buffer);
+        if (count < 0) {
+          return;
+        }
+        out.write(buffer, 0, count);
+      } catch (OnceFsException failed) {
+        if (!failed.isRetriable()) {
+          throw failed;
+        }
       }
     }
   }

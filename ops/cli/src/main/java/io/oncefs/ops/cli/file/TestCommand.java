@@ -7,6 +7,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -55,7 +56,9 @@ public final class TestCommand implements Callable<Integer> {
           return fs.exists(path);
         }
         FileInfo info = fs.stat(path);
-        return info.directory() ? directory : file || (info.length() > 0 ? notEmpty : empty);
+        return info.directory()
+            ? directory
+            : file || (ReadableBytes.of(info) > 0 ? notEmpty : empty);
       } catch (NotFound | NotADirectory absent) {
         return false;
       }

@@ -1,12 +1,15 @@
 package io.oncefs.ops.cli.file;
 
-import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code touch}. */
@@ -19,6 +22,19 @@ public final class TouchCommand implements Callable<Integer> {
 
   @Mixin private CreateOptions creation = new CreateOptions();
 
+  @Option(
+      names = {"-d", "--date"},
+      paramLabel = "TIME",
+      converter = TimeConverter.class,
+      description =
+          "Set this time instead of the current one: ISO 8601, or @SECONDS since the epoch.")
+  private @Nullable Instant time;
+
+  @Option(
+      names = {"-c", "--no-create"},
+      description = "Ignore paths that do not exist.")
+  private boolean noCreate;
+
   @Parameters(
       paramLabel = "PATH",
       converter = ClusterPath.class,
@@ -28,13 +44,20 @@ public final class TouchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    FileSettings settings = creation.settings();
+    NewFile newFile = creation.newFile();
     try (OnceFs fs = cluster.connect()) {
       for (String path : paths) {
-        if (fs.exists(path)) {
+        boolean exists = fs.exists(path);
+        if (!exists && noCreate) {
+          continue;
+        }
+        if (!exists) {
+          newFile.create(fs, path);
+        }
+        if (time != null) {
+          fs.setModifiedTime(path, time.toEpochMilli());
+        } else if (exists) {
           fs.touch(path);
-        } else {
-          fs.create(path, settings);
         }
       }
     }

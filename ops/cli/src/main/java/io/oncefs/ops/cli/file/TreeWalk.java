@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /** Visits a tree in name order, each directory before its contents. */
-final class TreeWalk {
+public final class TreeWalk {
   private TreeWalk() {}
 
   /** Receives the entries. */
-  interface Visitor {
+  public interface Visitor {
     /**
      * Visits one entry.
      *
@@ -21,7 +21,8 @@ final class TreeWalk {
   }
 
   /** Walks down to a depth. A directory that is deleted during the walk counts as empty. */
-  static void walk(OnceFs fs, FileInfo top, int depthMax, Visitor visitor) throws IOException {
+  public static void walk(OnceFs fs, FileInfo top, int depthMax, Visitor visitor)
+      throws IOException {
     try {
       walk(fs, top, 0, depthMax, visitor);
     } catch (UncheckedIOException failed) {

@@ -4,6 +4,7 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.text.Counted;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -56,7 +57,7 @@ final class Usage {
     } else {
       seen.accept(each);
       files++;
-      bytes += each.length();
+      bytes += ReadableBytes.of(each);
       chunks += each.chunks();
     }
   }

@@ -1,11 +1,16 @@
 package io.oncefs.ops.cli.file;
 
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.QuotaInfo;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.SizeOptions;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
+import io.oncefs.ops.cli.file.transfer.OptionalRequest;
+import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -19,7 +24,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Counts the files, directories, bytes and chunks of a tree. Bytes are counted once, not per"
-            + " replica.")
+            + " replica. For a directory with a quota, it shows the bytes that the quota counts,"
+            + " without walking the tree.")
 public final class UsageCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();
@@ -30,6 +36,9 @@ public final class UsageCommand implements Callable<Integer> {
       description = "Accepted for compatibility. There is always one row for each path.")
   @SuppressWarnings("UnusedVariable")
   private boolean summarize;
+
+  @Option(names = "--walk", description = "Walk a directory even if it has a quota.")
+  private boolean walk;
 
   @Parameters(
       paramLabel = "PATH",
@@ -45,10 +54,27 @@ public final class UsageCommand implements Callable<Integer> {
       AbandonedUploads left = AbandonedUploads.byThisClock();
       InexactLengths unknown = new InexactLengths();
       for (String path : Globs.expand(fs, paths)) {
+        FileInfo top = fs.stat(path);
+        QuotaInfo quota =
+            walk || !top.directory()
+                ? null
+                : OptionalRequest.attempt(() -> fs.quota(path))
+                    .flatMap(found -> found)
+                    .orElse(null);
+        if (quota != null) {
+          grid.row(sizes.cell(quota.bytes(), options), null, null, null, path);
+          options.say(
+              path
+                  + " has a quota, which counts "
+                  + Counted.of(quota.names(), "name")
+                  + " and each open chunk at its capacity; for exact figures: oncefs du --walk "
+                  + ShellQuote.of(path));
+          continue;
+        }
         Usage usage =
             Usage.of(
                 fs,
-                fs.stat(path),
+                top,
                 file -> {
                   left.look(file);
                   unknown.look(file);

@@ -100,7 +100,8 @@ record LogFile(Path path, FileChannel channel, Object key) implements Closeable 
 
   /** Whether the file has exactly these bytes just before an offset. */
   boolean hasBefore(long offset, byte[] bytes) throws IOException {
-    return Arrays.equals(bytes, read(offset - bytes.length, bytes.length));
+    return channel.size() >= offset
+        && Arrays.equals(bytes, read(offset - bytes.length, bytes.length));
   }
 
   @Override

@@ -126,7 +126,8 @@ final class LogReader implements Closeable {
     List<Path> copies = new ArrayList<>(LogFile.rotatedCopies(path));
     Collections.reverse(copies);
     for (Path copy : copies) {
-      if (openIfMatching(copy)) {
+      // Without a fingerprint, any old copy that is long enough would match.
+      if (fingerprint.length > 0 && openIfMatching(copy)) {
         say.accept("reading the rest of " + copy);
         return true;
       }

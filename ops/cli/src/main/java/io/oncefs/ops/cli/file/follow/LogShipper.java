@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
+import io.oncefs.client.AppenderStopped;
 import io.oncefs.client.DeadlineExceeded;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.ReadChannel;
+import io.oncefs.client.RecordTrimmed;
 import io.oncefs.client.Resolution;
+import io.oncefs.client.Trimmed;
 import io.oncefs.client.Unavailable;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Printable;
@@ -110,7 +113,9 @@ public final class LogShipper {
     return new LogReader(log, position, lastShipped(appender, position), idlePollsMax, say);
   }
 
-  /** Reads back the bytes that the local file had just before the position. */
+  /**
+   * Reads back the bytes that the local file had just before the position, as far as they remain.
+   */
   private byte[] lastShipped(Appender appender, LogPosition position) throws IOException {
     byte[] shipped = new byte[0];
     LogPosition end = position;
@@ -129,12 +134,23 @@ public final class LogShipper {
                   + path
                   + " was used without --follow; choose another name");
         }
+        if (last.truncated()) {
+          break;
+        }
         byte[] bytes =
             Channels.newInputStream(channel.position(last.offset())).readNBytes(last.length());
         shipped =
             ByteBuffer.allocate(bytes.length + shipped.length).put(bytes).put(shipped).array();
         end = end.plus(-last.length());
       }
+    } catch (Trimmed | RecordTrimmed gone) {
+      // The later records are enough.
+    }
+    if (shipped.length == 0 && position.offset() > 0) {
+      say.accept(
+          "the last shipped lines are no longer in "
+              + path
+              + ", so a rotation since the last run is noticed only if the log is shorter");
     }
     return shipped;
   }
@@ -152,15 +168,23 @@ public final class LogShipper {
       return fs.appender(path).writer(writer).open();
     }
 
+    private void reopen() throws OnceFsException {
+      try {
+        appender.close();
+      } catch (OnceFsException reported) {
+        // It has stopped, and the record is about to be sent again.
+      }
+      appender = open();
+    }
+
     AppendResult append(long sequence, byte[] lines) throws OnceFsException, InterruptedException {
       for (boolean first = true; ; first = false) {
         try {
           if (!first) {
-            appender.close();
-            appender = open();
+            reopen();
           }
           return appender.append(sequence, lines);
-        } catch (Unavailable | OutcomeUnknown | DeadlineExceeded failed) {
+        } catch (Unavailable | OutcomeUnknown | AppenderStopped | DeadlineExceeded failed) {
           if (once) {
             throw failed;
           }

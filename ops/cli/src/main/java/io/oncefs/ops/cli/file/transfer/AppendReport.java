@@ -17,6 +17,7 @@ public final class AppendReport {
   private final RowPrinter rows;
   private long made;
   private long inDoubt;
+  private long truncated;
 
   public AppendReport(RowPrinter rows) {
     this.rows = rows;
@@ -49,6 +50,11 @@ public final class AppendReport {
     }
   }
 
+  /** Returns how many duplicates are no longer completely in the file. */
+  public long truncated() {
+    return truncated;
+  }
+
   private void print(CompletableFuture<AppendResult> outcome) throws IOException {
     if (!outcome.isDone()) {
       rows.flush();
@@ -56,6 +62,7 @@ public final class AppendReport {
     try {
       AppendResult result = Futures.of(outcome);
       made++;
+      truncated += result.truncated() ? 1 : 0;
       rows.row(result.sequence(), result.offset(), result.length(), result.duplicate());
     } catch (IOException failed) {
       if (failed instanceof OutcomeUnknown || !(failed instanceof OnceFsException)) {

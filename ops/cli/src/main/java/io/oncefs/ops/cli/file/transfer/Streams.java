@@ -31,6 +31,17 @@ public final class Streams {
     return Files.newInputStream(Path.of(local));
   }
 
+  /** Reads a small local file, or standard input for {@code -}. */
+  public static byte[] readAll(String local, int max) throws IOException, CommandFailure {
+    try (InputStream in = source(local)) {
+      byte[] bytes = in.readNBytes(max + 1);
+      if (bytes.length > max) {
+        throw new CommandFailure(ExitCode.USAGE, "the input must have at most " + max + " bytes");
+      }
+      return bytes;
+    }
+  }
+
   public static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");

@@ -1,6 +1,5 @@
 package io.oncefs.ops.cli.file.transfer;
 
-import io.oncefs.client.FileSettings;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -49,13 +48,13 @@ public final class TemporaryUpload {
    * @param say hears what became of it if the process is asked to end
    */
   public static TemporaryUpload create(
-      OnceFs fs, String target, FileSettings settings, Consumer<String> say)
+      OnceFs fs, String target, NewFile newFile, Consumer<String> say)
       throws OnceFsException, InterruptedIOException {
     long random = new RealHost(new HaltOnFault()).entropy().nextLong();
     String path = directory(target) + PREFIX + String.format(Locale.ROOT, "%016x", random);
     TemporaryUpload file = new TemporaryUpload(fs, path, target, say);
     Threads.atExit("goodbye-put", file::sayGoodbye);
-    file.create(settings);
+    file.create(newFile);
     return file;
   }
 
@@ -63,11 +62,10 @@ public final class TemporaryUpload {
     return path;
   }
 
-  private synchronized void create(FileSettings settings)
-      throws OnceFsException, InterruptedIOException {
+  private synchronized void create(NewFile newFile) throws OnceFsException, InterruptedIOException {
     requireGoingOn();
     there = true;
-    fs.create(path, settings);
+    newFile.create(fs, path);
   }
 
   /** Takes its name, in one step. */

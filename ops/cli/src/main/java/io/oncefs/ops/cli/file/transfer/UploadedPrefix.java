@@ -63,6 +63,12 @@ public final class UploadedPrefix implements AutoCloseable {
     long records = appender.lastSequence();
     FileInfo file = fs.stat(path);
     long length = file.length();
+    if (file.firstOffset() > 0) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          path + " is trimmed, so the stored part cannot be verified",
+          next.elsewhere());
+    }
     if (length != uploaded(appender, records, Upload.recordBytes(file))) {
       throw new CommandFailure(
           ExitCode.EXISTS,

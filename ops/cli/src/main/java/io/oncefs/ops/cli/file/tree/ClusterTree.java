@@ -1,33 +1,46 @@
 package io.oncefs.ops.cli.file.tree;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.FileSettings;
+import io.oncefs.client.LimitExceeded;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.Progress;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import io.oncefs.ops.cli.file.transfer.OptionalRequest;
+import io.oncefs.ops.cli.file.transfer.ReadableBytes;
 import io.oncefs.ops.cli.file.transfer.Upload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as one end of a copy. */
 public final class ClusterTree implements FileTree {
+  /** OnceFS has no symbolic links. One is stored as an empty file whose attribute is its target. */
+  private static final String LINK = "oncefs.symlink";
+
   private final OnceFs fs;
-  private final FileSettings settings;
+  private final boolean cloning;
+  private final NewFile newFile;
 
   /**
    * Uses a client, which the caller closes.
    *
-   * @param settings for the files that are written
+   * @param newFile for the files that are written
+   * @param cloning whether a copy within this tree shares the chunks of its source
    */
-  public ClusterTree(OnceFs fs, FileSettings settings) {
+  public ClusterTree(OnceFs fs, NewFile newFile, boolean cloning) {
+    this.cloning = cloning;
     this.fs = fs;
-    this.settings = settings;
+    this.newFile = newFile;
   }
 
   @Override
@@ -63,7 +76,15 @@ public final class ClusterTree implements FileTree {
       return new Entry(info.path(), Kind.DIRECTORY, 0, "");
     }
     FileInfo exact = info.lengthExact() ? info : fs.stat(info.path());
-    return new Entry(info.path(), Kind.FILE, exact.length(), "");
+    byte[] link =
+        exact.length() == 0
+            ? OptionalRequest.attempt(() -> fs.attributes(info.path()))
+                .map(all -> all.get(LINK))
+                .orElse(null)
+            : null;
+    return link == null
+        ? new Entry(info.path(), Kind.FILE, ReadableBytes.of(exact), "")
+        : new Entry(info.path(), Kind.LINK, 0, new String(link, UTF_8));
   }
 
   @Override
@@ -119,9 +140,31 @@ public final class ClusterTree implements FileTree {
 
   private void fill(String path, Transfer transfer, Progress progress)
       throws IOException, CommandFailure {
-    try (InputStream in = transfer.from().open(transfer.source().path())) {
-      fs.create(path, settings);
-      var unused = Upload.fill(fs, path, in, progress);
+    Entry source = transfer.source();
+    if (source.kind() == Kind.LINK) {
+      new NewFile(FileSettings.DEFAULT, Map.of(LINK, source.detail())).create(fs, path);
+      return;
+    }
+    if (cloning && transfer.from().equals(this) && tryClone(source.path(), path)) {
+      progress.step(source.bytes());
+      return;
+    }
+    try (InputStream in = transfer.from().open(source.path())) {
+      newFile.create(fs, path);
+      long length = Upload.fill(fs, path, in, progress).length();
+      // This seals the last chunk, which a quota would otherwise charge at its capacity.
+      var unused = OptionalRequest.attempt(() -> fs.truncate(path, length));
+    }
+  }
+
+  private boolean tryClone(String from, String to) throws OnceFsException {
+    if (!fs.exists(ClusterPath.parent(to))) {
+      fs.mkdirs(ClusterPath.parent(to));
+    }
+    try {
+      return OptionalRequest.attempt(() -> fs.clone(from, to)).isPresent();
+    } catch (LimitExceeded tooManyExtents) {
+      return false;
     }
   }
 }

@@ -159,6 +159,13 @@ public final class LocalTree implements FileTree {
     if (transfer.replace() && Files.isSymbolicLink(target)) {
       Files.delete(target);
     }
+    if (transfer.source().kind() == Kind.LINK) {
+      if (transfer.replace()) {
+        Files.deleteIfExists(target);
+      }
+      Files.createSymbolicLink(target, Path.of(transfer.source().detail()));
+      return;
+    }
     try (InputStream in = transfer.from().open(transfer.source().path());
         AtomicLocalFile file = AtomicLocalFile.begin(target, transfer.temporary())) {
       OutputStream out = file.out();

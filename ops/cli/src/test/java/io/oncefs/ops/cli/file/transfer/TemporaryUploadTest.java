@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.client.FileSettings;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cli.SharedCluster;
@@ -22,7 +21,7 @@ class TemporaryUploadTest {
   @Test
   void beforeItTakesItsNameNothingWasWritten() throws Exception {
     List<String> said = new ArrayList<>();
-    TemporaryUpload upload = TemporaryUpload.create(fs, "/early", FileSettings.DEFAULT, said::add);
+    TemporaryUpload upload = TemporaryUpload.create(fs, "/early", NewFile.DEFAULT, said::add);
     upload.sayGoodbye();
     assertEquals(List.of("oncefs: interrupted; nothing was written to /early"), said);
     assertFalse(fs.exists(upload.path()));
@@ -33,7 +32,7 @@ class TemporaryUploadTest {
   void onceItMayHaveTakenItsNameThatIsNotDenied() throws Exception {
     List<String> said = new ArrayList<>();
     fs.create("/late");
-    TemporaryUpload upload = TemporaryUpload.create(fs, "/late", FileSettings.DEFAULT, said::add);
+    TemporaryUpload upload = TemporaryUpload.create(fs, "/late", NewFile.DEFAULT, said::add);
     fs.replace(upload.path(), "/late");
     assertThrows(NotFound.class, () -> upload.complete(true));
     upload.sayGoodbye();

@@ -1,0 +1,123 @@
+package io.oncefs.ops.cli.file.edit;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.Retention;
+import io.oncefs.client.RetentionInfo;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.SizeOptions;
+import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code retention}. */
+@Command(
+    name = "retention",
+    mixinStandardHelpOptions = true,
+    description = "Limits the age or size of files by trimming them.")
+public final class RetentionCommand {
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description =
+          "Sets the retention of a file, or of all files below a directory. It replaces the earlier"
+              + " setting. Data beyond a limit is dropped permanently, in whole chunks.",
+      footer = "oncefs retention set /logs --max-age 7d --max-size 10G")
+  int set(
+      @Mixin ClusterOptions cluster,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file or directory.")
+          String path,
+      @Option(
+              names = "--max-age",
+              paramLabel = "DURATION",
+              converter = Quantities.Age.class,
+              description = "Drop data that is older than this, such as 12h or 7d.")
+          @Nullable Duration age,
+      @Option(
+              names = "--max-size",
+              paramLabel = "SIZE",
+              converter = Quantities.Bytes.class,
+              description = "Keep about this much of each file, such as 512M.")
+          @Nullable Long bytes,
+      @Option(
+              names = "--forever",
+              description = "Keep everything, whatever a parent directory says.")
+          boolean forever)
+      throws CommandFailure, OnceFsException {
+    if (forever == (age != null || bytes != null)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "give --max-age, --max-size or both, or else --forever");
+    }
+    if ((age != null && age.toMillis() == 0) || (bytes != null && bytes == 0)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "a limit must be above 0; leave it out for no limit");
+    }
+    try (OnceFs fs = cluster.connect()) {
+      fs.setRetention(
+          path, new Retention(age == null ? Duration.ZERO : age, bytes == null ? 0 : bytes));
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "show",
+      mixinStandardHelpOptions = true,
+      description = "Shows the retention that applies to a path, and where it is set.")
+  int show(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Mixin SizeOptions sizes,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file or directory.")
+          String path)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      Optional<RetentionInfo> found = fs.retention(path);
+      Retention limits = found.map(RetentionInfo::retention).orElse(Retention.FOREVER);
+      Map<String, @Nullable Object> parts = new LinkedHashMap<>();
+      parts.put("path", path);
+      parts.put("maxAgeMs", limits.maxAge().isZero() ? null : limits.maxAge().toMillis());
+      parts.put("maxBytes", limits.maxBytes() == 0 ? null : sizes.cell(limits.maxBytes(), options));
+      parts.put("setAt", found.map(RetentionInfo::path).orElse(null));
+      options.output().print(parts);
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "clear",
+      mixinStandardHelpOptions = true,
+      description = "Removes the retention of a path, so that it inherits its parent's.")
+  int clear(
+      @Mixin ClusterOptions cluster,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A file or directory.")
+          String path)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      fs.clearRetention(path);
+    }
+    return 0;
+  }
+}

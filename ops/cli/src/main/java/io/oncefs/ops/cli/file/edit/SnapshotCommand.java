@@ -1,0 +1,149 @@
+package io.oncefs.ops.cli.file.edit;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.SnapshotInfo;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.TreeCopy;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code snapshot}. */
+@Command(
+    name = "snapshot",
+    mixinStandardHelpOptions = true,
+    description = "Manages read-only copies of directory trees.")
+public final class SnapshotCommand {
+  private static final int RESTORE_THREADS = 8;
+
+  @Command(
+      name = "create",
+      mixinStandardHelpOptions = true,
+      description =
+          "Takes a snapshot of a directory. It copies no data, and is read like any other"
+              + " directory.",
+      footer = "oncefs snapshot create /tables /snapshots/monday")
+  int create(
+      @Mixin ClusterOptions cluster,
+      @Parameters(
+              index = "0",
+              paramLabel = "DIR",
+              converter = ClusterPath.class,
+              description = "The directory to take a snapshot of.")
+          String directory,
+      @Parameters(
+              index = "1",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "The path of the new snapshot. Its parent must exist.")
+          String path)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      fs.createSnapshot(directory, path);
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "ls",
+      mixinStandardHelpOptions = true,
+      description = "Lists the snapshots, oldest first.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
+      throws CommandFailure, OnceFsException {
+    Grid grid = Grid.of("created", "complete", "source", "path");
+    try (OnceFs fs = cluster.connect()) {
+      for (SnapshotInfo each : fs.snapshots()) {
+        grid.row(
+            Instant.ofEpochMilli(each.createdMillis()).toString(),
+            each.complete(),
+            each.source(),
+            each.path());
+      }
+    }
+    options.output().print(grid);
+    return 0;
+  }
+
+  @Command(
+      name = "restore",
+      mixinStandardHelpOptions = true,
+      description =
+          "Restores a file or directory from a snapshot by cloning it. Files that were created"
+              + " after the snapshot are kept.",
+      footer = "oncefs snapshot restore /snapshots/monday/orders")
+  int restore(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "A snapshot, or a path in one.")
+          String path,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "TO",
+              converter = ClusterPath.class,
+              description = "Where to restore it. Default: its original path.")
+          @Nullable String to,
+      @Option(
+              names = {"-f", "--force"},
+              description = "Replace files that differ. The replaced files go to the trash.")
+          boolean force)
+      throws CommandFailure, IOException {
+    try (OnceFs fs = cluster.connect()) {
+      boolean directory = fs.stat(path).directory();
+      String original = originalPath(fs, path);
+      ClusterTree tree = new ClusterTree(fs, NewFile.DEFAULT, true);
+      new TreeCopy(tree, tree, new TreeCopy.Options(true, force, RESTORE_THREADS), options::say)
+          .run(
+              List.of(directory ? path + "/." : path),
+              to == null ? original : to,
+              options.output());
+    }
+    return 0;
+  }
+
+  private static String originalPath(OnceFs fs, String path)
+      throws OnceFsException, CommandFailure {
+    for (SnapshotInfo each : fs.snapshots()) {
+      if ((path + "/").startsWith(each.path() + "/")) {
+        return ClusterPath.normalize(each.source() + path.substring(each.path().length()));
+      }
+    }
+    throw new CommandFailure(ExitCode.USAGE, path + " is not in a snapshot", "oncefs snapshot ls");
+  }
+
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Permanently removes a snapshot. It does not go to the trash.")
+  int delete(
+      @Mixin ClusterOptions cluster,
+      @Parameters(
+              index = "0",
+              paramLabel = "PATH",
+              converter = ClusterPath.class,
+              description = "The snapshot.")
+          String path)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      fs.deleteSnapshot(path);
+    }
+    return 0;
+  }
+}

@@ -58,6 +58,18 @@ class AppendFollowTest {
   }
 
   @Test
+  void aLogThatIsRotatedBeforeItsFirstLineIsShippedLosesNothing() throws IOException {
+    write("app.log.2", "from before the first run\n");
+    write("app.log", "");
+    assertEquals("", ship("/empty"));
+
+    Files.writeString(directory.resolve("app.log.1"), "1\n");
+    write("app.log", "2\n");
+
+    assertEquals("1\n2\n", ship("/empty"));
+  }
+
+  @Test
   void aReplacedLogIsRecognizedThoughItsLastLineIsTheSame() throws IOException {
     write("app.log", "old\n");
     ship("/replaced");

@@ -6,7 +6,10 @@ import io.oncefs.common.Checks;
  * A position in a local log that may be rotated. The position at which a record ends is its
  * sequence number, so the writer's last sequence says where to resume, and no local state is kept.
  *
- * @param generation the number of files that were shipped before the current one
+ * <p>Generation 0 holds no lines. It has one empty record, whose offset is the time of the first
+ * run in milliseconds. That time says where to resume if no line has been shipped yet.
+ *
+ * @param generation the number of the current file, counted from 1
  * @param offset the offset in the current file, below 4 TiB
  */
 record LogPosition(long generation, long offset) {

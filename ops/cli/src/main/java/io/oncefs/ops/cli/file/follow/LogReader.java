@@ -48,6 +48,15 @@ final class LogReader implements Closeable {
     this.say = say;
   }
 
+  /** Begins with the oldest rotated copy that was written to after a time, if there is one. */
+  void includeCopiesSince(long millis) throws IOException {
+    for (Path copy : LogFile.rotatedCopies(path)) {
+      if (copy.toFile().lastModified() > millis && openIfMatching(copy)) {
+        return;
+      }
+    }
+  }
+
   /** Returns the position after the bytes that were returned last. */
   LogPosition position() {
     return position;

@@ -20,6 +20,8 @@ import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.RowPrinter;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.Upload;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -41,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogShipper {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final int IDLE_POLLS_MAX = 5;
+
+  /** A lower sequence is a count of ordinary appends, not the time of a first run. */
+  private static final long START_MILLIS_MIN = 1_000_000_000_000L;
 
   /** The most records that are read back to recognize the local file. */
   private static final int FINGERPRINT_RECORDS_MAX = 8;
@@ -108,9 +113,27 @@ public final class LogShipper {
   }
 
   private LogReader resume(Appender appender, int idlePollsMax) throws IOException {
-    LogPosition position = LogPosition.ofSequence(appender.lastSequence());
+    if (appender.lastSequence() == 0) {
+      long now = new RealHost(new HaltOnFault()).clock().wallMillis();
+      appender.append(new LogPosition(0, now).sequence(), new byte[0]);
+    }
+    LogPosition last = LogPosition.ofSequence(appender.lastSequence());
+    if (last.generation() == 0 && last.offset() < START_MILLIS_MIN) {
+      throw foreignWriter();
+    }
+    LogPosition position = last.generation() == 0 ? last.nextFile() : last;
     say.accept("following " + log + " from byte " + position.offset() + " as writer " + writer);
-    return new LogReader(log, position, lastShipped(appender, position), idlePollsMax, say);
+    LogReader reader =
+        new LogReader(log, position, lastShipped(appender, position), idlePollsMax, say);
+    if (last.generation() == 0) {
+      reader.includeCopiesSince(last.offset());
+    }
+    return reader;
+  }
+
+  private InvalidArgument foreignWriter() {
+    return new InvalidArgument(
+        "the writer " + writer + " of " + path + " was used without --follow; choose another name");
   }
 
   /**
@@ -127,12 +150,7 @@ public final class LogShipper {
           i++) {
         if (!(appender.resolve(end.sequence()) instanceof Resolution.Committed last)
             || last.length() > end.offset()) {
-          throw new InvalidArgument(
-              "the writer "
-                  + writer
-                  + " of "
-                  + path
-                  + " was used without --follow; choose another name");
+          throw foreignWriter();
         }
         if (last.truncated()) {
           break;

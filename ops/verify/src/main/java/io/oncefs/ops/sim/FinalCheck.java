@@ -50,6 +50,9 @@ final class FinalCheck {
   void run() {
     client.start();
     if (edits != null) {
+      // Their tails would otherwise be sealed for idleness at about the time when their replicas
+      // are compared.
+      targets.forEach(each -> edits.seal(client, each.path()));
       edits.settle(client);
       tidyUp();
       edits.check(client);

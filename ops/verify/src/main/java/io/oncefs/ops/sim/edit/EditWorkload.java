@@ -101,8 +101,13 @@ public final class EditWorkload {
   public void settle(SimClient client) {
     change(client, id -> new SetQuota(id, FileSystemModel.QUOTA_DIRECTORY, null));
     for (String path : List.copyOf(model.byPath.subMap(FileSystemModel.ROOT, SNAPSHOTS).keySet())) {
-      change(client, id -> new SetModified(id, path, 1));
+      seal(client, path);
     }
+  }
+
+  /** Has the tail of a file sealed, as setting its modification time does. */
+  public void seal(SimClient client, String path) {
+    change(client, id -> new SetModified(id, path, 1));
   }
 
   /** Compares the settled cluster with the model, and runs the checks that were put off. */

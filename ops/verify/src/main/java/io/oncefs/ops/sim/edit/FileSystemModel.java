@@ -249,7 +249,9 @@ final class FileSystemModel {
                       snapshot.path() + path.substring(snapshot.source().length()),
                       file.snapshot(cluster.scheduler.nowNanos())));
     } else if (change instanceof DeleteSnapshot snapshot) {
-      below(snapshot.path()).keySet().forEach(path -> byPath.remove(path).gone = true);
+      Map<String, ModelFile> files = below(snapshot.path());
+      files.values().forEach(file -> file.gone = true);
+      byPath.keySet().removeAll(files.keySet());
     } else if (change instanceof SetRetention set) {
       if (byPath.containsKey(set.path())) {
         changing(set.path()).retention = set.retention();

@@ -17,7 +17,7 @@ class TruncationsTest {
     List<Long> lengths = new ArrayList<>();
     Truncations truncations = Truncations.NONE;
     for (int count = 1; count <= 200; count++) {
-      lengths.add(count * 10L - random.nextInt(10) * (random.nextInt(8) == 0 ? 3 : 0));
+      lengths.add(count * 10L - random.nextInt(10) * (random.nextInt(8) == 0 ? 3L : 0L));
       truncations = truncations.then(lengths.get(count - 1));
 
       assertEquals(count, truncations.count());

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * unique id.
  */
 final class EditedFileWriter extends EditActor {
-  private record Sent(long id, long sequence, byte[] bytes) {}
+  private record Sent(long id, long sequence, Slice bytes) {}
 
   private record Opened(ModelFile file, AppendSession appender, List<Sent> acknowledged) {}
 
@@ -83,7 +83,7 @@ final class EditedFileWriter extends EditActor {
         opened.appender().append(sequence, Slice.of(bytes), ChunkRequest.AppendRecord.ANY_LENGTH),
         done -> {
           file.acknowledged(now(), id);
-          opened.acknowledged().add(new Sent(id, sequence, bytes));
+          opened.acknowledged().add(new Sent(id, sequence, Slice.of(bytes)));
           workload.atEnd(
               () -> {
                 ModelFile.Placed placed = file.records.get(id);
@@ -156,8 +156,7 @@ final class EditedFileWriter extends EditActor {
     then(
         opened
             .appender()
-            .append(
-                record.sequence(), Slice.of(record.bytes()), ChunkRequest.AppendRecord.ANY_LENGTH),
+            .append(record.sequence(), record.bytes(), ChunkRequest.AppendRecord.ANY_LENGTH),
         done -> {
           int versionAfter = file.version();
           long firstOffset = file.gone ? Long.MAX_VALUE : file.firstOffset;
@@ -203,7 +202,9 @@ final class EditedFileWriter extends EditActor {
                 ? file.wasCutBelow(placed.end(), placed.version(), versionAfter)
                 : placed.end() <= firstOffset
                     || IntStream.rangeClosed(versionBefore, versionAfter)
-                        .anyMatch(version -> file.holds(version, placed.offset(), record.bytes())));
+                        .anyMatch(
+                            version ->
+                                file.holds(version, placed.offset(), record.bytes().toBytes())));
     model.require(
         right,
         "a repetition got",

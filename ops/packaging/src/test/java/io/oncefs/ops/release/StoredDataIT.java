@@ -17,7 +17,6 @@ import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.QuotaInfo;
-import io.oncefs.client.RecordTrimmed;
 import io.oncefs.client.Retention;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
@@ -125,7 +124,8 @@ class StoredDataIT {
     try (Appender writer = fs.appender("/logs/events").writer("ingest").open()) {
       assertEquals(EVENTS, writer.lastSequence());
       assertTrue(writer.append(EVENTS, line(EVENTS)).truncated());
-      assertThrows(RecordTrimmed.class, () -> writer.append(7, line(7)));
+      // This record is trimmed, but its chunk still has readable bytes.
+      assertEquals(999 * LINE, writer.append(1_000, line(1_000)).offset());
       assertEquals(
           new AppendResult(1_199 * LINE, (int) LINE, 1_200, true),
           writer.append(1_200, line(1_200)));
@@ -168,6 +168,7 @@ class StoredDataIT {
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
       fs.clone("/data/numbers", "/clone");
       fs.truncate("/clone", 1_000 * LINE);
+      fs.finish("/data/numbers", line(2_001));
     }
     installed
         .shell(
@@ -184,7 +185,7 @@ class StoredDataIT {
         ChunkInspector inspector = ChunkInspector.connect(List.of("127.0.0.1:14640"))) {
       FileId original = new FileId(fs.stat("/data/numbers").id());
       ChunkDescription unshared =
-          inspector.chunkAt(original, 1_999 * LINE).orElseThrow().description();
+          inspector.chunkAt(original, 2_000 * LINE).orElseThrow().description();
       fs.delete("/data/numbers", false);
       fs.emptyTrash("/data/numbers");
 

@@ -62,6 +62,7 @@ public final class Main {
     ErrorReport errors = new ErrorReport();
     CommandLine line = new CommandLine(new Main());
     commands.forEach(line::addSubcommand);
+    shareVersion(line);
     HelpLayout.apply(line);
     return line.setExecutionExceptionHandler(errors)
         .setParameterExceptionHandler(errors)
@@ -69,5 +70,11 @@ public final class Main {
         // A file or a writer may be called @name.
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true);
+  }
+
+  /** Without a provider, a subcommand's {@code --version} prints nothing. */
+  private static void shareVersion(CommandLine line) {
+    line.getCommandSpec().versionProvider(new Version());
+    line.getSubcommands().values().forEach(Main::shareVersion);
   }
 }

@@ -77,11 +77,12 @@ class CommandLineTest {
   }
 
   @Test
-  void whenNobodyAnswersTheWayToACluster() {
+  void whenNamedMastersDoNotAnswerNoOtherClusterIsSuggested() {
     // The first connection of a busy process may take more than a second to be refused.
     Ran down = Ran.command("ls", "/", "-m", "127.0.0.1:9", "-Doncefs.client.request-timeout=8s");
     assertEquals(11, down.exit(), down.err());
-    assertTrue(down.err().contains("oncefs bootstrap-quorum --local 3"), down.err());
+    assertTrue(down.err().contains("check that these masters run"), down.err());
+    assertFalse(down.err().contains("bootstrap-quorum"), down.err());
     assertFalse(down.err().contains("no configuration"), down.err());
   }
 

@@ -51,6 +51,21 @@ class TypedPathsTest {
   }
 
   @Test
+  void aPathThatEndsWithASlashIsNeverTakenForAFile() throws IOException {
+    exits(0, "touch", "/slash/f");
+
+    exits(2, "rm", "/slash/f/");
+    exits(2, "mv", "/slash/f/", "/slash/g");
+    exits(2, "truncate", "/slash/f/", "0");
+    exits(2, "rm", "-r", "--yes", "/slash/.");
+    exits(3, "append", "/slash/logs/", local("line"));
+    exits(3, "touch", "/slash/new/");
+    exits(0, "touch", "/slash/");
+
+    assertEquals(List.of("/slash/f"), listed("/slash"));
+  }
+
+  @Test
   void putCopiesIntoADirectory() throws IOException {
     exits(0, "mkdir", "/put");
     exits(0, "put", local("one"), "/put");

@@ -39,8 +39,9 @@ public record Hints(String launcher, String config, String masters) {
   /** The commands that take both {@code --masters} and {@code --config}. */
   private static final Pattern ASKS_CLUSTER =
       Pattern.compile(
-          "(ls|stat|cat|head|tail|put|get|append|mkdir|mv|rm|undelete|du|checksum|touch|fsck"
-              + "|(trash|raft|cluster|server|balance|chunk|writer) [a-z]+)( .*)?");
+          "(ls|stat|cat|head|tail|put|get|append|mkdir|mv|rm|undelete|du|checksum|touch|fsck|cp|find|df|test"
+              + "|truncate|trim|concat|clone|finish|setrep|(trash|raft|cluster|server|balance|chunk|writer|snapshot|quota|retention|attr)"
+              + " [a-z]+)( .*)?");
 
   private static final Pattern COMPLETE = Pattern.compile(" (--help|--config|--masters|-m)( |$)");
 

@@ -64,6 +64,10 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
     CommandSpec running = command.getCommandSpec();
     command.getErr().println("oncefs: " + CommandHints.printable(oneLine(failure), running));
     String next = failure.next();
+    if (FailureMapper.START_SOME.equals(next) && !asksDefaultMasters(command)) {
+      // The masters were named, so advice to start another cluster would mislead.
+      next = "check that these masters run and can be reached, and that the timeout is long enough";
+    }
     if (next != null) {
       command.getErr().println("  next: " + CommandHints.printable(next, running));
     }

@@ -16,14 +16,17 @@ import picocli.CommandLine.Model.CommandSpec;
 public record UriMasters(List<String> authorities, boolean mixed) {
   /** Looks at every argument that is converted by {@link ClusterPath}. */
   public static UriMasters of(CommandSpec command) {
-    List<String> all =
-        command.args().stream()
-            .filter(each -> Stream.of(each.converters()).anyMatch(ClusterPath.class::isInstance))
-            .flatMap(UriMasters::clusterPaths)
-            .map(ClusterPath::authority)
-            .toList();
+    List<String> all = typedPaths(command).stream().map(ClusterPath::authority).toList();
     return new UriMasters(
         all.stream().filter(each -> !each.isEmpty()).distinct().toList(), all.contains(""));
+  }
+
+  /** Returns the cluster paths of a command line as they were typed. */
+  public static List<String> typedPaths(CommandSpec command) {
+    return command.args().stream()
+        .filter(each -> Stream.of(each.converters()).anyMatch(ClusterPath.class::isInstance))
+        .flatMap(UriMasters::clusterPaths)
+        .toList();
   }
 
   /** Marks a list of operands in which only the last one is a cluster path. */

@@ -142,7 +142,7 @@ public final class AppendCommand implements Callable<Integer> {
       LineRecords records = lines ? new LineRecords(in, sequence != null) : null;
       // Before the file is made: what one append cannot hold shall not leave an empty one.
       byte[] first = records == null ? whole(in) : records.next();
-      try (OnceFs fs = cluster.connect();
+      try (OnceFs fs = cluster.connectToCreate();
           Appender appender = open(fs);
           RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
         printAll(AppendFeed.start(after(first, records), sending(appender)), rows);
@@ -159,7 +159,7 @@ public final class AppendCommand implements Callable<Integer> {
     if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
       throw new CommandFailure(ExitCode.USAGE, "local " + file + " is not a regular file");
     }
-    try (OnceFs fs = cluster.connect();
+    try (OnceFs fs = cluster.connectToCreate();
         RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
       prepare(fs);
       new LogShipper(fs, path, writer, file, options::say).run(once, rows);

@@ -1,12 +1,17 @@
 package io.oncefs.ops.cli.file;
 
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Unavailable;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.config.MasterList;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ErrorReport;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.FailureMapper;
 import io.oncefs.ops.cli.command.MastersOrigin;
 import io.oncefs.ops.cli.command.Terminal;
 import io.oncefs.ops.cli.command.UriMasters;
@@ -101,9 +106,48 @@ public final class ClusterOptions implements MastersOrigin {
     }
   }
 
-  /** A client of that cluster; the caller closes it. */
+  /**
+   * Returns a client of that cluster, which the caller closes. Fails if a path that ends with a
+   * slash is a file.
+   */
   public OnceFs connect() throws CommandFailure {
-    return checkedSettings(Section.CLIENT).connect(this::sayWhyItWaits);
+    return connect(false);
+  }
+
+  /**
+   * The same for a command that would create a file at a missing path, so a path that ends with a
+   * slash must exist.
+   */
+  public OnceFs connectToCreate() throws CommandFailure {
+    return connect(true);
+  }
+
+  private OnceFs connect(boolean creates) throws CommandFailure {
+    OnceFs fs = checkedSettings(Section.CLIENT).connect(this::sayWhyItWaits);
+    try {
+      for (String typed : UriMasters.typedPaths(command)) {
+        if (ClusterPath.namesDirectory(typed)) {
+          requireDirectory(fs, ClusterPath.normalize(typed), creates);
+        }
+      }
+      return fs;
+    } catch (OnceFsException refused) {
+      fs.close();
+      throw FailureMapper.of(refused);
+    }
+  }
+
+  private static void requireDirectory(OnceFs fs, String path, boolean mustExist)
+      throws OnceFsException {
+    try {
+      // Unlike stat, a listing fails on a file without asking for its length.
+      List<FileInfo> unused = fs.list(path, "\uffff", 1);
+    } catch (NotFound absent) {
+      if (mustExist) {
+        throw new NotFound(
+            "no such directory: " + path + "; the path of a file must not end with a slash");
+      }
+    }
   }
 
   /** Asks its masters what the client has no need of, and single servers; the caller closes it. */

@@ -9,14 +9,17 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.text.Counted;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code rm}. */
 @Command(
@@ -29,6 +32,7 @@ import picocli.CommandLine.Parameters;
     footer = {"oncefs rm /log", "oncefs rm -f '/tmp/*.part'", "oncefs rm -r --yes /logs"})
 public final class RemoveCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Spec private CommandSpec command = CommandSpec.create();
   @Mixin private ConditionOptions condition = new ConditionOptions();
 
   @Option(
@@ -55,6 +59,13 @@ public final class RemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    for (String typed : UriMasters.typedPaths(command)) {
+      if (typed.matches("(?s).*/\\./*")) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "refusing to remove " + typed + ", which ends with '.'; name the directory itself");
+      }
+    }
     try (OnceFs fs = cluster.connect()) {
       List<String> all = Globs.expand(fs, paths).stream().distinct().toList();
       condition.requireOne(all);

@@ -45,7 +45,7 @@ public final class TouchCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     NewFile newFile = creation.newFile();
-    try (OnceFs fs = cluster.connect()) {
+    try (OnceFs fs = cluster.connectToCreate()) {
       for (String path : paths) {
         boolean exists = fs.exists(path);
         if (!exists && noCreate) {

@@ -47,6 +47,7 @@ class ErrorReportTest {
             .setErr(new PrintWriter(err))
             .execute(isDefault ? new String[0] : new String[] {"--given"});
     assertEquals(ExitCode.UNAVAILABLE.number(), exit);
+    assertEquals(isDefault, err.toString().contains("bootstrap-quorum --local 3"), err.toString());
     assertEquals(isDefault, err.toString().contains("ONCEFS_CONFIG is unset"), err.toString());
   }
 }

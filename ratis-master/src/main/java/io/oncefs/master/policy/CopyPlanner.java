@@ -60,8 +60,9 @@ final class CopyPlanner {
    * these cannot just now.
    */
   boolean plan(ChunkId chunk) {
-    ChunkRow row = new ChunkIndex(view.rows()).row(chunk);
-    FileRow file = row == null ? null : new ChunkIndex(view.rows()).owner(row);
+    ChunkIndex index = new ChunkIndex(view.rows());
+    ChunkRow row = index.row(chunk);
+    FileRow file = row == null ? null : index.owner(row);
     ChunkRow.Decision decision = row == null ? null : row.decision();
     if (row == null
         || file == null

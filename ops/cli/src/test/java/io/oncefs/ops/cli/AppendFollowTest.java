@@ -96,6 +96,29 @@ class AppendFollowTest {
   }
 
   @Test
+  void aRotationIsNoticedAfterTheShippedLinesWereTrimmed() throws IOException {
+    write("app.log", "old1\n");
+    ship("/expired");
+    cluster.fs().trim("/expired", 5);
+    write("app.log", "old2\n");
+    Files.move(directory.resolve("app.log"), directory.resolve("app.log.1"));
+    write("app.log", "a new line\n");
+
+    assertEquals("old2\na new line\n", ship("/expired"));
+  }
+
+  @Test
+  void theLogOfAnotherProcessIsNotTakenForARotatedCopy() throws IOException {
+    write("app.log", "1\n");
+    ship("/alone");
+    Files.move(directory.resolve("app.log"), directory.resolve("app.log.1"));
+    write("app-2.log", "another process\n");
+    write("app.log", "2\n");
+
+    assertEquals("1\n2\n", ship("/alone"));
+  }
+
+  @Test
   void badInputCreatesNothing() throws IOException {
     write("app.log", "line\n");
     String log = directory + "/app.log";

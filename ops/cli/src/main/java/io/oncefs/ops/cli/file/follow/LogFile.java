@@ -54,7 +54,8 @@ record LogFile(Path path, FileChannel channel, Object key) implements Closeable 
 
   /**
    * Returns the rotated copies of a log, oldest first. Their names have a number or a date after
-   * the log's name or before its extension, as {@code app.log.1} and {@code app-2027-01-31.log} do.
+   * the log's name, or a date before its extension, as {@code app.log.1} and {@code
+   * app-2027-01-31.log} do. A name like {@code app-2.log} may be the log of another process.
    */
   static List<Path> rotatedCopies(Path log) throws IOException {
     String name = String.valueOf(log.getFileName());
@@ -66,7 +67,7 @@ record LogFile(Path path, FileChannel channel, Object key) implements Closeable 
                 + stamp
                 + "|"
                 + Pattern.quote(name.substring(0, dot))
-                + stamp
+                + "[._-]\\d{4}[._-]?\\d{2}[._-]?\\d{2}[\\dT:._-]*"
                 + Pattern.quote(name.substring(dot)));
     Map<Path, FileTime> modified = new HashMap<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(log.resolveSibling("."))) {

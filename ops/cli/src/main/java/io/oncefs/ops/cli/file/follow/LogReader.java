@@ -33,6 +33,9 @@ final class LogReader implements Closeable {
   private byte[] fingerprint;
   private int idlePolls;
 
+  /** The modification time of the newest open file, when it was last found. */
+  private long seenMillis;
+
   /**
    * Continues after a position.
    *
@@ -143,10 +146,11 @@ final class LogReader implements Closeable {
     }
     say.accept(
         path
-            + " was truncated or replaced, and no rotated copy was found; starting at its"
+            + " was truncated or replaced, and no rotated copy of it was found; starting at its"
             + " beginning. Anything that the old file held after byte "
             + position.offset()
-            + " is not shipped");
+            + " is not shipped"
+            + (copies.isEmpty() ? "" : ", and neither are these other copies: " + copies));
     startNextFile();
     return openIfMatching(path);
   }
@@ -157,6 +161,7 @@ final class LogReader implements Closeable {
       return false;
     }
     files.add(file);
+    seenMillis = candidate.toFile().lastModified();
     if (!file.hasBefore(position.offset(), fingerprint)) {
       close();
     }
@@ -166,18 +171,37 @@ final class LogReader implements Closeable {
   /** If the log is a new file, opens it, and first any copies that were rotated in between. */
   private void openSuccessors() throws IOException {
     Object newest = files.getLast().key();
+    long modified = path.toFile().lastModified();
     Object live = LogFile.keyOf(path);
     if (live == null || live.equals(newest)) {
+      seenMillis = Math.max(seenMillis, modified);
       return;
     }
+    List<Path> copies = LogFile.rotatedCopies(path);
+    // The newest open file may have been compressed or deleted. Then only times tell which copies
+    // follow it.
+    boolean gone = true;
+    for (Path copy : copies) {
+      gone &= !newest.equals(LogFile.keyOf(copy));
+    }
     boolean later = false;
-    for (Path copy : LogFile.rotatedCopies(path)) {
-      if (later) {
+    for (Path copy : copies) {
+      if (later || (gone && copy.toFile().lastModified() > seenMillis && !isCopyOfCurrent(copy))) {
+        say.accept("also reading " + copy);
         openIfNew(copy);
       }
       later |= newest.equals(LogFile.keyOf(copy));
     }
     openIfNew(path);
+    seenMillis = Math.max(seenMillis, modified);
+  }
+
+  private boolean isCopyOfCurrent(Path candidate) throws IOException {
+    try (LogFile file = LogFile.open(candidate)) {
+      return file != null
+          && fingerprint.length > 0
+          && file.hasBefore(position.offset(), fingerprint);
+    }
   }
 
   private void openIfNew(Path candidate) throws IOException {

@@ -13,6 +13,7 @@ import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.client.RecordTrimmed;
 import io.oncefs.client.Resolution;
+import io.oncefs.client.SequenceReused;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Unavailable;
 import io.oncefs.common.Limits;
@@ -32,6 +33,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +146,7 @@ public final class LogShipper {
   private byte[] lastShipped(Appender appender, LogPosition position) throws IOException {
     byte[] shipped = new byte[0];
     LogPosition end = position;
+    int lastLength = 0;
     try (ReadChannel channel = fs.channel(path)) {
       for (int i = 0;
           i < FINGERPRINT_RECORDS_MAX
@@ -152,6 +157,7 @@ public final class LogShipper {
             || last.length() > end.offset()) {
           throw foreignWriter();
         }
+        lastLength = i == 0 ? last.length() : lastLength;
         if (last.truncated()) {
           break;
         }
@@ -164,6 +170,9 @@ public final class LogShipper {
     } catch (Trimmed | RecordTrimmed gone) {
       // The later records are enough.
     }
+    if (shipped.length == 0 && lastLength > 0) {
+      return findLocally(appender, position, lastLength);
+    }
     if (shipped.length == 0 && position.offset() > 0) {
       say.accept(
           "the last shipped lines are no longer in "
@@ -171,6 +180,30 @@ public final class LogShipper {
               + ", so a rotation since the last run is noticed only if the log is shorter");
     }
     return shipped;
+  }
+
+  /**
+   * Finds the last record in the local files after its bytes have left the cluster. The writer's
+   * state still has its checksum, so only the right bytes are accepted as a duplicate.
+   */
+  private byte[] findLocally(Appender appender, LogPosition position, int length)
+      throws IOException {
+    List<Path> candidates = new ArrayList<>(LogFile.rotatedCopies(log));
+    candidates.add(log);
+    Collections.reverse(candidates);
+    for (Path each : candidates) {
+      try (LogFile file = LogFile.open(each)) {
+        byte[] bytes = file == null ? new byte[0] : file.read(position.offset() - length, length);
+        if (bytes.length == length) {
+          appender.append(position.sequence(), bytes);
+          return bytes;
+        }
+      } catch (SequenceReused otherBytes) {
+        // This is not the file that was being shipped.
+      }
+    }
+    // No text file has this byte, so the reader finds that the log was replaced.
+    return new byte[] {(byte) 0xFF};
   }
 
   /** An appender that is reopened for as long as the cluster is unavailable. */

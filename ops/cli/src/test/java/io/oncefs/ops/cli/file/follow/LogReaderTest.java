@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,20 @@ class LogReaderTest {
   void aDeletedFileIsReadToItsEnd() throws IOException {
     write(log, "two\n");
     Files.delete(log);
+    write(log, "three\n");
+
+    assertEquals("two\nthree\n", drain());
+  }
+
+  @Test
+  void aLaterCopyIsReadAfterTheOpenFileWasCompressed() throws IOException {
+    long now = Files.getLastModifiedTime(log).toMillis();
+    Path older = directory.resolve("app.log.3");
+    write(older, "zero\n");
+    Files.setLastModifiedTime(older, FileTime.fromMillis(now - 5_000));
+    Files.move(log, directory.resolve("app.log.2.gz"));
+    write(rotated, "two\n");
+    Files.setLastModifiedTime(rotated, FileTime.fromMillis(now + 5_000));
     write(log, "three\n");
 
     assertEquals("two\nthree\n", drain());

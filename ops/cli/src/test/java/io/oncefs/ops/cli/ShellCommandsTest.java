@@ -69,7 +69,8 @@ class ShellCommandsTest {
     assertEquals(List.of("/t/a.log"), ls("/t/*.log"));
     assertEquals(List.of("/t/.hidden.log"), ls("/t/.*"));
     assertEquals(List.of("/t/d/c.log"), ls("/t/*/c.log"));
-    assertEquals(List.of("/t/B.txt", "/t/a.log"), ls("/t/[aB].{log,t?t}"));
+    assertEquals(List.of("/t/a.log", "/t/B.txt"), ls("/t/[aB].{log,t?t}"));
+    cluster.exits(3, "concat", "/t/a.log", "/t/{B.txt,missing}");
     cluster.exits(3, "ls", "/t/*.csv");
     cluster.exits(3, "ls", "/t/[");
     cluster.exits(2, "head", "/t/*");

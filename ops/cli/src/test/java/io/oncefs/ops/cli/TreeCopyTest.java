@@ -117,7 +117,7 @@ class TreeCopyTest {
     totals(5, "get", "/differs", tree);
     assertEquals("one\r\n", cluster.read("/differs/a b*[1].txt"));
 
-    cluster.exits(0, "put", "-rf", tree.toString(), "/differs");
+    cluster.exits(0, "put", "-rf", tree + "/.", "/differs");
     assertEquals("ONE\r\n", cluster.read("/differs/a b*[1].txt"));
   }
 
@@ -200,5 +200,33 @@ class TreeCopyTest {
     assertEquals(List.of("d"), names("/cp"));
     assertEquals(List.of("f", "f2"), names("/cp/d"));
     assertEquals("text", cluster.read("/cp/d/f2"));
+  }
+
+  @Test
+  void smallFilesFitIntoAQuotaThatHasRoomForOnlyOneOpenChunk(@TempDir Path small)
+      throws IOException {
+    for (int i = 0; i < 8; i++) {
+      Files.writeString(small.resolve("f" + i), "text");
+    }
+    cluster.fs().mkdirs("/limited");
+    cluster.fs().setQuota("/limited", 100, 100_000);
+
+    cluster.exits(0, "put", "-r", "--chunk-size", "64K", small.toString(), "/limited/t");
+
+    cluster.exits(0, "put", "--chunk-size", "64K", small + "/f0", "/limited/t/single");
+
+    assertEquals(9 * 4, cluster.fs().quota("/limited").orElseThrow().bytes());
+  }
+
+  @Test
+  void aDirectoryThatOnlyHasTheSameNamesIsNotOverwritten(@TempDir Path other) throws IOException {
+    cluster.write("/same-names/data.csv", "precious");
+    Files.writeString(other.resolve("data.csv"), "other");
+
+    cluster.exits(5, "put", "-r", "-f", other.toString(), "/same-names");
+    assertEquals("precious", cluster.read("/same-names/data.csv"));
+
+    cluster.exits(0, "put", "-r", "-f", other + "/.", "/same-names");
+    assertEquals("other", cluster.read("/same-names/data.csv"));
   }
 }

@@ -31,7 +31,8 @@ class ManualIT {
   void theExamplesWorkAsShown() throws Exception {
     installed = new Installation();
     firstPort = new Ports().freeRow(19);
-    for (String page : List.of("README.md", "ops/docs/java.md", "ops/docs/files.md")) {
+    for (String page :
+        List.of("README.md", "ops/docs/java.md", "ops/docs/files.md", "ops/docs/cli.md")) {
       Matcher block = BLOCK.matcher(Files.readString(installed.directory().resolve(page)));
       while (block.find()) {
         if (block.group(1).equals("java")) {

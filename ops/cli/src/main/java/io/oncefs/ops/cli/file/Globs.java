@@ -2,6 +2,7 @@ package io.oncefs.ops.cli.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
@@ -17,8 +18,10 @@ import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 
 /**
  * Expands {@code *}, {@code ?}, {@code [a-z]} and <code>{a,b}</code> in cluster paths as a shell
@@ -28,17 +31,49 @@ import java.util.regex.PatternSyntaxException;
 public final class Globs {
   private static final Pattern SPECIAL = Pattern.compile("[*?\\[{\\\\]");
 
+  private static final Pattern ALTERNATIVES = Pattern.compile("(?<!\\\\)\\{([^{}]*,[^{}]*)}");
+
   private Globs() {}
 
-  /** Returns the matches of each pattern, sorted by name within each directory. */
+  /**
+   * Returns the matches of each pattern: alternatives in their order, and wildcards sorted by name.
+   */
   public static List<String> expand(OnceFs fs, List<String> patterns) throws OnceFsException {
     List<String> paths = new ArrayList<>();
     for (String pattern : patterns) {
       boolean literal = !pattern.startsWith("/") || !SPECIAL.matcher(pattern).find();
+      List<String> alternatives = literal ? List.of() : alternatives(fs, pattern);
+      if (!alternatives.isEmpty()) {
+        paths.addAll(expand(fs, alternatives));
+        continue;
+      }
       List<String> found = literal ? List.of() : matches(fs, pattern);
       paths.addAll(found.isEmpty() ? List.of(pattern) : found);
     }
     return paths;
+  }
+
+  /**
+   * Expands the first list in braces that is not part of an existing name; empty if there is none.
+   */
+  private static List<String> alternatives(OnceFs fs, String pattern) throws OnceFsException {
+    for (MatchResult list : ALTERNATIVES.matcher(pattern).results().toList()) {
+      int slash = pattern.indexOf('/', list.end());
+      if (!existsLiterally(fs, slash < 0 ? pattern : pattern.substring(0, slash))) {
+        return Stream.of(list.group(1).split(",", -1))
+            .map(each -> pattern.substring(0, list.start()) + each + pattern.substring(list.end()))
+            .toList();
+      }
+    }
+    return List.of();
+  }
+
+  private static boolean existsLiterally(OnceFs fs, String path) throws OnceFsException {
+    try {
+      return fs.exists(path);
+    } catch (InvalidArgument | NotADirectory noSuchPath) {
+      return false;
+    }
   }
 
   /** Expands the pattern of a command that takes one path. */

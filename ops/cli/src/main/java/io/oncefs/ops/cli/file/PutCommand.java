@@ -4,6 +4,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -12,6 +13,7 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.UriMasters;
 import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
 import io.oncefs.ops.cli.file.transfer.NewFile;
+import io.oncefs.ops.cli.file.transfer.OptionalRequest;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.TemporaryUpload;
 import io.oncefs.ops.cli.file.transfer.Upload;
@@ -205,11 +207,24 @@ public final class PutCommand implements Callable<Integer> {
     TemporaryUpload unfinished = TemporaryUpload.create(fs, path, newFile, options::say);
     try {
       Upload upload = Upload.fill(fs, unfinished.path(), in, progress);
+      if (isUnderQuota(fs, path)) {
+        // This seals the last chunk, which the quota would otherwise charge at its capacity.
+        fs.truncate(unfinished.path(), upload.length());
+      }
       unfinished.complete(force);
       return upload;
     } catch (IOException | CommandFailure | RuntimeException failed) {
       unfinished.discard(failed);
       throw failed;
     }
+  }
+
+  private static boolean isUnderQuota(OnceFs fs, String path) throws OnceFsException {
+    if (path.equals("/")) {
+      return false;
+    }
+    String parent = ClusterPath.parent(path);
+    return OptionalRequest.attempt(() -> fs.quota(parent).isPresent()).orElse(false)
+        || isUnderQuota(fs, parent);
   }
 }

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file.edit;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.SnapshotInfo;
+import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -108,6 +109,12 @@ public final class SnapshotCommand {
     try (OnceFs fs = cluster.connect()) {
       boolean directory = fs.stat(path).directory();
       String original = originalPath(fs, path);
+      if (to == null && !directory && fs.exists(original) && fs.stat(original).directory()) {
+        throw new CommandFailure(
+            ExitCode.EXISTS,
+            original + " is a directory now; name another path to restore the file to");
+      }
+      warnOfRetention(fs, to == null ? original : to, options);
       ClusterTree tree = new ClusterTree(fs, NewFile.DEFAULT, true);
       new TreeCopy(tree, tree, new TreeCopy.Options(true, force, RESTORE_THREADS), options::say)
           .run(
@@ -116,6 +123,22 @@ public final class SnapshotCommand {
               options.output());
     }
     return 0;
+  }
+
+  private static void warnOfRetention(OnceFs fs, String target, OutputOptions options)
+      throws OnceFsException {
+    String existing = target;
+    while (!fs.exists(existing)) {
+      existing = ClusterPath.parent(existing);
+    }
+    fs.retention(existing)
+        .filter(found -> !found.retention().maxAge().isZero())
+        .ifPresent(
+            found ->
+                options.say(
+                    "warning: restored data keeps its age, and the retention of "
+                        + Printable.of(found.path())
+                        + " drops it again if it has expired; restore to another path to keep it"));
   }
 
   private static String originalPath(OnceFs fs, String path)

@@ -1,8 +1,13 @@
 package io.oncefs.ops.cli.file.transfer;
 
+import io.oncefs.client.InvalidArgument;
+import io.oncefs.client.LimitExceeded;
+import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.QuotaExceeded;
+import io.oncefs.client.ReadOnly;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -65,7 +70,12 @@ public final class TemporaryUpload {
   private synchronized void create(NewFile newFile) throws OnceFsException, InterruptedIOException {
     requireGoingOn();
     there = true;
-    newFile.create(fs, path);
+    try {
+      newFile.create(fs, path);
+    } catch (ReadOnly | QuotaExceeded | InvalidArgument | LimitExceeded | NotADirectory refused) {
+      there = false;
+      throw refused;
+    }
   }
 
   /** Takes its name, in one step. */

@@ -1,5 +1,7 @@
 package io.oncefs.ops.cli.file.tree;
 
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.QuotaExceeded;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -20,7 +22,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -62,6 +66,12 @@ public final class TreeCopy {
   public record Options(boolean recursive, boolean force, int threads) {}
 
   private record Task(Entry source, String target, @Nullable Entry existing) {}
+
+  /**
+   * Whether the target is taken for an earlier copy on its names alone, which is too weak a reason
+   * to replace files.
+   */
+  private boolean recognizedByNames;
 
   /**
    * Prepares one copy.
@@ -170,6 +180,7 @@ public final class TreeCopy {
           !present.isEmpty()
               && !present.equals(Set.of(source.name()))
               && present.equals(namesIn(from, source.path()));
+      recognizedByNames = earlier;
     }
     if (earlier) {
       say.accept("continuing the earlier copy of " + source.path() + " at " + target);
@@ -227,11 +238,17 @@ public final class TreeCopy {
     ExecutorService threads = Threads.bounded("copy", options.threads(), tasks.size() + 1);
     try (Progress progress = Progress.ofBytes("copy to " + target, total)) {
       List<Future<?>> started = new ArrayList<>();
+      Queue<Task> overQuota = new ConcurrentLinkedQueue<>();
       for (Task each : tasks) {
-        started.add(threads.submit(() -> failures.attempt(() -> copy(each, names, progress))));
+        started.add(
+            threads.submit(
+                () -> failures.attempt(() -> copyOrDefer(each, names, progress, overQuota))));
       }
       for (Future<?> each : started) {
         each.get();
+      }
+      for (Task each : overQuota) {
+        failures.attempt(() -> copy(each, names, progress));
       }
     } catch (ExecutionException failed) {
       throw new IllegalStateException("a file could not be copied", failed.getCause());
@@ -243,6 +260,23 @@ public final class TreeCopy {
     }
   }
 
+  /**
+   * Each upload in progress is charged a whole chunk, so a file that exceeds a quota now may fit
+   * when it is alone.
+   */
+  private void copyOrDefer(
+      Task task, TemporaryNames names, Progress progress, Queue<Task> overQuota)
+      throws IOException, CommandFailure {
+    try {
+      copy(task, names, progress);
+    } catch (OnceFsException failed) {
+      if (!(failed instanceof QuotaExceeded || failed.getCause() instanceof QuotaExceeded)) {
+        throw failed;
+      }
+      overQuota.add(task);
+    }
+  }
+
   private void copy(Task task, TemporaryNames names, Progress progress)
       throws IOException, CommandFailure {
     Entry source = task.source();
@@ -251,6 +285,15 @@ public final class TreeCopy {
       unchanged.incrementAndGet();
       progress.step(source.bytes());
       return;
+    }
+    if (existing != null && recognizedByNames) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          task.target()
+              + " exists and differs from "
+              + source.path()
+              + "; to update this directory, write the source as DIR/. and add --force; to copy"
+              + " into it, end the target with a slash");
     }
     if (existing != null && !options.force()) {
       throw new CommandFailure(

@@ -1,6 +1,5 @@
 package io.oncefs.client;
 
-
 /**
  * The usage and the quota of a directory tree.
  *

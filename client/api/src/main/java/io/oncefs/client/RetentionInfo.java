@@ -1,6 +1,5 @@
 package io.oncefs.client;
 
-
 /**
  * The retention that applies to a file or directory.
  *

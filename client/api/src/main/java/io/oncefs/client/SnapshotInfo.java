@@ -1,6 +1,5 @@
 package io.oncefs.client;
 
-
 /**
  * A snapshot, which is a read-only directory tree.
  *

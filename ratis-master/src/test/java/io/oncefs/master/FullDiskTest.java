@@ -36,10 +36,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another program fills the disk of a master to the last byte, on a small disk of its own. */
+@Tag("long")
 class FullDiskTest {
   private static final int MIB = 1 << 20;
   private static final ClusterId CLUSTER = new ClusterId(new Id128(1, 2));

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Pastes the commands that OnceFS suggests into a shell. The launcher is not on the PATH, and both
  * its directory and the cluster's have a space in their names.
  */
+@Tag("long")
 class AdviceTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 

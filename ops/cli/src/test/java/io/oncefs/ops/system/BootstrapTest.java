@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A quorum as an operator makes it. What ends by itself runs in this process, but for one of each
  * command that is a process of its own.
  */
+@Tag("long")
 class BootstrapTest {
   private static final String OTHER_CLUSTER = "11111111-2222-3333-4444-555555555555";
 

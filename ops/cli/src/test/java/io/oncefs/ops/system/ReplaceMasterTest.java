@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Masters whose directories are gone or damaged, brought back by the commands that refusals name.
  */
+@Tag("long")
 class ReplaceMasterTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * and runs each command of a {@code console} block. Every line shown must be printed; {@code ...}
  * stands for others.
  */
+@Tag("long")
 class ManualIT {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(java|console)\n(.*?)^```");
   private static final Pattern CLASS = Pattern.compile("public class (\\w+)");

@@ -27,12 +27,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node whose files are tampered with while it is down. */
 @Timeout(60)
+@Tag("long")
 class LogRecoveryTest {
   private static final RaftSizes SMALL_FILES = new RaftSizes(1 << 16, 4096, 1 << 20, 256, 1 << 20);
 

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A master whose disk is gone, and the one that takes its place; a master that is sent a snapshot.
  */
 @Timeout(90)
+@Tag("long")
 public class ReplacementTest {
   private static final RaftSizes SMALL_FILES =
       new RaftSizes(1 << 16, 1 << 14, 1 << 20, 256, 1 << 20);

@@ -39,12 +39,14 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Files that are not what was written: refused, or right as far as they go, never wrong. */
+@Tag("long")
 class DamageTest {
   private static final int UNITS = 12;
 

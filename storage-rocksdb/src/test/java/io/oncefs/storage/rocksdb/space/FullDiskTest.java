@@ -34,10 +34,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another program fills the disk to the last byte, on a small disk of its own. */
+@Tag("long")
 class FullDiskTest {
   private static final int MIB = 1 << 20;
   private static final StoreSettings SETTINGS = new StoreSettings(16 * MIB, 160 * MIB, 0);

@@ -7,8 +7,10 @@ import io.oncefs.ops.sim.nemesis.FaultMix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Runs whole simulated clusters, each from its own seed. */
 class SimulationTest {
@@ -27,6 +29,7 @@ class SimulationTest {
 
   @Test
   @Tag("long")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aThousandSeedsPassAndReachEveryRareBranch() throws InterruptedException {
     assertEquals(
         Set.of(), run(null, 1_000, 20).unseen(null), "rare branches that no run has come to");

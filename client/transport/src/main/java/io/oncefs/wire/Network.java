@@ -44,6 +44,8 @@ public final class Network implements AutoCloseable {
   /** For so long after {@link #alert} the next message is expected at once. */
   private static final long ALERT_NANOS = 1_000_000L;
 
+  private static volatile int serverThreads = THREADS;
+
   private final Host host;
   private final boolean server;
   private final EventLoopGroup threads;
@@ -60,7 +62,9 @@ public final class Network implements AutoCloseable {
     // Netty's own threads, not those of runtime.real: they carry its buffer caches in plain fields.
     this.threads =
         new MultiThreadIoEventLoopGroup(
-            THREADS, new DefaultThreadFactory("oncefs-net", true), this::newHandler);
+            server ? serverThreads : THREADS,
+            new DefaultThreadFactory("oncefs-net", true),
+            this::newHandler);
     this.lookups = DaemonPool.of("oncefs-lookup", LOOKUP_THREADS_MAX);
     this.loop = host.newLoop("oncefs-net-deadlines");
     this.deadlines = new DeadlineTracker(host.clock(), loop);
@@ -74,6 +78,11 @@ public final class Network implements AutoCloseable {
   /** As {@link #open}, for a master or a chunkserver: others do not count it as a client. */
   public static Network openForServer(Host host) {
     return new Network(host, true);
+  }
+
+  /** Sets the number of threads of each network that {@link #openForServer} opens afterwards. */
+  public static void useServerThreads(int count) {
+    serverThreads = count;
   }
 
   public boolean isServer() {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.ops.text.Counted;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -69,18 +71,28 @@ final class StopGate {
         answering.add(each.path("address").asText());
       }
     }
-    int others = 0;
-    List<String> missing = new ArrayList<>();
+    // The disks of one chunkserver count once.
+    Map<String, String> firstAddresses = new LinkedHashMap<>();
+    Set<String> taking = new HashSet<>();
+    String own = "";
     for (JsonNode each : servers) {
       String at = each.path("address").asText();
+      String http = each.path("http").asText();
+      String chunkserver = http.isEmpty() ? at : http;
       boolean replaced = !each.path("live").asBoolean() && answering.contains(at);
-      if (!at.equals(address) && !replaced && !each.path("duty").asText().equals("LEFT")) {
-        others++;
-        if (!takesNew(each)) {
-          missing.add(at);
+      if (at.equals(address)) {
+        own = chunkserver;
+      } else if (!replaced && !each.path("duty").asText().equals("LEFT")) {
+        firstAddresses.putIfAbsent(chunkserver, at);
+        if (takesNew(each)) {
+          taking.add(chunkserver);
         }
       }
     }
+    firstAddresses.remove(own);
+    int others = firstAddresses.size();
+    firstAddresses.keySet().removeAll(taking);
+    List<String> missing = List.copyOf(firstAddresses.values());
     int needed = Math.min(others, summary.path("minimumReplicas").asInt(MINIMUM_USUAL));
     return others - missing.size() >= needed
         ? ""

@@ -7,6 +7,7 @@ import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Rule;
 import io.oncefs.common.config.Validated;
+import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class Rules {
   private static Map<String, Rule> all() {
     Map<String, Rule> rules = new HashMap<>(ClientRules.ALL);
     rules.putAll(FileConfig.RULES);
+    rules.putAll(DaemonSettings.RULES);
     Rule path = Rule.text(text -> Path.of(text).getNameCount());
     Rule count = Rule.number(1, Integer.MAX_VALUE);
     Rule mebibyteOrMore = Rule.size(1 << 20, Long.MAX_VALUE);

@@ -15,6 +15,7 @@ import io.oncefs.common.config.Validated;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
 import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.http.BuildVersion;
@@ -140,8 +141,19 @@ public final class Settings {
     return read(() -> ChunkConfig.of(config));
   }
 
+  /** What each disk of a chunkserver is started with. */
+  public List<ChunkConfig> disks() throws CommandFailure {
+    return read(daemon()::disks);
+  }
+
+  /** The settings of a server's process. */
+  public DaemonSettings daemon() {
+    return new DaemonSettings(config);
+  }
+
   /** Logging as a server does it, to where {@code oncefs.log.file} says. */
   public void startLogging() throws CommandFailure {
+    DaemonLogging.use(daemon());
     String file = text("oncefs.log.file");
     if (file.isEmpty()) {
       DaemonLogging.toStandardOutput();

@@ -12,6 +12,7 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.FailureMapper;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.config.FileConfig;
+import io.oncefs.ops.config.MachineSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +47,12 @@ public final class SettingsLoader {
         known.check(key, "given with -D");
       }
       List<Config> sources =
-          List.of(layer(defined, "-D"), environment(environment, known), fromFile, reference);
+          List.of(
+              layer(defined, "-D"),
+              environment(environment, known),
+              fromFile,
+              MachineSettings.defaults(reference),
+              reference);
       Config merged =
           sources.stream().reduce(ConfigFactory.empty(), Config::withFallback).resolve();
       Validated checked = Rules.check(merged, reference);

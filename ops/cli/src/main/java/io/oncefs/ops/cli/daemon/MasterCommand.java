@@ -7,6 +7,7 @@ import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.daemon.ProcessShares;
 import io.oncefs.ops.daemon.RunningMaster;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -40,6 +41,7 @@ public final class MasterCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Settings settings = configuration.load(Section.MASTER);
     settings.startLogging();
+    ProcessShares.divide(settings.daemon(), 1);
     masters = settings.master().masters();
     CountDownLatch ended = new CountDownLatch(1);
     try (RunningMaster master =

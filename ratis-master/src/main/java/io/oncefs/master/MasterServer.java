@@ -1,5 +1,6 @@
 package io.oncefs.master;
 
+import io.oncefs.protocol.MasterService;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
@@ -173,6 +174,11 @@ public final class MasterServer implements AutoCloseable {
 
   public MetricRegistry metrics() {
     return metrics;
+  }
+
+  /** Answers requests that arrive by another way than the gRPC port. */
+  public MasterService service() {
+    return node;
   }
 
   public LogStatus log() {

@@ -1,5 +1,9 @@
 package io.oncefs.ops.daemon;
 
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterReply;
+import java.util.function.Consumer;
+import io.oncefs.protocol.CallContext;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.master.MasterServer;
@@ -174,6 +178,11 @@ public final class RunningMaster implements MasterView, AutoCloseable {
         .findFirst()
         .map(each -> MasterPorts.httpOfRaft(each.address()))
         .orElse("");
+  }
+
+  @Override
+  public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
+    server.service().handle(caller, request, answer);
   }
 
   /** Has another master lead if this one does, within a second: it is about to be closed. */

@@ -1,5 +1,6 @@
 package io.oncefs.ops.http;
 
+import io.oncefs.protocol.CallContext;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -176,7 +177,7 @@ public final class AdminServer implements AutoCloseable {
           404, "NOT_FOUND", "no such page; the pages are " + pages.keySet());
     }
     try {
-      return page.get(parameters(query));
+      return page.get(parameters(query), CallContext.UNAUTHENTICATED);
     } catch (RuntimeException defect) {
       LOG.warn("page {} failed", path, defect);
       return HttpResponse.failure(500, "INTERNAL", "the page failed: " + defect);

@@ -1,5 +1,9 @@
 package io.oncefs.ops.http;
 
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.CallContext;
+import java.util.function.Consumer;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
@@ -30,4 +34,14 @@ public interface MasterView extends NodeView {
 
   /** host:port of another master's admin HTTP. */
   String httpAddressOf(NodeId peer);
+
+  /** Hands a request to this master as if the caller had sent it. */
+  default void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
+    answer.accept(new MasterReply.NotLeader(null));
+  }
+
+  /** Returns a client for other servers' admin ports that has this master's identity. */
+  default AdminClient adminClient() {
+    return new AdminClient();
+  }
 }

@@ -1,5 +1,6 @@
 package io.oncefs.ops.http;
 
+import io.oncefs.protocol.CallContext;
 import java.util.Map;
 
 /**
@@ -14,4 +15,9 @@ public interface Page {
    * @param query the parameters after {@code ?}; one without a value has the empty text
    */
   HttpResponse get(Map<String, String> query);
+
+  /** The same for a page that depends on who asks. */
+  default HttpResponse get(Map<String, String> query, CallContext caller) {
+    return get(query);
+  }
 }

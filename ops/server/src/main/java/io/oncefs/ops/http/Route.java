@@ -12,6 +12,18 @@ public enum Route {
   CONFIG(Kind.PAGE, "/config", "The effective configuration as text, without secrets."),
   THREADS(Kind.PAGE, "/threads", "A thread dump as text."),
   VERSION(Kind.PAGE, "/version", "The server's version, kind, id, cluster id and Java version."),
+  DISKS(
+      Kind.PAGE,
+      "/v1/disks",
+      "The chunkserver's disks, with their state and append counters. A master collects those of"
+          + " all chunkservers."),
+  LOG_LEVELS(Kind.PAGE, "/v1/log-levels", "The loggers that have a level of their own."),
+  SET_LOG_LEVEL(
+      Kind.ACTION, "/v1/log-levels/set", "Sets `?logger=NAME&level=LEVEL` until the server stops."),
+  FILES(
+      Kind.MASTER_PAGE,
+      "/v1/files",
+      "Lists the directory `?path=PATH` with the caller's permissions."),
   RAFT_STATUS(
       Kind.MASTER_PAGE,
       "/raft/status",
@@ -49,6 +61,8 @@ public enum Route {
   public enum Kind {
     /** GET, on every server. */
     PAGE,
+    /** POST, on every server. */
+    ACTION,
     /** GET, on masters. */
     MASTER_PAGE,
     /** POST, on masters. */

@@ -13,19 +13,24 @@ public final class Counters {
    * master of format 1 reads that counter before it applies any entry, so it stops instead of
    * freeing shared chunks.
    */
-  private static final long FORMAT_2 = Long.MAX_VALUE;
+  private static final long FORMAT_2 = Long.MAX_VALUE - 1;
+
+  /** The same for format 3, which stops masters of formats 1 and 2. */
+  private static final long FORMAT_3 = Long.MAX_VALUE;
 
   private static final Codec<Long> VALUE =
       new Codec<>() {
         @Override
         public byte[] encode(Long value) {
-          return value == FORMAT_2 ? new byte[] {2} : Keys.NUMBER.encode(value);
+          return value >= FORMAT_2
+              ? new byte[] {(byte) (2 + (value - FORMAT_2))}
+              : Keys.NUMBER.encode(value);
         }
 
         @Override
         public Long decode(byte[] bytes) {
-          return bytes.length == 1 && bytes[0] == 2
-              ? Long.valueOf(FORMAT_2)
+          return bytes.length == 1 && (bytes[0] == 2 || bytes[0] == 3)
+              ? Long.valueOf(FORMAT_2 + (bytes[0] - 2))
               : Keys.NUMBER.decode(bytes);
         }
       };
@@ -59,7 +64,7 @@ public final class Counters {
     BALANCING_OFF("balancing-off", 0),
     /** The top directory of the snapshot that is being built; 0 if there is none. */
     BUILDING_SNAPSHOT("building-snapshot", 0),
-    /** Above 0 if it is known by store where sealed chunks are valid. It also marks format 2. */
+    /** Above 0 if it is known by store where sealed chunks are valid. It also marks the format. */
     VALID_KNOWN("valid-known", 0),
     /**
      * Moves on when a sealed chunk changes, or one is sealed with fewer valid replicas than asked.
@@ -111,7 +116,17 @@ public final class Counters {
 
   /** Whether there may be rows that format 1 does not have. */
   public boolean isFormat2() {
-    return get(Counter.VALID_KNOWN) == FORMAT_2;
+    return get(Counter.VALID_KNOWN) >= FORMAT_2;
+  }
+
+  /** Marks the tables as format 3, before the first row that format 2 does not have. */
+  public void useFormat3() {
+    raise(Counter.VALID_KNOWN, FORMAT_3);
+  }
+
+  /** Whether there may be rows that format 2 does not have. */
+  public boolean isFormat3() {
+    return get(Counter.VALID_KNOWN) == FORMAT_3;
   }
 
   /** Moves the counter by a difference. */

@@ -24,13 +24,21 @@ public record DescriptorBudget(int spare) {
   /** Also the limit where the platform reports none. */
   private static final int LIMIT_MAX = 1 << 20;
 
-  /** The budget under this process's limit, which {@code ulimit -n} sets. */
+  private static volatile int servers = 1;
+
+  /** Declares that so many servers, such as the disks of a chunkserver, share this process. */
+  public static void divideAmong(int count) {
+    servers = count;
+  }
+
+  /** The budget of one server under this process's limit, which {@code ulimit -n} sets. */
   public static DescriptorBudget ofProcess() {
     long limit =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? unix.getMaxFileDescriptorCount()
             : 0;
-    return of(limit > 0 ? limit : LIMIT_MAX, Runtime.getRuntime().availableProcessors());
+    long share = (limit > 0 ? Math.min(limit, LIMIT_MAX) : LIMIT_MAX) / servers;
+    return of(share, Runtime.getRuntime().availableProcessors());
   }
 
   static DescriptorBudget of(long limit, int processors) {

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
+import io.oncefs.ops.config.DaemonSettings;
 import java.net.URL;
 import java.nio.file.Path;
 import java.util.logging.LogManager;
@@ -14,6 +15,13 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /** Turns the quiet logging of commands into that of servers. */
 public final class DaemonLogging {
   private DaemonLogging() {}
+
+  /** Chooses the format and the level of the log that is configured next. */
+  public static void use(DaemonSettings settings) {
+    System.setProperty("oncefs.log.format", settings.jsonLogs() ? "json" : "text");
+    // A JVM flag overrides the configuration.
+    System.getProperties().putIfAbsent("oncefs.log.level", settings.logLevel());
+  }
 
   /** Of a daemon: everything from INFO on to standard output. */
   public static void toStandardOutput() {

@@ -1,0 +1,174 @@
+package io.oncefs.ops.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import com.typesafe.config.ConfigValueType;
+import io.oncefs.chunk.ChunkConfig;
+import io.oncefs.common.Checks;
+import io.oncefs.common.HostPort;
+import io.oncefs.common.Limits;
+import io.oncefs.common.config.Rule;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The settings of a server's process: its logging, its network threads and its disks. */
+public final class DaemonSettings {
+  /** The distance between the gRPC ports of two disks of a chunkserver. */
+  public static final int PORTS_PER_DISK = 3;
+
+  /** Log levels, most verbose first. */
+  public static final List<String> LOG_LEVELS =
+      List.of("trace", "debug", "info", "warn", "error", "off");
+
+  private static final String CHUNKSERVER = "oncefs.chunkserver.";
+  private static final String DIRS = CHUNKSERVER + "dirs";
+  private static final String THREADS = "oncefs.network-threads";
+  private static final String FORMAT = "oncefs.log.format";
+  private static final String LEVEL = "oncefs.log.level";
+  private static final int DISKS_MAX = 64;
+
+  /** The rules for the keys that only this class reads. */
+  public static final Map<String, Rule> RULES =
+      Map.of(
+          DIRS, DaemonSettings::checkDirectories,
+          THREADS, Rule.number(1, 64),
+          FORMAT, oneOf(List.of("text", "json")),
+          LEVEL, oneOf(LOG_LEVELS));
+
+  private final Config config;
+
+  /** Reads a configuration that {@link #RULES} have validated. */
+  public DaemonSettings(Config config) {
+    this.config = config;
+  }
+
+  private static Rule oneOf(List<String> words) {
+    return (value, standard, warn) -> {
+      String word = String.valueOf(value.unwrapped()).strip().toLowerCase(Locale.ROOT);
+      Checks.argument(words.contains(word), "expected one of %s", String.join(", ", words));
+      return ConfigValueFactory.fromAnyRef(word).withOrigin(value.origin());
+    };
+  }
+
+  /** Accepts a list or comma-separated text, and returns the text. */
+  private static ConfigValue checkDirectories(
+      ConfigValue value, ConfigValue standard, Consumer<String> warn) {
+    Checks.argument(
+        value.valueType() == ConfigValueType.LIST || value.valueType() == ConfigValueType.STRING,
+        "expected a list of directories");
+    String text = String.valueOf(value.unwrapped());
+    if (value.unwrapped() instanceof List<?> list) {
+      Checks.argument(
+          list.stream().allMatch(each -> each instanceof String name && !name.contains(",")),
+          "expected a list of directories without commas in their names");
+      text = list.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+    Set<Path> seen = new HashSet<>();
+    for (Path each : split(text)) {
+      Checks.argument(seen.add(canonical(each)), "%s is listed twice", each);
+    }
+    Checks.argument(seen.size() <= DISKS_MAX, "the maximum is %s directories", DISKS_MAX);
+    return ConfigValueFactory.fromAnyRef(text).withOrigin(value.origin());
+  }
+
+  private static List<Path> split(String text) {
+    return Stream.of(text.split(",", -1))
+        .map(String::strip)
+        .filter(each -> !each.isEmpty())
+        .map(Path::of)
+        .toList();
+  }
+
+  private static Path canonical(Path directory) {
+    return directory.toAbsolutePath().normalize();
+  }
+
+  /** Returns the value of a key that holds text, such as {@code oncefs.master.dir}. */
+  public String text(String key) {
+    return config.getString(key);
+  }
+
+  public boolean jsonLogs() {
+    return text(FORMAT).equals("json");
+  }
+
+  public String logLevel() {
+    return text(LEVEL);
+  }
+
+  public int networkThreads() {
+    return config.getInt(THREADS);
+  }
+
+  /** Returns a chunkserver's directories: {@code dir} if it is set, and then {@code dirs}. */
+  public List<Path> directories() {
+    List<Path> all = new ArrayList<>(split(text(DIRS)));
+    if (!text(CHUNKSERVER + "dir").isEmpty()) {
+      Path first = Path.of(text(CHUNKSERVER + "dir"));
+      all.removeIf(each -> canonical(each).equals(canonical(first)));
+      all.add(0, first);
+    }
+    return all;
+  }
+
+  /**
+   * Returns one configuration for each directory. Each has its own ports and a share of the threads
+   * and the memory. All have the same admin HTTP address, by which the masters recognize the disks
+   * of one chunkserver.
+   *
+   * @throws IllegalArgumentException with the key and what is wrong with it
+   */
+  public List<ChunkConfig> disks() {
+    List<Path> directories = directories();
+    if (directories.isEmpty()) {
+      // Fails with the usual message for a missing key.
+      return List.of(ChunkConfig.of(config));
+    }
+    Config whole = with(config, "dir", directories.get(0).toString());
+    ChunkConfig first = ChunkConfig.of(whole);
+    int count = directories.size();
+    if (count == 1) {
+      return List.of(first);
+    }
+    HostPort address = HostPort.parse(first.node().address());
+    address = address.requireRoomFor(count * PORTS_PER_DISK);
+    Config shared = with(share(whole, count), "http", first.node().httpAddress());
+    List<ChunkConfig> disks = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      Config own = with(shared, "dir", directories.get(i).toString());
+      disks.add(ChunkConfig.of(with(own, "address", address.above(i * PORTS_PER_DISK).toString())));
+    }
+    return disks;
+  }
+
+  private static Config share(Config whole, int count) {
+    Config own = whole.getConfig("oncefs.chunkserver");
+    int shards = Math.max(1, own.getInt("shards") / count);
+    long queue = own.getBytes("queue-bytes");
+    // A queue has to hold the largest record.
+    long queueMin = Math.min(queue, 2L * Limits.RECORD_BYTES_MAX);
+    Config shared = with(whole, "shards", shards);
+    shared = with(shared, "readers", Math.max(1, own.getInt("readers") / count));
+    shared = with(shared, "memory", own.getBytes("memory") / count);
+    shared =
+        with(
+            shared,
+            "writer-table-bytes",
+            Math.max(256 << 10, own.getBytes("writer-table-bytes") / count));
+    return with(
+        shared, "queue-bytes", Math.max(queueMin, queue / count * own.getInt("shards") / shards));
+  }
+
+  private static Config with(Config config, String key, Object value) {
+    return config.withValue(CHUNKSERVER + key, ConfigValueFactory.fromAnyRef(value));
+  }
+}

@@ -7,12 +7,14 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Four chunkservers, three writers, and whatever goes wrong: lost messages, crashes, partitions,
  * pauses, slow disks. The invariants hold after every event, and the history is right at the end.
  */
+@Tag("long")
 class ClusterPropertyTest {
   private static final int SEEDS = Integer.getInteger("oncefs.test.seeds", 40);
   private static final long FIRST_SEED = Long.getLong("oncefs.test.seed", 1);

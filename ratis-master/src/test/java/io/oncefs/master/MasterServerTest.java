@@ -41,10 +41,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real masters on loopback: Ratis, RocksDB and gRPC. */
+@Tag("long")
 class MasterServerTest {
   private static final ClusterId CLUSTER = new ClusterId(new Id128(11, 12));
   private static final Duration PATIENCE = Duration.ofSeconds(60);

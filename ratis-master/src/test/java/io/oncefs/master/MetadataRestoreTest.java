@@ -44,12 +44,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** From a backup of two files to the directory of a new master; none runs. */
+@Tag("long")
 class MetadataRestoreTest {
   private static final ClusterId CLUSTER = new ClusterId(new Id128(11, 12));
   private static final String LOG = "127.0.0.1:9641";

@@ -24,9 +24,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a leader does for one open chunk does not depend on how many others there are. */
+@Tag("long")
 class ManyTailsTest {
   private static final FileOptions ONE_REPLICA = new FileOptions(1, 1, 1 << 20);
 

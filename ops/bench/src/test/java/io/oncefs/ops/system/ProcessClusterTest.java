@@ -11,11 +11,13 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that are killed with {@code kill -9}; the full size is {@code oncefs bench verify}. */
+@Tag("long")
 class ProcessClusterTest {
   private static final int WRITERS = 4;
   private static final long RECORDS = 8_000;

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Chunkservers that stopped, one of them damaged, are started as an operator does it. */
+@Tag("long")
 class AddChunkserverTest {
   private static final int PORTS = 3;
 

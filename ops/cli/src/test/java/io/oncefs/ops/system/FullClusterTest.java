@@ -15,10 +15,12 @@ import io.oncefs.ops.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All chunkservers are full, and somebody deletes files. */
+@Tag("long")
 class FullClusterTest {
   private static final byte[] PIECE = new byte[1 << 19];
   private static final FileSettings SMALL_CHUNKS = new FileSettings(2, 2, 2L * PIECE.length);

@@ -10,10 +10,12 @@ import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What commands say of files none of whose chunkservers is there. */
+@Tag("long")
 class LostChunkserversTest {
   @TempDir private static Path directory;
 

@@ -21,10 +21,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A machine comes back with an empty disk: what was on it is made anew from the others. */
+@Tag("long")
 class LostDiskTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final FileSettings SMALL_CHUNKS = new FileSettings(3, 2, 1 << 20);

@@ -23,10 +23,12 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A chunkserver is added and filled by the balancer, then another one is emptied. */
+@Tag("long")
 class NodeLifeTest {
   private static final FileSettings SMALL_CHUNKS = new FileSettings(3, 2, 1 << 20);
   private static final int BYTES = 40 << 20;

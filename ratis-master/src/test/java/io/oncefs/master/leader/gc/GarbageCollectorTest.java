@@ -10,9 +10,11 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What was deleted goes, however slow the log is. */
+@Tag("long")
 class GarbageCollectorTest {
   private static final int FILES = 2_000;
 

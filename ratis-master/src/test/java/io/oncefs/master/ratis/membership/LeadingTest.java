@@ -28,6 +28,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
  * none.
  */
 @Timeout(60)
+@Tag("long")
 class LeadingTest {
   private static final String SENDS = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 

@@ -34,12 +34,14 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real follower, whose log may not be written for a while, and two leaders in turn. */
 @Timeout(60)
+@Tag("long")
 class RaftRpcSerializerTest {
   private static final LogEntryProto FIRST = entry(1, 0);
   private static final LogEntryProto SECOND = entry(1, 1);

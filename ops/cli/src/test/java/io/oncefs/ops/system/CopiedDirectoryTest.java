@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A chunkserver's directory is copied, the server goes on, and then the copy is started. */
+@Tag("long")
 class CopiedDirectoryTest {
   private static final int PORTS = 3;
 

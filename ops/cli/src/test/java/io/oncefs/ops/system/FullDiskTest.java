@@ -15,10 +15,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A chunkserver starts though another program has left no byte on its disk. */
+@Tag("long")
 class FullDiskTest {
   private static final int PORTS = 3;
   private static final int BALLAST_BYTES = 24 << 20;

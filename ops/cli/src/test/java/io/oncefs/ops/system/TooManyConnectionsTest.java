@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Server processes get more connections than they have file descriptors. */
+@Tag("long")
 class TooManyConnectionsTest {
   private static final int DESCRIPTORS = 300 + 6 * Runtime.getRuntime().availableProcessors();
 

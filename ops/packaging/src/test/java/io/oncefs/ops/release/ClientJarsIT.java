@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
 /** The jars that applications depend on. */
+@Tag("long")
 class ClientJarsIT {
   private static final String CLIENT =
       "../../client/api/target/oncefs-client-" + Installation.VERSION;

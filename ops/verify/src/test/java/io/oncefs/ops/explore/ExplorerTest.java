@@ -9,11 +9,13 @@ import io.oncefs.ops.explore.Explorer.Outcome;
 import io.oncefs.ops.explore.Scope.Beginning;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A part of what {@code oncefs explore} tries: as many states as fit into a build. */
+@Tag("long")
 class ExplorerTest {
   private static final int STATES_MAX = 100_000;
 

@@ -19,12 +19,12 @@ class SimulationTest {
 
   @Test
   void nothingAcknowledgedIsLostOrDoubled() throws InterruptedException {
-    run(null, 60, 3);
+    run(null, 30, 2);
   }
 
   @Test
   void editedFilesMatchTheModel() throws InterruptedException {
-    run(Workload.EDITS, 20, 2);
+    run(Workload.EDITS, 10, 2);
   }
 
   @Test

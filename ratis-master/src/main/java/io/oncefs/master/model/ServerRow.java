@@ -1,5 +1,6 @@
 package io.oncefs.master.model;
 
+import io.oncefs.common.Chunkservers;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
@@ -27,5 +28,13 @@ public record ServerRow(
       String rack,
       long registeredMillis) {
     this(store, generation, address, httpAddress, rack, registeredMillis, null);
+  }
+
+  /**
+   * Identifies the chunkserver that this store is a disk of. That is the failure domain: it gets at
+   * most one replica of a chunk.
+   */
+  public String chunkserver() {
+    return Chunkservers.of(address, httpAddress);
   }
 }

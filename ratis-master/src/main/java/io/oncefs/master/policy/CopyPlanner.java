@@ -14,6 +14,7 @@ import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.policy.RepairPolicy.ServerState;
 import io.oncefs.master.policy.RepairPolicy.Target;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,11 +26,18 @@ import org.jspecify.annotations.Nullable;
 final class CopyPlanner {
   private static final int PLANS_MAX = 64;
 
+  /** A replica on a failed or draining disk may be replaced on the same chunkserver; these not. */
+  private static final Set<ServerState> STAYING =
+      Set.of(ServerState.GOOD, ServerState.UNHEARD, ServerState.RESTING);
+
   private final RepairRound.View view;
   private final int arrivingMax;
 
   /** With what was planned for them in this step. */
   private final Map<StoreId, Target> targets = new LinkedHashMap<>();
+
+  /** The targets of each chunkserver. */
+  private final Map<String, List<StoreId>> disks = new HashMap<>();
 
   private final List<CopyPlan> plans = new ArrayList<>();
 
@@ -42,6 +50,9 @@ final class CopyPlanner {
     this.view = view;
     this.arrivingMax = arrivingMax;
     targets.putAll(view.targets());
+    for (StoreId each : targets.keySet()) {
+      disks.computeIfAbsent(view.chunkserver(each), key -> new ArrayList<>()).add(each);
+    }
   }
 
   List<CopyPlan> plans() {
@@ -74,6 +85,9 @@ final class CopyPlanner {
     Set<String> racks = new HashSet<>();
     for (Replica each : row.replicas()) {
       taken.add(each.store());
+      if (STAYING.contains(view.state(each.store()))) {
+        taken.addAll(siblings(each.store()));
+      }
       if (view.state(each.store()) == ServerState.GOOD) {
         racks.add(view.rack(each.store()));
       }
@@ -93,11 +107,16 @@ final class CopyPlanner {
         return false;
       }
       plans.add(new CopyPlan(chunk, new Candidate(target.store(), server.generation())));
-      taken.add(target.store());
+      taken.addAll(siblings(target.store()));
       racks.add(target.rack());
       targets.put(target.store(), target.withArriving());
     }
     return true;
+  }
+
+  /** The targets on the chunkserver of this store, which may include the store itself. */
+  private List<StoreId> siblings(StoreId store) {
+    return disks.getOrDefault(view.chunkserver(store), List.of());
   }
 
   private @Nullable Target target(

@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +121,9 @@ public final class Placement {
             .thenComparingLong(
                 site -> fuller.test(site) ? PlacementAffinity.INDIFFERENT : rank.applyAsLong(site))
             .thenComparing(Site::load));
+    Set<String> chunkservers = new HashSet<>();
+    // Only the best disk of each chunkserver is a candidate.
+    ranked.removeIf(site -> !chunkservers.add(site.server().chunkserver()));
     int trusted = (int) ranked.stream().filter(Site::trusted).count();
     int eligible = Math.min(ranked.size(), Math.max(trusted, wish.minimum()));
     List<Site> chosen = spread(ranked.subList(0, eligible), wish.goal());
@@ -125,6 +131,11 @@ public final class Placement {
     return chosen.stream()
         .map(site -> new Candidate(site.server().store(), site.server().generation()))
         .toList();
+  }
+
+  /** Counts the chunkservers of these stores, which is how many replicas they can take. */
+  public static int chunkservers(Stream<Site> sites) {
+    return (int) sites.map(site -> site.server().chunkserver()).distinct().count();
   }
 
   /** Nobody has company at a server with far more to do than others have. */

@@ -53,6 +53,11 @@ public final class RepairPolicy {
     /** Empty if it is not known. */
     String rack(StoreId store);
 
+    /** A key that the disks of one chunkserver share. */
+    default String chunkserver(StoreId store) {
+      return store.toString();
+    }
+
     /**
      * Which part of its space is in use at least: without what may have gone since it said so, or
      * is to go, of other chunks than this one.
@@ -119,21 +124,28 @@ public final class RepairPolicy {
         unwanted.add(store);
       }
     }
-    int here = good.size() + coming;
-    int waitedFor = resting + (good.size() > 1 ? away : 0);
+    // Two replicas on disks of one chunkserver count as one.
+    int apart = chunkservers(good, servers);
+    int here = apart + coming;
+    int waitedFor = resting + (apart > 1 ? away : 0);
     int missing = Math.max(goal - here - waitedFor, resting > 0 ? minimum - here : 0);
     List<StoreId> sources = missing > 0 ? sources(row, servers) : List.of();
     if (!sources.isEmpty()) {
       long left = sources.stream().filter(each -> !servers.isDoubted(each, row.id())).count();
       return new ReplicaNeed.Copies(missing, (int) left);
     }
-    if (good.size() >= goal && !unwanted.isEmpty()) {
+    if (apart >= goal && !unwanted.isEmpty()) {
       return new ReplicaNeed.Dismissal(unwanted.get(0), goal);
     }
-    if (good.size() > goal) {
+    if (apart >= goal && good.size() > goal) {
       return new ReplicaNeed.Dismissal(oneTooMany(row.id(), good, servers), goal);
     }
     return new ReplicaNeed.None();
+  }
+
+  /** Counts the chunkservers that these stores are disks of. */
+  static int chunkservers(List<StoreId> stores, Servers servers) {
+    return (int) stores.stream().map(servers::chunkserver).distinct().count();
   }
 
   /** Servers that are there and have a valid replica. */
@@ -151,11 +163,15 @@ public final class RepairPolicy {
         .toList();
   }
 
-  /** One whose going leaves the most racks; of these the one in the fullest server. */
+  /** One whose going leaves the most chunkservers and racks; of these the fullest store. */
   static StoreId oneTooMany(ChunkId chunk, List<StoreId> good, Servers servers) {
     return good.stream()
         .max(
-            Comparator.comparing((StoreId each) -> racksWithout(good, each, servers))
+            Comparator.comparing(
+                    (StoreId each) ->
+                        chunkservers(
+                            good.stream().filter(other -> !other.equals(each)).toList(), servers))
+                .thenComparing(each -> racksWithout(good, each, servers))
                 .thenComparing(each -> servers.fullnessMin(each, chunk))
                 .thenComparing(good::indexOf))
         .orElseThrow();

@@ -116,6 +116,12 @@ public final class RepairRound {
     }
 
     @Override
+    public String chunkserver(StoreId store) {
+      ServerRow server = registered.get(store);
+      return server == null ? store.toString() : server.chunkserver();
+    }
+
+    @Override
     public double fullnessMin(StoreId store, ChunkId chunk) {
       Target target = targets.get(store);
       return target == null ? 0 : target.fullness(-transit.goingBytes(store, chunk));
@@ -275,7 +281,7 @@ public final class RepairRound {
           decision.valid().stream().filter(each -> view.state(each) == ServerState.GOOD).toList();
       counting =
           counting.with(
-              good.size(),
+              RepairPolicy.chunkservers(good, view),
               decision.valid().stream().map(view::state).filter(ReplicaCounts::isReadable).count(),
               file.options().replication(),
               RepairPolicy.isCrowded(good, file.options().replication(), racks, view));

@@ -35,6 +35,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a round orders, by how full and how busy the servers are. */
 class CopyPlannerTest {
@@ -56,6 +58,41 @@ class CopyPlannerTest {
             store(number), new Generation(1), 0, "host" + number + ":9650", "", rack, null));
     states.put(store(number), ServerState.GOOD);
     targets.put(store(number), new Target(store(number), rack, freeBytes, CAPACITY, 0));
+  }
+
+  /** Store 23 is disk 3 of chunkserver 2. */
+  private void disk(int number, long freeBytes) {
+    String host = "host" + number / 10;
+    state.apply(
+        new Command.RegisterServer(
+            store(number), new Generation(1), 0, host + ":" + number, host + ":9", "", null));
+    states.put(store(number), ServerState.GOOD);
+    targets.put(store(number), new Target(store(number), "", freeBytes, CAPACITY, 0));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GONE", "LEAVING"})
+  void aDiskIsReplacedOnItsOwnChunkserverIfAllOthersHaveAReplica(ServerState going) {
+    for (int disk : List.of(11, 12, 21, 22, 31)) {
+      disk(disk, CAPACITY);
+    }
+    disk(32, CAPACITY - (1 << 30));
+    ChunkId chunk = sealed("/a", 11, 21, 31);
+    states.put(store(31), going);
+    targets.remove(store(31));
+    assertEquals(List.of(new CopyPlan(chunk, candidate(32, 1))), planned());
+  }
+
+  @Test
+  void twoCopiesOfAChunkNeverGoToOneChunkserver() {
+    for (int disk : List.of(11, 12, 21, 22)) {
+      disk(disk, CAPACITY);
+    }
+    disk(41, CAPACITY);
+    ChunkId chunk = sealed("/a", 11, 41);
+    states.put(store(41), ServerState.GONE);
+    targets.remove(store(41));
+    assertEquals(List.of(new CopyPlan(chunk, candidate(21, 1))), planned());
   }
 
   private ChunkId sealed(String path, Integer... servers) {

@@ -246,6 +246,34 @@ class PlacementTest {
     assertTrue(led.iterator().next().containsAll(List.of(3, 1)));
   }
 
+  @Test
+  void aChunkGetsOneDiskOfEachChunkserverAndAllDisksAreUsed() {
+    for (int disk = 0; disk < 9; disk++) {
+      String host = "host" + disk / 3;
+      ServerRow row =
+          new ServerRow(store(disk), new Generation(1), host + ":" + disk, host + ":99", "", 0);
+      sites.add(new Site(row, true, true, 100 * GIB, 0, 0));
+    }
+    Set<Integer> used = new HashSet<>();
+    for (long entropy = 0; entropy < 50; entropy++) {
+      List<Integer> chosen = choose(5, 2, (Before) null, entropy);
+      assertEquals(List.of(0, 1, 2), chosen.stream().map(disk -> disk / 3).sorted().toList());
+      used.addAll(chosen);
+    }
+    assertEquals(9, used.size());
+    assertEquals(3, Placement.chunkservers(sites.stream()));
+  }
+
+  @Test
+  void hostsThatAllAdvertiseOneHttpAddressAreDifferentChunkservers() {
+    for (int host = 1; host <= 3; host++) {
+      ServerRow row =
+          new ServerRow(store(host), new Generation(1), "h" + host + ":1", "localhost:3", "", 0);
+      sites.add(new Site(row, true, true, 100 * GIB, 0, 0));
+    }
+    assertEquals(3, choose(3, 2, (Before) null, 0).size());
+  }
+
   private List<Integer> choose(int goal, int minimum, Integer notFirst, long entropy) {
     return choose(
         goal, minimum, notFirst == null ? null : new Before(store(notFirst), true), entropy);

@@ -35,6 +35,7 @@ class RepairPolicyTest {
   private final Map<StoreId, String> racks = new HashMap<>();
 
   private final Map<StoreId, Double> fullness = new HashMap<>();
+  private final Map<StoreId, String> chunkservers = new HashMap<>();
   private final Set<StoreId> doubted = new HashSet<>();
   private final RepairPolicy.Servers world =
       new RepairPolicy.Servers() {
@@ -46,6 +47,11 @@ class RepairPolicyTest {
         @Override
         public String rack(StoreId store) {
           return racks.getOrDefault(store, "");
+        }
+
+        @Override
+        public String chunkserver(StoreId store) {
+          return chunkservers.getOrDefault(store, store.toString());
         }
 
         @Override
@@ -88,6 +94,16 @@ class RepairPolicyTest {
 
   private void server(int number, ServerState state) {
     servers.put(store(number), state);
+  }
+
+  @Test
+  void twoReplicasOnOneChunkserverCountAsOneAndTheFullerOfThemGoes() {
+    chunkservers.put(store(1), "host");
+    chunkservers.put(store(2), "host");
+    fullness.put(store(1), 0.5);
+    fullness.put(store(3), 0.9);
+    assertEquals(new ReplicaNeed.Copies(1, 3), need(chunk(3, 1, 2, 3)));
+    assertEquals(new ReplicaNeed.Dismissal(store(1), GOAL), need(chunk(4, 1, 2, 3, 4)));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.OverdueChunk;
+import io.oncefs.master.policy.Placement;
 import io.oncefs.master.policy.Placement.Site;
 import io.oncefs.master.policy.TailPolicy;
 import io.oncefs.runtime.Clock;
@@ -150,6 +151,6 @@ public final class OpenChunkMonitor {
   }
 
   private static int room(List<Site> sites, long capacityBytes) {
-    return (int) sites.stream().filter(site -> site.hasRoom(capacityBytes)).count();
+    return Placement.chunkservers(sites.stream().filter(site -> site.hasRoom(capacityBytes)));
   }
 }

@@ -99,7 +99,7 @@ public final class ServerLoad {
   List<Candidate> choose(RowSource rows, FileId file, List<StoreId> from, Placement.Wish wish) {
     choices.drop(file);
     List<Site> live = live(rows);
-    if (live.stream().filter(each -> isGood(each, wish)).count() < wish.minimum()) {
+    if (Placement.chunkservers(live.stream().filter(each -> isGood(each, wish))) < wish.minimum()) {
       live = live(rows, duty -> duty.takesNew() || duty == AdminState.MAINTENANCE);
     }
     List<Candidate> chosen = Placement.choose(live, wish, entropy.nextLong());

@@ -7,6 +7,8 @@ import com.codahale.metrics.Timer;
 import io.oncefs.chunk.engine.EngineMeter;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.runtime.metrics.BucketedHistogram;
+import io.oncefs.runtime.metrics.BucketedTimer;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -29,12 +31,14 @@ public final class DropwizardMeter implements EngineMeter {
 
   public DropwizardMeter(MetricRegistry registry) {
     this.registry = registry;
-    this.appendTotal = registry.timer(PREFIX + "append.total");
-    this.appendQueued = registry.timer(PREFIX + "append.queued");
-    this.appendReplicated = registry.timer(PREFIX + "append.replicated");
-    this.unitSync = registry.timer(PREFIX + "unit.sync");
-    this.unitBytes = registry.histogram(PREFIX + "unit.bytes");
-    this.batchRecords = registry.histogram(PREFIX + "batch.records");
+    this.appendTotal = registry.timer(PREFIX + "append.total", BucketedTimer::new);
+    this.appendQueued = registry.timer(PREFIX + "append.queued", BucketedTimer::new);
+    this.appendReplicated = registry.timer(PREFIX + "append.replicated", BucketedTimer::new);
+    this.unitSync = registry.timer(PREFIX + "unit.sync", BucketedTimer::new);
+    this.unitBytes =
+        registry.histogram(PREFIX + "unit.bytes", () -> new BucketedHistogram(256, 64 << 20));
+    this.batchRecords =
+        registry.histogram(PREFIX + "batch.records", () -> new BucketedHistogram(1, 65_536));
     this.appends = registry.meter(PREFIX + "appends");
     this.appendedBytes = registry.meter(PREFIX + "appended-bytes");
     this.servedBytes = registry.meter(PREFIX + "served-bytes");

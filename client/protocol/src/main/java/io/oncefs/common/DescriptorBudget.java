@@ -33,12 +33,16 @@ public record DescriptorBudget(int spare) {
 
   /** The budget of one server under this process's limit, which {@code ulimit -n} sets. */
   public static DescriptorBudget ofProcess() {
+    return of(processLimit() / servers, Runtime.getRuntime().availableProcessors());
+  }
+
+  /** The number of files that this process may open. */
+  public static long processLimit() {
     long limit =
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? unix.getMaxFileDescriptorCount()
             : 0;
-    long share = (limit > 0 ? Math.min(limit, LIMIT_MAX) : LIMIT_MAX) / servers;
-    return of(share, Runtime.getRuntime().availableProcessors());
+    return limit > 0 ? Math.min(limit, LIMIT_MAX) : LIMIT_MAX;
   }
 
   static DescriptorBudget of(long limit, int processors) {

@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.master.model.Command;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.runtime.metrics.BucketedTimer;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -27,7 +28,9 @@ public final class MasterMetrics {
     Object what = command instanceof Command.Change change ? change.change() : command;
     String kind = what.getClass().getSimpleName();
     if (success) {
-      registry.timer(labelled("commands", "kind", kind)).update(nanos, TimeUnit.NANOSECONDS);
+      registry
+          .timer(labelled("commands", "kind", kind), BucketedTimer::new)
+          .update(nanos, TimeUnit.NANOSECONDS);
     } else {
       registry.counter(labelled("commands-lost", "kind", kind)).inc();
     }
@@ -40,7 +43,8 @@ public final class MasterMetrics {
   /** A chunk was sealed. */
   public void sealed(SealReason reason, long nanos) {
     registry
-        .timer(labelled("seals", "cause", reason.name().toLowerCase(Locale.ROOT)))
+        .timer(
+            labelled("seals", "cause", reason.name().toLowerCase(Locale.ROOT)), BucketedTimer::new)
         .update(nanos, TimeUnit.NANOSECONDS);
   }
 

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.oncefs.runtime.metrics.BucketedTimer;
 import java.util.function.Supplier;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -49,7 +50,7 @@ final class DropwizardMetrics implements RatisMetricRegistry {
 
   @Override
   public Timekeeper timer(String name) {
-    Timer timer = registry.timer(named(name));
+    Timer timer = registry.timer(named(name), BucketedTimer::new);
     return () -> timer.time()::stop;
   }
 

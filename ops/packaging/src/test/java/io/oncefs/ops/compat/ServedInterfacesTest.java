@@ -19,6 +19,7 @@ import io.oncefs.ops.http.metrics.PrometheusFamilies;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ServedInterfacesTest {
   private static final List<String> PAGES =
-      List.of("/", "/livez", "/readyz", "/metrics", "/config", "/threads", "/version");
+      List.of(
+          "/",
+          "/livez",
+          "/readyz",
+          "/metrics",
+          "/config",
+          "/threads",
+          "/version",
+          "/v1/disks",
+          "/v1/log-levels");
   private static final List<String> MASTER_PAGES =
       List.of(
           "/raft/status",
@@ -51,6 +61,7 @@ class ServedInterfacesTest {
           "/raft/leader",
           "/raft/is-leader",
           "/v1/servers",
+          "/v1/files",
           "/v1/chunks/summary",
           "/v1/cluster/health");
   private static final List<String> MASTER_ACTIONS =
@@ -111,10 +122,12 @@ class ServedInterfacesTest {
           .body()
           .lines()
           .filter(line -> !line.startsWith("#"))
+          // The Prometheus client names these, and they depend on the platform.
+          .filter(line -> !line.startsWith("process_"))
           .map(line -> line.replaceAll("=\"[^\"]*\"", "").replaceFirst(" .*", ""))
           // These are named after the JVM's garbage collector and memory pools.
           .filter(
-              name -> !name.toLowerCase(Locale.ROOT).matches("(oncefs_)?jvm_(gc|memory_pools)_.*"))
+              name -> !name.toLowerCase(Locale.ROOT).matches("(oncefs_)?jvm_(gc|memory_pools?)_.*"))
           .forEach(lines::add);
     }
     MetricRegistry rare = metricsOfRareEvents();
@@ -146,9 +159,9 @@ class ServedInterfacesTest {
     }
     for (MetricSnapshot rare : PrometheusFamilies.of(metricsOfRareEvents())) {
       boolean counter = rare instanceof CounterSnapshot;
+      String sampled = rare instanceof HistogramSnapshot ? "histogram" : "summary";
       exported.put(
-          rare.getMetadata().getName() + (counter ? "_total" : ""),
-          counter ? "counter" : "summary");
+          rare.getMetadata().getName() + (counter ? "_total" : ""), counter ? "counter" : sampled);
     }
     Map<String, String> described = new TreeMap<>();
     MetricDescriptions.FAMILIES.forEach((name, family) -> described.put(name, family.type()));
@@ -157,6 +170,7 @@ class ServedInterfacesTest {
         Set.of("oncefs_master_commands_lost_total", "oncefs_master_requests_repeated_total")) {
       exported.putIfAbsent(name, "counter");
     }
+    exported.putIfAbsent("oncefs_master_problems", "gauge");
     assertEquals(described, exported);
   }
 
@@ -203,7 +217,8 @@ class ServedInterfacesTest {
     AdminClient.Reply reply = http.get(server, page);
     assertEquals(200, reply.status(), page);
     lines.add(kind + " GET " + page);
-    if (reply.body().matches("(?s)[{\\[].*")) {
+    // The log levels are keyed by logger, not by field.
+    if (!page.equals("/v1/log-levels") && reply.body().matches("(?s)[{\\[].*")) {
       fields(reply.json(), kind + " GET " + page + " ", lines);
     }
   }

@@ -134,10 +134,12 @@ class ReferencesTest {
           switch (kind) {
             case PAGE -> "All servers";
             case MASTER_PAGE -> "Masters";
+            case ACTION -> "Changes on any server";
             case MASTER_ACTION -> "Quorum changes";
           };
       table(page, heading, "Route", "Description");
-      String method = kind == Route.Kind.MASTER_ACTION ? "POST " : "GET ";
+      String method =
+          kind == Route.Kind.MASTER_ACTION || kind == Route.Kind.ACTION ? "POST " : "GET ";
       for (Route route : Route.values()) {
         if (route.kind() == kind) {
           row(page, code(method + route.path()), route.description());
@@ -154,13 +156,14 @@ class ReferencesTest {
             """
             # Metrics reference
 
-            Every server exports these metrics at `/metrics`, together with `jvm_` metrics for memory, garbage collection,
-            threads and buffers. [Operations](../operations.md) lists the ones to alert on.
+            Every server exports these metrics at `/metrics`, together with the Prometheus client's `jvm_` and `process_` metrics.
+            [Monitoring](../monitoring.md) has alerts and dashboards.
 
-            * A summary has the quantiles 0.5, 0.9, 0.99 and 0.999 and a `_count`, but no `_sum`.
-            * A counter or summary may be absent until its first event.
+            * Histograms can be added up across servers. A summary has the quantiles 0.5, 0.9, 0.99 and 0.999 of one server and a
+              `_count`, but no `_sum`. A counter, histogram or summary may be absent until its first event.
             * "Leader only" gauges appear on the leader once `oncefs_master_counted` is 1.
-            * The `oncefs_store_` metrics come from a chunkserver's default chunk store.
+            * A chunkserver with several disks adds the label `disk`. The `oncefs_store_` metrics come from the default chunk store.
+            * `/metrics?deprecated=false` leaves out the deprecated names, including the older `jvm_` ones.
             """);
     String component = "";
     for (var each : MetricDescriptions.FAMILIES.entrySet()) {

@@ -9,12 +9,14 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.Rule;
+import io.oncefs.ops.http.LogLevels;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -24,10 +26,6 @@ import java.util.stream.Stream;
 public final class DaemonSettings {
   /** The distance between the gRPC ports of two disks of a chunkserver. */
   public static final int PORTS_PER_DISK = 3;
-
-  /** Log levels, most verbose first. */
-  public static final List<String> LOG_LEVELS =
-      List.of("trace", "debug", "info", "warn", "error", "off");
 
   private static final String CHUNKSERVER = "oncefs.chunkserver.";
   private static final String DIRS = CHUNKSERVER + "dirs";
@@ -42,7 +40,7 @@ public final class DaemonSettings {
           DIRS, DaemonSettings::checkDirectories,
           THREADS, Rule.number(1, 64),
           FORMAT, oneOf(List.of("text", "json")),
-          LEVEL, oneOf(LOG_LEVELS));
+          LEVEL, oneOf(LogLevels.NAMES));
 
   private final Config config;
 
@@ -95,6 +93,12 @@ public final class DaemonSettings {
   /** Returns the value of a key that holds text, such as {@code oncefs.master.dir}. */
   public String text(String key) {
     return config.getString(key);
+  }
+
+  /** Returns the file that sets {@code oncefs.cluster}, if a file does. */
+  public Optional<Path> clusterFile() {
+    return Optional.ofNullable(config.getValue(FileConfig.CLUSTER).origin().filename())
+        .map(name -> Path.of(name).toAbsolutePath());
   }
 
   public boolean jsonLogs() {

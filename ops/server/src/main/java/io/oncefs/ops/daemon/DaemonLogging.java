@@ -3,7 +3,10 @@ package io.oncefs.ops.daemon;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import io.oncefs.ops.config.DaemonSettings;
 import java.net.URL;
@@ -74,5 +77,26 @@ public final class DaemonLogging {
     } catch (JoranException broken) {
       throw new IllegalStateException(resource + " is broken", broken);
     }
+    if ("json".equals(System.getProperty("oncefs.log.format"))) {
+      context
+          .getLogger(Logger.ROOT_LOGGER_NAME)
+          .iteratorForAppenders()
+          .forEachRemaining(
+              each -> ((OutputStreamAppender<ILoggingEvent>) each).setEncoder(json(context)));
+    }
+  }
+
+  private static JsonEncoder json(LoggerContext context) {
+    JsonEncoder encoder = new JsonEncoder();
+    encoder.setContext(context);
+    encoder.setWithFormattedMessage(true);
+    encoder.setWithMessage(false);
+    encoder.setWithArguments(false);
+    encoder.setWithContext(false);
+    encoder.setWithMDC(false);
+    encoder.setWithNanoseconds(false);
+    encoder.setWithSequenceNumber(false);
+    encoder.start();
+    return encoder;
   }
 }

@@ -2,54 +2,76 @@ package io.oncefs.ops.daemon;
 
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.chunk.ChunkConfig;
-import io.oncefs.chunk.ChunkServer;
-import io.oncefs.chunk.NodeStatus;
 import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminPages;
 import io.oncefs.ops.http.AdminServer;
-import io.oncefs.ops.http.NodeView;
+import io.oncefs.ops.http.ChunkserverView;
+import io.oncefs.ops.http.DiskRow;
 import io.oncefs.ops.http.ReadinessCheck;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A chunkserver with its admin HTTP. */
-public final class RunningChunkserver implements NodeView, AutoCloseable {
-  private final ChunkServer server;
+/** A chunkserver with its disks and its admin HTTP. */
+public final class RunningChunkserver implements ChunkserverView, AutoCloseable {
+  private final Disks disks;
+  private final ChunkConfig config;
   private final String configuration;
   private final Clock clock;
   private final long started;
   private final AdminServer http;
 
-  private RunningChunkserver(ChunkServer server, String configuration, Clock clock)
+  private RunningChunkserver(Disks disks, String configuration, AdminGuard guard, Clock clock)
       throws IOException {
-    this.server = server;
+    this.disks = disks;
+    this.config = disks.all().get(0).config();
     this.configuration = configuration;
     this.clock = clock;
     this.started = clock.nanos();
     this.http =
         AdminServer.start(
-            server.config().bindHost(), Quorum.port(httpAddress()), AdminPages.of(this));
+            config.bindHost(),
+            Quorum.port(httpAddress()),
+            AdminPages.of(this),
+            AdminPages.actions(this),
+            guard);
   }
 
-  /**
-   * Starts both.
-   *
-   * @param configuration as it is shown on {@code /config}
-   * @param onRejected hears, at most once, why the masters will never take this server
-   */
+  /** Starts a chunkserver with one disk, which takes changes only from its own host. */
   public static RunningChunkserver start(
       ChunkConfig config, String configuration, FaultHandler faults, Consumer<String> onRejected)
       throws IOException {
-    ChunkServer server = ChunkServer.start(config, faults, onRejected);
+    return start(
+        List.of(config), configuration, new AdminGuard("", caller -> false), faults, onRejected);
+  }
+
+  /**
+   * Starts a chunkserver.
+   *
+   * @param configs one for each disk, all with the same admin HTTP address
+   * @param configuration as it is shown on {@code /config}
+   * @param guard whose changes it takes
+   * @param onRejected hears, at most once, why the masters will never take this server
+   */
+  public static RunningChunkserver start(
+      List<ChunkConfig> configs,
+      String configuration,
+      AdminGuard guard,
+      FaultHandler faults,
+      Consumer<String> onRejected)
+      throws IOException {
+    Disks disks = Disks.start(configs, faults, onRejected);
     try {
-      return new RunningChunkserver(server, configuration, new RealHost(faults).clock());
+      return new RunningChunkserver(disks, configuration, guard, new RealHost(faults).clock());
     } catch (IOException | RuntimeException failed) {
-      server.close();
+      disks.close();
       throw failed;
     }
   }
@@ -61,22 +83,22 @@ public final class RunningChunkserver implements NodeView, AutoCloseable {
 
   @Override
   public String id() {
-    return server.status().store().toString();
+    return disks.first().status().store().toString();
   }
 
   @Override
   public String clusterId() {
-    return server.status().cluster().toString();
+    return disks.first().status().cluster().toString();
   }
 
   @Override
   public String address() {
-    return server.config().node().address();
+    return config.node().address();
   }
 
   @Override
   public String httpAddress() {
-    return server.config().node().httpAddress();
+    return config.node().httpAddress();
   }
 
   @Override
@@ -86,21 +108,26 @@ public final class RunningChunkserver implements NodeView, AutoCloseable {
 
   @Override
   public List<ReadinessCheck> readiness() {
-    NodeStatus status = server.status();
-    String rejection = status.rejection();
-    return List.of(
-        new ReadinessCheck(
-            "registered",
-            status.registered(),
-            rejection == null ? status.generation().toString() : rejection),
-        new ReadinessCheck(
-            "lease", status.leaseHolds(), "heartbeat " + status.heartbeatAgeMillis() + " ms ago"),
-        DiskCheck.of(status.storingMillis(), server::usage));
+    return disks.readiness();
   }
 
   @Override
   public MetricRegistry metrics() {
-    return server.metrics();
+    return disks.first().metrics();
+  }
+
+  @Override
+  public Map<String, List<MetricRegistry>> metricsByDisk() {
+    Map<String, List<MetricRegistry>> metrics = new LinkedHashMap<>();
+    for (Disk each : disks.all()) {
+      metrics.put(disks.all().size() == 1 ? "" : each.row().directory(), each.metrics());
+    }
+    return metrics;
+  }
+
+  @Override
+  public List<DiskRow> disks() {
+    return disks.all().stream().map(Disk::row).toList();
   }
 
   @Override
@@ -110,13 +137,13 @@ public final class RunningChunkserver implements NodeView, AutoCloseable {
 
   /** Ends it at once: no goodbye to the masters, no answer any more. */
   public void kill() {
-    server.kill();
+    disks.kill();
     http.close();
   }
 
   @Override
   public void close() {
     http.close();
-    server.close();
+    disks.close();
   }
 }

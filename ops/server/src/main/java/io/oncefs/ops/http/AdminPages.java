@@ -1,6 +1,10 @@
 package io.oncefs.ops.http;
 
 import io.oncefs.master.log.LogStatus.Role;
+import io.oncefs.protocol.ServerInfo;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +21,16 @@ public final class AdminPages {
     pages.put(Route.IS_LEADER.path(), query -> isLeader(master));
     pages.put(Route.SERVERS.path(), query -> HttpResponse.json(200, servers(master)));
     pages.put(Route.CHUNKS.path(), query -> HttpResponse.json(200, master.chunks()));
-    pages.put(Route.HEALTH.path(), query -> health(master));
+    AdminClient client = master.adminClient();
+    DiskCollector troubled = new DiskCollector(client);
+    pages.put(Route.HEALTH.path(), query -> health(master, troubled));
+    DiskCollector all = new DiskCollector(client);
+    pages.put(
+        Route.DISKS.path(),
+        query ->
+            HttpResponse.json(
+                200, all.of(master.servers().stream().filter(ServerInfo::live).toList())));
+    pages.put(Route.FILES.path(), new FilesPage(master));
     pages.put(Route.HOME.path(), new LivePage(master));
     return pages;
   }
@@ -26,16 +39,33 @@ public final class AdminPages {
   public static Map<String, Page> of(NodeView server) {
     Map<String, Page> pages = common(server);
     pages.put(Route.HOME.path(), new LivePage(server));
+    pages.put(
+        Route.DISKS.path(),
+        query ->
+            HttpResponse.json(
+                200, server instanceof ChunkserverView own ? own.disks() : List.of()));
     return pages;
+  }
+
+  /** What can be changed on a server. */
+  public static Map<String, Action> actions(NodeView node) {
+    Map<String, Action> actions = new HashMap<>();
+    actions.put(Route.SET_LOG_LEVEL.path(), LogLevels::set);
+    if (node instanceof MasterView master) {
+      actions.putAll(RaftActions.of(master));
+    }
+    return actions;
   }
 
   private static Map<String, Page> common(NodeView node) {
     Map<String, Page> pages = new HashMap<>();
-    MetricsPage metrics = new MetricsPage(node.metrics());
+    MetricsPage metrics = new MetricsPage(node);
+    Clock clock = new RealHost(new HaltOnFault()).clock();
     pages.put(Route.LIVE.path(), query -> HttpResponse.text(200, "ok\n"));
     pages.put(Route.READY.path(), query -> ready(node, query));
     pages.put(Route.METRICS.path(), metrics);
     pages.put(Route.CONFIG.path(), query -> HttpResponse.text(200, node.configuration()));
+    pages.put(Route.LOG_LEVELS.path(), query -> LogLevels.list());
     pages.put(Route.THREADS.path(), new ThreadsPage());
     pages.put(
         Route.VERSION.path(),
@@ -43,11 +73,18 @@ public final class AdminPages {
             HttpResponse.json(
                 200,
                 Map.of(
-                    "version", BuildVersion.current(),
-                    "kind", node.kind(),
-                    "id", node.id(),
-                    "clusterId", node.clusterId(),
-                    "java", Runtime.version().toString())));
+                    "version",
+                    BuildVersion.current(),
+                    "kind",
+                    node.kind(),
+                    "id",
+                    node.id(),
+                    "clusterId",
+                    node.clusterId(),
+                    "timeMs",
+                    clock.wallMillis(),
+                    "java",
+                    Runtime.version().toString())));
     return pages;
   }
 
@@ -90,8 +127,8 @@ public final class AdminPages {
     return master.servers().stream().map(each -> ServerRow.of(each, room)).toList();
   }
 
-  private static HttpResponse health(MasterView master) {
-    ClusterHealth health = ClusterHealth.of(master);
+  private static HttpResponse health(MasterView master, DiskCollector disks) {
+    ClusterHealth health = ClusterHealth.of(master, disks::of);
     return HttpResponse.json(health.health().equals(Problem.UNHEALTHY) ? 503 : 200, health);
   }
 }

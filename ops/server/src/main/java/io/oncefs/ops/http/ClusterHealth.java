@@ -1,15 +1,22 @@
 package io.oncefs.ops.http;
 
 import io.oncefs.master.log.LogStatus;
+import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** The document behind {@code /v1/cluster/health}: what one master thinks of the whole cluster. */
 public record ClusterHealth(
     int schema, String clusterId, String node, String role, String health, List<Problem> problems) {
   private static final int SCHEMA = 1;
 
-  static ClusterHealth of(MasterView master) {
+  /**
+   * Collects the problems.
+   *
+   * @param lookup returns the disks of the chunkservers that have the given stores
+   */
+  static ClusterHealth of(MasterView master, Function<List<ServerInfo>, List<DiskRow>> lookup) {
     LogStatus log = master.log();
     Fixes fixes = new Fixes(master);
     List<Problem> problems = new ArrayList<>(RaftProblems.of(log, fixes));
@@ -17,7 +24,9 @@ public record ClusterHealth(
       problems.add(RaftProblems.tooFewVoters(log, master.mastersConfigured(), fixes));
     }
     ServerCapacity room = new ServerCapacity(master.chunkBytes());
-    problems.addAll(ServerProblems.of(master.servers(), master.minimumReplicas(), room, fixes));
+    List<ServerInfo> servers = master.servers();
+    DiskProblems disks = new DiskProblems(servers, room, lookup);
+    problems.addAll(ServerProblems.of(servers, master.minimumReplicas(), room, disks, fixes));
     if (log.role() == LogStatus.Role.LEADER) {
       problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room, fixes));
     } else {

@@ -11,9 +11,15 @@ import java.util.stream.Collectors;
 /** The advice in a master's status pages, with the real directory and masters of its cluster. */
 final class Fixes {
   private final DeploymentConfig deployment;
+  private final String cluster;
 
   Fixes(NodeView master) {
     this.deployment = DeploymentConfig.of(master);
+    this.cluster = master.clusterId();
+  }
+
+  String cluster() {
+    return cluster;
   }
 
   String startMasters() {

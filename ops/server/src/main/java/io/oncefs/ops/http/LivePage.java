@@ -7,17 +7,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** One page for people that asks the JSON pages again every second. */
+/** The status page. It holds no data itself, and asks the JSON routes every second. */
 final class LivePage implements Page {
   private final String html;
 
   LivePage(NodeView node) {
-    this.html =
-        template()
-            .replace("{{kind}}", node.kind())
-            .replace("{{id}}", node.id())
-            .replace("{{cluster}}", node.clusterId())
-            .replace("{{address}}", node.address());
+    this.html = template().replace("{{kind}}", node.kind());
   }
 
   @Override

@@ -19,18 +19,19 @@ final class ServerProblems {
    *
    * @param minimum servers that a new chunk needs
    */
-  static List<Problem> of(List<ServerInfo> servers, int minimum, ServerCapacity room, Fixes fixes) {
+  static List<Problem> of(
+      List<ServerInfo> servers, int minimum, ServerCapacity room, DiskProblems disks, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     List<ServerInfo> live = servers.stream().filter(ServerInfo::live).toList();
     List<ServerInfo> taking = live.stream().filter(ServerProblems::takesNewIfNeeded).toList();
-    if (taking.size() < minimum) {
-      int going = live.size() - taking.size();
+    if (count(taking) < minimum) {
+      long going = count(live) - count(taking);
       problems.add(
           new Problem(
               "TOO_FEW_CHUNKSERVERS",
-              (long) minimum - taking.size(),
+              minimum - count(taking),
               Problem.UNHEALTHY,
-              live.size()
+              count(live)
                   + " live"
                   + (going > 0 ? ", " + going + " of them leaving" : "")
                   + ", and a new chunk needs "
@@ -44,8 +45,14 @@ final class ServerProblems {
         servers.stream().filter(each -> !each.live() && each.duty() != AdminState.LEFT).toList();
     List<ServerInfo> replaced =
         silent.stream().filter(each -> taken.contains(each.address())).toList();
-    List<ServerInfo> lost =
-        silent.stream().filter(each -> !taken.contains(each.address())).toList();
+    List<ServerInfo> lost = new ArrayList<>();
+    for (ServerInfo each : silent) {
+      if (!replaced.contains(each) && disks.hasLiveSibling(each)) {
+        problems.add(disks.failed(each, fixes.cluster()));
+      } else if (!replaced.contains(each)) {
+        lost.add(each);
+      }
+    }
     if (!lost.isEmpty()) {
       problems.add(
           new Problem(
@@ -67,10 +74,10 @@ final class ServerProblems {
     List<String> full =
         taking.stream()
             .filter(each -> !room.shortage(each).isEmpty())
-            .map(each -> each.address() + " " + room.shortage(each))
+            .map(each -> disks.name(each) + " " + room.shortage(each))
             .toList();
     if (!full.isEmpty()) {
-      boolean enough = taking.stream().filter(room::forNewChunks).count() >= minimum;
+      boolean enough = count(taking.stream().filter(room::forNewChunks).toList()) >= minimum;
       problems.add(
           new Problem(
               "CHUNKSERVER_FULL",
@@ -82,6 +89,11 @@ final class ServerProblems {
                   + fixes.addChunkserver()));
     }
     return problems;
+  }
+
+  /** Counts the chunkservers that these stores are disks of. */
+  private static long count(List<ServerInfo> stores) {
+    return stores.stream().map(DiskProblems::chunkserver).distinct().count();
   }
 
   /** The advice for a cluster that has too few running chunkservers. */

@@ -1,5 +1,8 @@
 package io.oncefs.ops.cli.daemon;
 
+import io.oncefs.chunk.ChunkConfig;
+import io.oncefs.common.ClusterId;
+import io.oncefs.common.DataDirectory;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -7,14 +10,26 @@ import io.oncefs.ops.cli.command.ShutdownSignal;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
+import io.oncefs.ops.cluster.Await;
+import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.daemon.ChunkStores;
+import io.oncefs.ops.daemon.ProcessShares;
 import io.oncefs.ops.daemon.RunningChunkserver;
+import io.oncefs.ops.http.AdminGuard;
+import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code chunkserver}. */
 @Command(
@@ -23,10 +38,17 @@ import picocli.CommandLine.Mixin;
     description =
         "Runs a chunkserver in the foreground. It runs until it is stopped or the masters reject"
             + " it. Requires oncefs.masters, oncefs.chunkserver.address and"
-            + " oncefs.chunkserver.dir.")
+            + " oncefs.chunkserver.dir or oncefs.chunkserver.dirs.")
 public final class ChunkserverCommand implements Callable<Integer> {
   @Mixin private ConfigOptions configuration = new ConfigOptions();
   @Mixin private OutputOptions options = new OutputOptions();
+
+  @Option(
+      names = "--format-empty",
+      description =
+          "Format each directory that is empty, for the cluster of the masters. Use it only where a"
+              + " disk cannot be left unmounted, as in a container.")
+  private boolean formatEmpty;
 
   @Override
   public Integer call() throws Exception {
@@ -34,9 +56,19 @@ public final class ChunkserverCommand implements Callable<Integer> {
     settings.startLogging();
     CountDownLatch ended = new CountDownLatch(1);
     CompletableFuture<String> rejection = new CompletableFuture<>();
+    List<ChunkConfig> disks = settings.disks();
+    ProcessShares.divide(settings.daemon(), disks.size());
+    List<String> masters = disks.get(0).node().masters();
+    if (formatEmpty) {
+      formatEmpty(disks, masters);
+    }
+    AdminGuard guard =
+        new AdminGuard(
+            settings.adminToken(),
+            caller -> masters.stream().anyMatch(each -> Quorum.isAt(each, caller)));
     try (RunningChunkserver server =
         RunningChunkserver.start(
-            settings.chunkserver(), settings.render(), new HaltOnFault(), rejection::complete)) {
+            disks, settings.render(), guard, new HaltOnFault(), rejection::complete)) {
       options.say(
           "chunkserver "
               + server.id()
@@ -58,5 +90,46 @@ public final class ChunkserverCommand implements Callable<Integer> {
       ended.countDown();
     }
     return 0;
+  }
+
+  private void formatEmpty(List<ChunkConfig> disks, List<String> masters)
+      throws InterruptedException, CommandFailure {
+    ClusterId cluster = null;
+    for (ChunkConfig each : disks) {
+      try {
+        if (DataDirectory.isEmpty(each.directory())) {
+          cluster = cluster == null ? clusterOf(masters) : cluster;
+          ChunkStores.format(each.directory(), cluster);
+          options.say("formatted " + each.directory() + " for cluster " + cluster);
+        }
+      } catch (IOException failed) {
+        // The other disks can serve without this one.
+        options.say("cannot format " + each.directory() + ": " + failed.getMessage());
+      }
+    }
+  }
+
+  private ClusterId clusterOf(List<String> masters) throws InterruptedException, CommandFailure {
+    options.say("asking the masters for the cluster id");
+    List<ClusterId> found = new ArrayList<>();
+    try (MasterProbe probe = new MasterProbe()) {
+      Await.until(
+          "a leader among " + String.join(", ", masters),
+          Duration.ofMinutes(5),
+          () -> {
+            for (String each : masters) {
+              probe
+                  .identify(each)
+                  .filter(Identity::leader)
+                  .map(Identity::cluster)
+                  .ifPresent(found::add);
+            }
+            return !found.isEmpty();
+          });
+      return found.get(0);
+    } catch (Await.TookTooLong late) {
+      throw new CommandFailure(
+          ExitCode.UNAVAILABLE, String.valueOf(late.getMessage()), "oncefs raft status", late);
+    }
   }
 }

@@ -8,10 +8,16 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
+import io.oncefs.runtime.metrics.BucketedHistogram;
+import io.oncefs.runtime.metrics.BucketedTimer;
+import io.oncefs.runtime.metrics.Buckets;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -20,6 +26,8 @@ import io.prometheus.metrics.model.snapshots.Quantile;
 import io.prometheus.metrics.model.snapshots.Quantiles;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,61 +35,104 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dropwizard registries as Prometheus families: timers and histograms become summaries (timers in
- * seconds), counters and meters counters that never go back, numeric gauges gauges. A gauge of
- * several numbers is read once for all of them.
+ * Converts Dropwizard metrics to Prometheus families. Counters and meters become counters, and
+ * numeric gauges become gauges. A gauge of several numbers is read once for all of them. Timers (in
+ * seconds) and histograms become summaries, and also histograms if they have buckets.
  */
 public final class PrometheusFamilies {
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
+  private static final String TOTAL = "_total";
 
+  private final boolean deprecated;
   private final Map<String, List<GaugeDataPointSnapshot>> gauges = new TreeMap<>();
+  private final Map<String, List<UnknownDataPointSnapshot>> untyped = new TreeMap<>();
   private final Map<String, List<CounterDataPointSnapshot>> counters = new TreeMap<>();
   private final Map<String, List<SummaryDataPointSnapshot>> summaries = new TreeMap<>();
+  private final Map<String, List<HistogramDataPointSnapshot>> histograms = new TreeMap<>();
 
-  private PrometheusFamilies() {}
-
-  public static MetricSnapshots of(MetricRegistry... registries) {
-    PrometheusFamilies families = new PrometheusFamilies();
-    for (MetricRegistry each : registries) {
-      each.getMetrics().forEach(families::add);
-    }
-    return families.snapshots();
+  /**
+   * Creates an empty collection.
+   *
+   * @param deprecated whether a renamed metric also appears under its deprecated name
+   */
+  public PrometheusFamilies(boolean deprecated) {
+    this.deprecated = deprecated;
   }
 
-  private void add(String dropwizardName, Metric metric) {
+  /** Converts one registry, with deprecated names. */
+  public static MetricSnapshots of(MetricRegistry registry) {
+    PrometheusFamilies families = new PrometheusFamilies(true);
+    families.add(registry.getMetrics(), Labels.EMPTY);
+    return new MetricSnapshots(families.snapshots());
+  }
+
+  /** Reads the metrics, and gives each these labels in addition to those in its name. */
+  public void add(Map<String, Metric> metrics, Labels more) {
+    metrics.forEach((name, metric) -> add(name, metric, more));
+  }
+
+  private void add(String dropwizardName, Metric metric, Labels more) {
     MetricName name = MetricName.of(dropwizardName);
+    Labels labels = name.labels().merge(more);
+    String family = name.family();
     if (metric instanceof Timer timer) {
-      String family =
-          name.family().endsWith("_seconds") ? name.family() : name.family() + "_seconds";
-      summary(family, name.labels(), timer, timer.getCount(), NANOS_PER_SECOND);
+      // The Raft timers have no summary that anyone could depend on.
+      if (!dropwizardName.startsWith("raft.")) {
+        summary(family + "_seconds", labels, timer, timer.getCount(), NANOS_PER_SECOND);
+      }
+      if (timer instanceof BucketedTimer bucketed) {
+        histogram(family + "_duration_seconds", labels, bucketed.buckets(), NANOS_PER_SECOND);
+      }
     } else if (metric instanceof Histogram histogram) {
-      summary(name.family(), name.labels(), histogram, histogram.getCount(), 1);
+      summary(family, labels, histogram, histogram.getCount(), 1);
+      if (histogram instanceof BucketedHistogram bucketed) {
+        histogram(family.replaceFirst("_[a-z]+$", "_size$0"), labels, bucketed.buckets(), 1);
+      }
     } else if (metric instanceof Gauge<?> gauge) {
-      gauge(dropwizardName, gauge.getValue());
+      value(dropwizardName, gauge.getValue(), more);
     } else if (metric instanceof Counting counting) {
-      points(counters, name.family())
-          .add(
-              CounterDataPointSnapshot.builder()
-                  .value((double) Math.max(0, counting.getCount()))
-                  .labels(name.labels())
-                  .build());
+      counter(family, labels, (double) counting.getCount());
     }
   }
 
   /** What is no number, or not known now, is left out. */
-  private void gauge(String dropwizardName, @Nullable Object value) {
+  private void value(String dropwizardName, @Nullable Object value, Labels more) {
     if (value instanceof Map<?, ?> several) {
-      several.forEach((each, one) -> gauge(dropwizardName + "." + each, one));
+      several.forEach((each, one) -> value(dropwizardName + "." + each, one, more));
     } else if (value instanceof Number number) {
       MetricName name = MetricName.of(dropwizardName);
-      points(gauges, name.family())
-          .add(
-              GaugeDataPointSnapshot.builder()
-                  .value(number.doubleValue())
-                  .labels(name.labels())
-                  .build());
+      Labels labels = name.labels().merge(more);
+      RenamedMetric renamed = RenamedMetric.ALL.get(name.family());
+      if (renamed == null || deprecated) {
+        gauge(name.family(), labels, number.doubleValue());
+      }
+      // Under a deprecated name, -1 stands for "unknown".
+      if (renamed != null && number.doubleValue() >= 0) {
+        double converted = number.doubleValue() / renamed.divisor();
+        if (renamed.name().endsWith(TOTAL)) {
+          counter(renamed.name().replaceFirst(TOTAL + "$", ""), labels, converted);
+        } else {
+          gauge(renamed.name(), labels, converted);
+        }
+      }
     }
+  }
+
+  /** Prometheus reserves the suffix {@code _count}, so a deprecated name with it gets no type. */
+  private void gauge(String family, Labels labels, double value) {
+    if (family.endsWith("_count")) {
+      points(untyped, family)
+          .add(UnknownDataPointSnapshot.builder().value(value).labels(labels).build());
+    } else {
+      points(gauges, family)
+          .add(GaugeDataPointSnapshot.builder().value(value).labels(labels).build());
+    }
+  }
+
+  private void counter(String family, Labels labels, double value) {
+    points(counters, family)
+        .add(CounterDataPointSnapshot.builder().value(Math.max(0, value)).labels(labels).build());
   }
 
   /** Without a sum: Dropwizard keeps none over all time, and an estimate could go back. */
@@ -100,21 +151,38 @@ public final class PrometheusFamilies {
                 .build());
   }
 
+  private void histogram(String family, Labels labels, Buckets buckets, double unit) {
+    points(histograms, family)
+        .add(
+            HistogramDataPointSnapshot.builder()
+                .classicHistogramBuckets(
+                    ClassicHistogramBuckets.of(buckets.bounds(unit), buckets.counts()))
+                .sum(buckets.sum() / unit)
+                .labels(labels)
+                .build());
+  }
+
   private static <P> List<P> points(Map<String, List<P>> families, String family) {
     return families.computeIfAbsent(family, name -> new ArrayList<>());
   }
 
   private static MetricMetadata metadata(String name, String suffix) {
+    if (name.startsWith("jvm_")) {
+      return new MetricMetadata(name, "Deprecated: use the standard JVM metrics.");
+    }
     MetricDescriptions.Family family = MetricDescriptions.FAMILIES.get(name + suffix);
     return family == null ? new MetricMetadata(name) : new MetricMetadata(name, family.help());
   }
 
-  private MetricSnapshots snapshots() {
+  /** Returns the families of all metrics that were added. */
+  public List<MetricSnapshot> snapshots() {
     List<MetricSnapshot> all = new ArrayList<>();
     gauges.forEach((name, points) -> all.add(new GaugeSnapshot(metadata(name, ""), points)));
-    counters.forEach(
-        (name, points) -> all.add(new CounterSnapshot(metadata(name, "_total"), points)));
+    untyped.forEach((name, points) -> all.add(new UnknownSnapshot(metadata(name, ""), points)));
+    counters.forEach((name, points) -> all.add(new CounterSnapshot(metadata(name, TOTAL), points)));
     summaries.forEach((name, points) -> all.add(new SummarySnapshot(metadata(name, ""), points)));
-    return new MetricSnapshots(all);
+    histograms.forEach(
+        (name, points) -> all.add(new HistogramSnapshot(metadata(name, ""), points)));
+    return all;
   }
 }

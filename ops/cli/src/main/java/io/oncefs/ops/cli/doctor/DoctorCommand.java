@@ -1,0 +1,220 @@
+package io.oncefs.ops.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.Chunkservers;
+import io.oncefs.common.DescriptorBudget;
+import io.oncefs.ops.cli.admin.Masters;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cli.config.Settings;
+import io.oncefs.ops.cli.doctor.ServerChecks.Report;
+import io.oncefs.ops.cli.doctor.ServerChecks.Server;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.config.DaemonSettings;
+import io.oncefs.ops.config.FileConfig;
+import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.BuildVersion;
+import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.Route;
+import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import io.oncefs.runtime.real.Threads;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code doctor}. */
+@Command(
+    name = "doctor",
+    mixinStandardHelpOptions = true,
+    description =
+        "Checks this host and the servers for set-up mistakes. It checks name resolution, ports,"
+            + " clock skew, open-file limits, file systems, sync latency, certificates and"
+            + " versions, and says how to fix each finding. Exits with 10 if a check fails; a"
+            + " warning does not change the exit code.",
+    footer = {
+      "oncefs doctor --config /var/lib/oncefs/oncefs.conf",
+      "oncefs doctor --dir /mnt/disk1"
+    })
+public final class DoctorCommand implements Callable<Integer> {
+  private static final int THREADS = 16;
+
+  @Mixin private ConfigOptions configuration = new ConfigOptions();
+  @Mixin private OutputOptions options = new OutputOptions();
+
+  @Option(
+      names = {"-m", "--masters"},
+      paramLabel = "HOST:PORT,...",
+      description = "The masters. Default: oncefs.masters.")
+  private @Nullable String masters;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "A local directory to check; may be repeated. Default: the configured data directories,"
+              + " and those beside the configuration file.")
+  private List<Path> given = new ArrayList<>();
+
+  private final Clock clock = new RealHost(new HaltOnFault()).clock();
+
+  @Override
+  public Integer call() throws Exception {
+    Settings settings =
+        configuration.load(
+            Section.ALL, masters == null ? Map.of() : Map.of(FileConfig.MASTERS, masters));
+    List<CheckResult> results = new ArrayList<>(host(settings));
+    results.addAll(cluster(new Masters(settings.masters())));
+    print(results.stream().distinct().toList());
+    boolean failed = results.stream().anyMatch(each -> each.status() == CheckResult.Status.FAIL);
+    return (failed ? ExitCode.UNHEALTHY : ExitCode.OK).number();
+  }
+
+  private List<CheckResult> host(Settings settings) throws IOException {
+    List<CheckResult> results = new ArrayList<>();
+    results.add(ServerChecks.openFiles("this shell", DescriptorBudget.processLimit()));
+    DirectoryChecks checks = new DirectoryChecks(clock);
+    for (Path each : given.isEmpty() ? directories(settings) : given) {
+      results.addAll(checks.of(each));
+    }
+    results.addAll(DirectoryChecks.sharedDisks(settings.daemon().directories()));
+    return results;
+  }
+
+  private static List<Path> directories(Settings settings) throws IOException {
+    DaemonSettings daemon = settings.daemon();
+    List<Path> all = new ArrayList<>(daemon.directories());
+    if (!daemon.text("oncefs.master.dir").isEmpty()) {
+      all.add(Path.of(daemon.text("oncefs.master.dir")));
+    }
+    Optional<Path> beside = daemon.clusterFile().map(Path::getParent);
+    if (beside.isPresent()) {
+      DeploymentHome home = new DeploymentHome(beside.get());
+      home.masters().forEach(each -> all.add(home.data(each)));
+      home.chunkservers().forEach(each -> all.add(home.data(each)));
+    }
+    return all.stream().distinct().toList();
+  }
+
+  private List<CheckResult> cluster(Masters quorum)
+      throws InterruptedException, ExecutionException {
+    List<Server> servers = new ArrayList<>();
+    for (String each : quorum.addresses()) {
+      servers.add(new Server(MasterPorts.http(each), List.of(each)));
+    }
+    boolean remote =
+        servers.stream()
+            .anyMatch(
+                each -> ServerChecks.name(each.host(), true).status() == CheckResult.Status.OK);
+    List<Server> chunkservers = chunkservers(quorum);
+    servers.addAll(chunkservers);
+    ServerChecks checks = new ServerChecks(new AdminClient(), clock);
+    List<Callable<Report>> tasks = new ArrayList<>();
+    servers.forEach(each -> tasks.add(() -> checks.of(each, remote)));
+    ExecutorService threads = Threads.bounded("doctor", THREADS, tasks.size());
+    List<CheckResult> results = new ArrayList<>();
+    Map<String, List<String>> byVersion = new TreeMap<>();
+    try {
+      List<Future<Report>> reports = threads.invokeAll(tasks);
+      for (int i = 0; i < reports.size(); i++) {
+        Report report = reports.get(i).get();
+        results.addAll(report.results());
+        String version = report.version();
+        if (version != null) {
+          byVersion.computeIfAbsent(version, key -> new ArrayList<>()).add(servers.get(i).http());
+        }
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+    byVersion.computeIfAbsent(BuildVersion.current(), key -> new ArrayList<>()).add("this command");
+    results.add(versions(byVersion));
+    results.addAll(sharedHosts(chunkservers));
+    return results;
+  }
+
+  /** Returns none if no master answers, which the checks of the masters report. */
+  private static List<Server> chunkservers(Masters quorum) throws InterruptedException {
+    Map<String, Server> byKey = new TreeMap<>();
+    try {
+      for (JsonNode each : quorum.ask(Route.SERVERS.path()).values().iterator().next()) {
+        String http = each.path("http").asText();
+        String address = each.path("address").asText();
+        if (!http.isEmpty() && !each.path("duty").asText().equals("LEFT")) {
+          byKey
+              .computeIfAbsent(
+                  Chunkservers.of(address, http), key -> new Server(http, new ArrayList<>()))
+              .addresses()
+              .add(address);
+        }
+      }
+    } catch (CommandFailure nobodyAnswers) {
+      return List.of();
+    }
+    return List.copyOf(byKey.values());
+  }
+
+  static CheckResult versions(Map<String, List<String>> byVersion) {
+    return byVersion.size() == 1
+        ? CheckResult.ok("versions", "cluster", "all run " + byVersion.keySet().iterator().next())
+        : CheckResult.warn(
+            "versions",
+            "cluster",
+            "several versions run: " + byVersion,
+            "finish the upgrade, see oncefs rolling-restart --help");
+  }
+
+  static List<CheckResult> sharedHosts(List<Server> chunkservers) {
+    Map<String, Long> counts =
+        chunkservers.stream()
+            .collect(Collectors.groupingBy(Server::host, TreeMap::new, Collectors.counting()));
+    return counts.entrySet().stream()
+        .filter(each -> each.getValue() > 1)
+        .map(
+            each ->
+                CheckResult.warn(
+                    "hosts",
+                    each.getKey(),
+                    "runs "
+                        + each.getValue()
+                        + " chunkservers, so replicas of a chunk may share it",
+                    "in production, run one chunkserver on each host, and list its disks in"
+                        + " oncefs.chunkserver.dirs"))
+        .toList();
+  }
+
+  private void print(List<CheckResult> results) {
+    Grid grid = Grid.of("status", "check", "subject", "finding", "fix");
+    // What needs attention comes last, where a terminal still shows it.
+    results.stream()
+        .sorted(Comparator.comparing(CheckResult::status).thenComparing(CheckResult::check))
+        .forEach(
+            each ->
+                grid.row(
+                    each.status().name(),
+                    each.check(),
+                    each.subject(),
+                    each.finding(),
+                    each.fix()));
+    options.output().print(grid);
+  }
+}

@@ -1,0 +1,180 @@
+package io.oncefs.ops.cli.doctor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.HostPort;
+import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.Route;
+import io.oncefs.runtime.Clock;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Checks one server from this host: its name, ports, clock, open-file limit and disks. */
+final class ServerChecks {
+  private static final int CONNECT_MILLIS_MAX = 2_000;
+  private static final long SKEW_MILLIS_MAX = 1_000;
+  private static final long OPEN_FILES_MIN = 16_384;
+  private static final Pattern OPEN_FILES = Pattern.compile("(?m)^process_max_fds ([0-9.E]+)$");
+
+  private final AdminClient admin;
+  private final Clock clock;
+
+  /**
+   * A master, or a chunkserver with all its disks.
+   *
+   * @param addresses the gRPC addresses, each of which is followed by a Raft or large-read port
+   */
+  record Server(String http, List<String> addresses) {
+    String host() {
+      return HostPort.parse(addresses.get(0)).host();
+    }
+  }
+
+  /**
+   * What was found out.
+   *
+   * @param version null if the server did not answer
+   */
+  record Report(List<CheckResult> results, @Nullable String version) {}
+
+  ServerChecks(AdminClient admin, Clock clock) {
+    this.admin = admin;
+    this.clock = clock;
+  }
+
+  /**
+   * Stops at the first failure that makes the other checks pointless.
+   *
+   * @param remote whether some server of the cluster has an address other than loopback
+   */
+  Report of(Server server, boolean remote) throws InterruptedException {
+    List<CheckResult> results = new ArrayList<>(List.of(name(server.host(), remote)));
+    if (results.get(0).status() == CheckResult.Status.FAIL) {
+      return new Report(results, null);
+    }
+    List<HostPort> ports = new ArrayList<>(List.of(HostPort.parse(server.http())));
+    for (String each : server.addresses()) {
+      ports.addAll(List.of(HostPort.parse(each), HostPort.parse(each).above(1)));
+    }
+    List<HostPort> closed = ports.stream().distinct().filter(each -> !accepts(each)).toList();
+    results.add(
+        closed.isEmpty()
+            ? CheckResult.ok("ports", server.http(), "all ports accept connections")
+            : CheckResult.fail(
+                "ports",
+                server.http(),
+                "cannot connect to " + closed,
+                "start the server, or open these ports in the firewall"));
+    if (closed.contains(ports.get(0))) {
+      return new Report(results, null);
+    }
+    try {
+      return new Report(results, ask(server.http(), results));
+    } catch (IOException failed) {
+      results.add(
+          CheckResult.fail(
+              "admin-http",
+              server.http(),
+              String.valueOf(failed.getMessage()),
+              "check that a OnceFS server has this port; on a secure cluster, set oncefs.tls.dir to"
+                  + " an admin identity, and check that the server's certificate names its host"));
+      return new Report(results, null);
+    }
+  }
+
+  /** Adds the checks that need the admin HTTP, and returns the server's version. */
+  private String ask(String http, List<CheckResult> results)
+      throws IOException, InterruptedException {
+    // The first request also opens the connection, which would blur the comparison of clocks.
+    Matcher limit = OPEN_FILES.matcher(get(http, Route.METRICS).body());
+    long before = clock.wallMillis();
+    AdminClient.Reply reply = get(http, Route.VERSION);
+    long after = clock.wallMillis();
+    JsonNode version = reply.json();
+    if (version.has("timeMs")) {
+      results.add(clock(http, before, version.path("timeMs").asLong(), after));
+    }
+    if (limit.find()) {
+      results.add(openFiles(http, (long) Double.parseDouble(limit.group(1))));
+    }
+    if (version.path("kind").asText().equals("chunkserver") && version.has("timeMs")) {
+      for (JsonNode each : get(http, Route.DISKS).json()) {
+        if (!each.path("failure").asText().isEmpty()) {
+          results.add(
+              CheckResult.fail(
+                  "disk",
+                  http + " " + each.path("directory").asText(),
+                  each.path("failure").asText(),
+                  "mount, format or replace the disk, then restart the chunkserver"));
+        }
+      }
+    }
+    return version.path("version").asText();
+  }
+
+  private AdminClient.Reply get(String http, Route route) throws IOException, InterruptedException {
+    AdminClient.Reply reply = admin.get(http, route.path());
+    if (reply.status() != 200) {
+      throw new IOException(route.path() + " answered with status " + reply.status());
+    }
+    return reply;
+  }
+
+  static CheckResult name(String host, boolean remote) {
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      String finding = "resolves to " + address.getHostAddress();
+      return remote && address.isLoopbackAddress()
+          ? CheckResult.fail(
+              "name",
+              host,
+              finding + ", which other hosts cannot reach",
+              "give the name its network address in /etc/hosts or in DNS")
+          : CheckResult.ok("name", host, finding);
+    } catch (UnknownHostException unknown) {
+      return CheckResult.fail(
+          "name", host, "does not resolve", "correct the name, or add it to DNS or /etc/hosts");
+    }
+  }
+
+  private static boolean accepts(HostPort port) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(port.host(), port.port()), CONNECT_MILLIS_MAX);
+      return true;
+    } catch (IOException refused) {
+      return false;
+    }
+  }
+
+  /** Compares a server's time with the interval in which it was asked. */
+  static CheckResult clock(String server, long before, long theirs, long after) {
+    long skew = Math.max(0, Math.max(before - theirs, theirs - after));
+    return skew <= SKEW_MILLIS_MAX
+        ? CheckResult.ok("clock", server, "differs from this host's by " + skew + " ms")
+        : CheckResult.warn(
+            "clock",
+            server,
+            "is " + skew + " ms " + (theirs > after ? "ahead of" : "behind") + " this host's",
+            "synchronize both clocks: timedatectl set-ntp true");
+  }
+
+  static CheckResult openFiles(String subject, long limit) {
+    String finding = "may open " + limit + " files";
+    return limit >= OPEN_FILES_MIN
+        ? CheckResult.ok("limits", subject, finding)
+        : CheckResult.warn(
+            "limits",
+            subject,
+            finding,
+            "set LimitNOFILE=1048576 in the service, or raise nofile in /etc/security/limits.conf,"
+                + " and restart the server");
+  }
+}

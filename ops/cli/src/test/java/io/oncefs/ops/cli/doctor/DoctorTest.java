@@ -1,0 +1,101 @@
+package io.oncefs.ops.cli.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.DataDirectory;
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.doctor.CheckResult.Status;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.cluster.Ports;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DoctorTest {
+  @TempDir private Path directory;
+
+  private static List<String> found(Ran ran, String status) throws IOException {
+    List<String> checks = new ArrayList<>();
+    for (JsonNode each : ran.json()) {
+      assertEquals(each.path("status").asText().equals("OK"), each.path("fix").asText().isEmpty());
+      if (each.path("status").asText().equals(status)) {
+        checks.add(each.path("check").asText());
+      }
+    }
+    return checks;
+  }
+
+  @Test
+  void itChecksEveryServerAndTheDirectoriesBesideTheConfiguration() throws Exception {
+    DeploymentHome home = new DeploymentHome(directory);
+    try (LocalCluster cluster = LocalCluster.start(home, 1, 2)) {
+      String[] doctor = {"doctor", "--config", home.configuration().toString(), "-o", "json"};
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> found(Ran.command(doctor), "WARN").contains("hosts"));
+      Ran ran = Ran.command(doctor);
+      List<String> all = ran.json().findValuesAsText("check");
+      for (String check : List.of("ports", "clock", "file-system", "sync")) {
+        assertEquals(3, Collections.frequency(all, check), ran.out());
+      }
+      assertEquals(4, Collections.frequency(all, "limits"), ran.out());
+      assertTrue(
+          found(ran, "OK").containsAll(List.of("name", "versions", "ports", "clock")), ran.out());
+
+      cluster.killLastChunkserver();
+      ran = Ran.command(doctor);
+      assertEquals(10, ran.exit());
+      assertEquals(1, Collections.frequency(found(ran, "FAIL"), "ports"), ran.out());
+    }
+  }
+
+  @Test
+  void itWorksBeforeAnyServerRuns() throws Exception {
+    String master = "127.0.0.1:" + new Ports().freeRow(3);
+    Ran ran = Ran.command("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
+    assertEquals(10, ran.exit(), ran.err());
+    assertEquals(List.of("file-system", "ports"), found(ran, "FAIL"));
+  }
+
+  @Test
+  void theSyncProbeLeavesNoFile() throws IOException {
+    new DirectoryChecks(new RealHost(new HaltOnFault()).clock()).of(directory);
+    assertTrue(DataDirectory.isEmpty(directory));
+  }
+
+  @Test
+  void aSlowAnswerIsNotMistakenForClockSkew() {
+    assertEquals(Status.OK, ServerChecks.clock("s", 0, 4_000, 5_000).status());
+    assertEquals(
+        "is 1001 ms ahead of this host's", ServerChecks.clock("s", 0, 1_011, 10).finding());
+    assertEquals(
+        "is 2000 ms behind this host's", ServerChecks.clock("s", 2_000, 0, 2_010).finding());
+  }
+
+  @Test
+  void unfitValuesAreFindings() throws IOException {
+    assertEquals(Status.OK, DirectoryChecks.fileSystem("/d", "xfs").status());
+    assertEquals(Status.WARN, DirectoryChecks.fileSystem("/d", "nfs4").status());
+    assertEquals(Status.FAIL, DirectoryChecks.fileSystem("/d", "tmpfs").status());
+    assertEquals(Status.WARN, DirectoryChecks.sync("/d", 25).status());
+    assertEquals(Status.WARN, ServerChecks.openFiles("s", 1_024).status());
+    assertEquals(Status.FAIL, ServerChecks.name("localhost", true).status());
+    assertEquals(
+        Status.WARN, DoctorCommand.versions(Map.of("1", List.of("a"), "2", List.of("b"))).status());
+    Path second = Files.createDirectory(directory.resolve("second"));
+    assertEquals(1, DirectoryChecks.sharedDisks(List.of(directory, second)).size());
+  }
+}

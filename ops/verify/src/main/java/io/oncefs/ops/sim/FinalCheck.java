@@ -4,9 +4,9 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.HistoryChecker;
+import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
-import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -28,7 +28,7 @@ final class FinalCheck {
   private final List<Simulation.Target> targets;
   private final List<SimScratch> scratches;
   private final List<SimTailer.Piece> tailed;
-  private final @Nullable EditWorkload edits;
+  private final @Nullable ActorWorkload actors;
   private final SimClient client;
   private long nextLookNanos;
 
@@ -37,26 +37,26 @@ final class FinalCheck {
       List<Simulation.Target> targets,
       List<SimScratch> scratches,
       List<SimTailer.Piece> tailed,
-      @Nullable EditWorkload edits) {
+      @Nullable ActorWorkload actors) {
     this.run = run;
     this.cluster = run.cluster();
     this.targets = targets;
     this.scratches = scratches;
     this.tailed = tailed;
-    this.edits = edits;
+    this.actors = actors;
     this.client = cluster.addClient(() -> {});
   }
 
   void run() {
     client.start();
-    if (edits != null) {
+    if (actors != null) {
       // Their tails would otherwise be sealed for idleness at about the time when their replicas
       // are compared.
-      targets.forEach(each -> edits.seal(client, each.path()));
-      edits.settle(client);
+      targets.forEach(each -> actors.seal(client, each.path()));
+      actors.settle(client);
       tidyUp();
-      edits.check(client);
-      edits.deleteAll(client);
+      actors.check(client);
+      actors.deleteAll(client);
     }
     tidyUp();
     run.checkMasters();

@@ -4,6 +4,7 @@ import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
+import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * One run: a cluster, applications that append and read, harm, then peace, then the reckoning.
  * Everything follows from the seed and the plan.
  */
-public final class Simulation implements EditWorkload.Run {
+public final class Simulation implements ActorWorkload.Run {
   private static final long SECOND = 1_000_000_000L;
   public static final long PEACE_NANOS_MAX = 300 * SECOND;
   private static final long FORGET_NANOS = 95 * SECOND;
@@ -53,7 +54,7 @@ public final class Simulation implements EditWorkload.Run {
   private final List<SimTailer.Piece> tailed = new ArrayList<>();
   private final SimCluster cluster;
   private final Nemesis nemesis;
-  private @Nullable EditWorkload edits;
+  private @Nullable ActorWorkload actors;
   private int operationsLeft;
   private int writerNumbers = 1_000;
   private long events;
@@ -81,25 +82,25 @@ public final class Simulation implements EditWorkload.Run {
       setUp();
       nemesis.begin();
       stepWhile(
-          () -> operationsLeft > 0 || (edits != null && !edits.isOver()),
+          () -> operationsLeft > 0 || (actors != null && !actors.isOver()),
           PEACE_NANOS_MAX * 4,
           "the appends to be asked for");
       long calm = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
-      long settled = calm + (edits == null ? SimulationPlan.SETTLE_NANOS : 0);
+      long settled = calm + (actors == null ? SimulationPlan.SETTLE_NANOS : 0);
       stepWhile(() -> cluster.scheduler.nowNanos() < settled, PEACE_NANOS_MAX, "peace");
       makeAmends();
-      if (edits == null) {
+      if (actors == null) {
         // The first makes sure that there is a tail: whose primary nobody is, no writer grows
         // older.
         appendAgain();
         stepFor(FORGET_NANOS, "forgetting");
         appendAgain();
       } else {
-        stepWhile(edits::isBusy, PEACE_NANOS_MAX, "the last operations to end");
+        stepWhile(actors::isBusy, PEACE_NANOS_MAX, "the last operations to end");
         stepFor(EXPIRY_NANOS, "retention");
       }
       if (anomalies.isEmpty()) {
-        new FinalCheck(this, targets, scratches, tailed, edits).run();
+        new FinalCheck(this, targets, scratches, tailed, actors).run();
       }
     } catch (RuntimeException | Error failed) {
       broken("the run ended", failed);
@@ -177,8 +178,8 @@ public final class Simulation implements EditWorkload.Run {
       targets.add(new Target(path, created.status().file()));
     }
     if (plan.workload() == Workload.EDITS) {
-      edits = new EditWorkload(cluster, this, plan.operations());
-      edits.setUp(first);
+      actors = new EditWorkload(cluster, this, plan.operations());
+      actors.setUp(first);
     }
     SimMark mark = SimMark.make(this, first);
     List<SimClient> applications = new ArrayList<>();
@@ -193,7 +194,7 @@ public final class Simulation implements EditWorkload.Run {
     List<SimReader> readers = new ArrayList<>();
     List<SimTailer> tailers = new ArrayList<>();
     List<SimFollower> followers = new ArrayList<>();
-    List<Runnable> editors = new ArrayList<>();
+    List<Runnable> actorStarts = new ArrayList<>();
     SimClient client =
         cluster.addClient(
             () -> {
@@ -202,7 +203,7 @@ public final class Simulation implements EditWorkload.Run {
               readers.forEach(SimReader::clientStarted);
               tailers.forEach(SimTailer::clientStarted);
               followers.forEach(SimFollower::clientStarted);
-              editors.forEach(Runnable::run);
+              actorStarts.forEach(Runnable::run);
             });
     Workload workload = plan.workload();
     for (int i = 0; i < workload.writersPerClient; i++) {
@@ -216,8 +217,8 @@ public final class Simulation implements EditWorkload.Run {
     tailers.add(new SimTailer(this, client, targets.get(index % targets.size())));
     followers.add(new SimFollower(this, client, targets.get(index % targets.size())));
     scratches.add(new SimScratch(this, client, index));
-    if (edits != null) {
-      editors.add(edits.addActors(client, index));
+    if (actors != null) {
+      actorStarts.add(actors.addActors(client, index));
     }
     writers.addAll(mine);
     client.start();

@@ -7,56 +7,38 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.tables.ReadView;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
-import io.oncefs.protocol.FileChange.SetModified;
 import io.oncefs.protocol.FileChange.SetQuota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.RequestId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Runs editors, writers, readers and tailers on a few shared paths, and checks the outcome against
  * {@link FileSystemModel}.
  */
-public final class EditWorkload {
+public final class EditWorkload extends ActorWorkload {
   private static final String SNAPSHOTS = "/snapshots";
   private static final List<String> DIRECTORIES =
       List.of(FileSystemModel.ROOT + "/plain", FileSystemModel.QUOTA_DIRECTORY);
   private static final int FILES_PER_DIRECTORY = 3;
 
-  /** The simulation that the workload is part of. */
-  public interface Run {
-    /** Steps the cluster until the future is complete. */
-    <T> T await(CompletableFuture<T> future, String what);
-
-    /** Runs application code; an exception in it is an anomaly. */
-    void guarded(Runnable task);
-
-    void anomaly(String what);
-  }
-
-  final SimCluster cluster;
   final FileSystemModel model;
 
   /** They are ended with the workload. */
   final List<TailSession> tailers = new ArrayList<>();
 
-  private final Run run;
-  private final List<EditActor> allActors = new ArrayList<>();
-  private final List<Runnable> finalChecks = new ArrayList<>();
-  private int changesLeft;
   private long records;
   private int snapshotsBegun;
   private int snapshotsDeleted;
@@ -65,39 +47,34 @@ public final class EditWorkload {
    * @param changes how many the editors attempt
    */
   public EditWorkload(SimCluster cluster, Run run, int changes) {
-    this.changesLeft = changes;
-    this.cluster = cluster;
-    this.run = run;
+    super(cluster, run, changes);
     this.model = new FileSystemModel(cluster, run::anomaly);
     cluster.raft.observer = (command, outcome) -> run.guarded(() -> model.logged(command, outcome));
   }
 
   /** Creates the directories. */
+  @Override
   public void setUp(SimClient client) {
     for (String each : Stream.concat(DIRECTORIES.stream(), Stream.of(SNAPSHOTS)).toList()) {
       change(client, id -> new MasterRequest.MakeDirectory(id, each, true));
     }
   }
 
-  /**
-   * Adds the actors of one client. The returned action starts them, each time that client starts.
-   */
-  public Runnable addActors(SimClient client, int index) {
-    List<EditActor> actors =
-        List.of(
-            new Editor(this, client),
-            new EditedFileWriter(this, client, "writer-" + index),
-            new EditedFileWriter(this, client, null),
-            new EditedFileReader(this, client, false),
-            new EditedFileReader(this, client, true));
-    allActors.addAll(actors);
-    return () -> actors.forEach(EditActor::clientStarted);
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    return List.of(
+        new Editor(this, client),
+        new EditedFileWriter(this, client, "writer-" + index),
+        new EditedFileWriter(this, client, null),
+        new EditedFileReader(this, client, false),
+        new EditedFileReader(this, client, true));
   }
 
   /**
    * Seals every file and lifts the quota, so that the model has all bytes and nothing keeps chunks
    * from being freed.
    */
+  @Override
   public void settle(SimClient client) {
     change(client, id -> new SetQuota(id, FileSystemModel.QUOTA_DIRECTORY, null));
     for (String path : List.copyOf(model.byPath.subMap(FileSystemModel.ROOT, SNAPSHOTS).keySet())) {
@@ -105,12 +82,8 @@ public final class EditWorkload {
     }
   }
 
-  /** Has the tail of a file sealed, as setting its modification time does. */
-  public void seal(SimClient client, String path) {
-    change(client, id -> new SetModified(id, path, 1));
-  }
-
   /** Compares the settled cluster with the model, and runs the checks that were put off. */
+  @Override
   public void check(SimClient client) {
     Map<String, FileStatus> listed = new TreeMap<>();
     list(client, FileSystemModel.ROOT, listed);
@@ -128,7 +101,7 @@ public final class EditWorkload {
             check(client, status, file);
           }
         });
-    finalChecks.forEach(Runnable::run);
+    runFinalChecks();
     Usage usage =
         run.await(
                 client
@@ -194,45 +167,19 @@ public final class EditWorkload {
     }
   }
 
-  /** Deletes all edited files and snapshots, after which none of their chunks may remain. */
+  @Override
   public void deleteAll(SimClient client) {
     model.byPath.values().forEach(file -> file.gone = true);
-    for (String each : List.of(FileSystemModel.ROOT, SNAPSHOTS)) {
-      run.await(
-          client
-              .session()
-              .change(id -> new MasterRequest.Delete(id, each, true), MasterReply.Deleted.class),
-          each + " to be deleted");
-    }
+    delete(client, FileSystemModel.ROOT);
+    delete(client, SNAPSHOTS);
   }
 
-  private void change(SimClient client, Function<RequestId, MasterRequest.Change> change) {
-    run.await(client.session().change(change, MasterReply.Status.class), "a change without faults");
-  }
-
-  /** Returns whether the editors have attempted all their changes. */
-  public boolean isOver() {
-    return changesLeft <= 0;
-  }
-
-  /** Returns whether an actor is still in the middle of something. */
-  public boolean isBusy() {
-    return allActors.stream().anyMatch(EditActor::isBusy);
-  }
-
-  void attemptedChange() {
-    if (--changesLeft == 0) {
+  @Override
+  public void attempted() {
+    super.attempted();
+    if (isOver()) {
       List.copyOf(tailers).forEach(TailSession::end);
     }
-  }
-
-  void guarded(Runnable task) {
-    run.guarded(task);
-  }
-
-  /** Puts a check off until every tail is sealed. */
-  void atEnd(Runnable check) {
-    finalChecks.add(check);
   }
 
   /** Returns whether some master has already freed the chunk. */

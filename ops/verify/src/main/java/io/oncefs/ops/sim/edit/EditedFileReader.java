@@ -103,7 +103,7 @@ final class EditedFileReader extends EditActor {
   }
 
   @Override
-  void act() {
+  protected void act() {
     withFile(
         workload.anyExistingPath(),
         (status, file) ->

@@ -40,7 +40,7 @@ final class EditedFileWriter extends EditActor {
   }
 
   @Override
-  void act() {
+  protected void act() {
     withFile(
         workload.anyPath(),
         (status, file) -> {

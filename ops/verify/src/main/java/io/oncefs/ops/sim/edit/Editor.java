@@ -35,8 +35,8 @@ final class Editor extends EditActor {
   }
 
   @Override
-  void act() {
-    workload.attemptedChange();
+  protected void act() {
+    workload.attempted();
     String path = workload.anyPath();
     if (!model.byPath.containsKey(path)) {
       create(path);

@@ -1,0 +1,115 @@
+package io.oncefs.ops.sim.actor;
+
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Actors that run beside the ordinary writers and readers, with checks of their own. */
+public abstract class ActorWorkload {
+
+  /** The simulation that the workload is part of. */
+  public interface Run {
+
+    /** Steps the cluster until the future is complete. */
+    <T> T await(CompletableFuture<T> future, String what);
+
+    /** Runs application code; an exception in it is an anomaly. */
+    void guarded(Runnable task);
+
+    void anomaly(String what);
+  }
+
+  public final SimCluster cluster;
+
+  protected final Run run;
+
+  private final List<Actor> allActors = new ArrayList<>();
+  private final List<Runnable> finalChecks = new ArrayList<>();
+  private int attemptsLeft;
+
+  protected ActorWorkload(SimCluster cluster, Run run, int attempts) {
+    this.cluster = cluster;
+    this.run = run;
+    this.attemptsLeft = attempts;
+  }
+
+  /** Creates the directories and files, before any fault. */
+  public abstract void setUp(SimClient client);
+
+  /** Returns the actors of one client. */
+  protected abstract List<Actor> actors(SimClient client, int index);
+
+  /** Brings the files to rest after the last fault. */
+  public abstract void settle(SimClient client);
+
+  /** Checks the settled cluster. */
+  public abstract void check(SimClient client);
+
+  /** Deletes all files of the workload, after which none of their chunks may remain. */
+  public abstract void deleteAll(SimClient client);
+
+  /**
+   * Adds the actors of one client. The returned action starts them, each time that client starts.
+   */
+  public final Runnable addActors(SimClient client, int index) {
+    List<Actor> actors = actors(client, index);
+    allActors.addAll(actors);
+    return () -> actors.forEach(Actor::clientStarted);
+  }
+
+  /** Counts one of the operations that the plan asks for. */
+  public void attempted() {
+    attemptsLeft--;
+  }
+
+  /** Returns whether the actors have attempted all operations. */
+  public final boolean isOver() {
+    return attemptsLeft <= 0;
+  }
+
+  /** Returns whether an actor is still in the middle of something. */
+  public final boolean isBusy() {
+    return allActors.stream().anyMatch(Actor::isBusy);
+  }
+
+  final void guarded(Runnable task) {
+    run.guarded(task);
+  }
+
+  /** Puts a check off until every tail is sealed. */
+  public final void atEnd(Runnable check) {
+    finalChecks.add(check);
+  }
+
+  protected final void runFinalChecks() {
+    finalChecks.forEach(Runnable::run);
+  }
+
+  /** Has the tail of a file sealed, as setting its modification time does. */
+  public final void seal(SimClient client, String path) {
+    change(client, id -> new SetModified(id, path, 1));
+  }
+
+  protected final FileStatus change(
+      SimClient client, Function<RequestId, MasterRequest.Change> change) {
+    return run.await(
+            client.session().change(change, MasterReply.Status.class), "a change without faults")
+        .status();
+  }
+
+  protected final void delete(SimClient client, String directory) {
+    run.await(
+        client
+            .session()
+            .change(id -> new MasterRequest.Delete(id, directory, true), MasterReply.Deleted.class),
+        directory + " to be deleted");
+  }
+}

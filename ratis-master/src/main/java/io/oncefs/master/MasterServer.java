@@ -1,6 +1,5 @@
 package io.oncefs.master;
 
-import io.oncefs.protocol.MasterService;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
@@ -11,6 +10,7 @@ import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.ratis.RatisCommandLog;
 import io.oncefs.master.ratis.RatisConfig;
 import io.oncefs.master.ratis.storage.MasterStorage;
@@ -19,6 +19,8 @@ import io.oncefs.master.service.NodeSettings;
 import io.oncefs.master.service.NodeStatus;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterService;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
@@ -31,6 +33,7 @@ import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.GrpcLimits;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +55,7 @@ public final class MasterServer implements AutoCloseable {
   private final EventLoop handovers;
   private final FullDiskHandover handover;
   private final MasterNode node;
+  private final RecentDecisions decisions;
   private final GrpcServer server;
 
   private MasterServer(
@@ -66,6 +70,7 @@ public final class MasterServer implements AutoCloseable {
       EventLoop handovers,
       FullDiskHandover handover,
       MasterNode node,
+      RecentDecisions decisions,
       GrpcServer server) {
     this.config = config;
     this.lock = lock;
@@ -78,6 +83,7 @@ public final class MasterServer implements AutoCloseable {
     this.handovers = handovers;
     this.handover = handover;
     this.node = node;
+    this.decisions = decisions;
     this.server = server;
   }
 
@@ -98,7 +104,8 @@ public final class MasterServer implements AutoCloseable {
       storage.requireRoom();
       Network network = opened.keep(Network.openForServer(host));
       TableStore tables = opened.keep(RocksTables.open(storage.tables(), config.memory()));
-      MasterState state = new MasterState(tables);
+      RecentDecisions decisions = new RecentDecisions();
+      MasterState state = new MasterState(tables, decisions::add);
       RatisConfig raft =
           RatisConfig.standard(config.quorum(), storage.self())
               .withBindHost(config.bindHost())
@@ -140,7 +147,7 @@ public final class MasterServer implements AutoCloseable {
       GrpcServer server = opened.keep(GrpcServer.forMaster(network, bind, node, limits));
       return new MasterServer(
           config, lock, metrics, network, tables, asking, log, calls, handovers, handover, node,
-          server);
+          decisions, server);
     } catch (IOException | RuntimeException failed) {
       opened.closeAll(failed);
       throw failed;
@@ -183,6 +190,16 @@ public final class MasterServer implements AutoCloseable {
 
   public LogStatus log() {
     return log.status();
+  }
+
+  /** Returns the last seals and transaction decisions that it has applied, newest first. */
+  public List<LoggedDecision> decisions() {
+    return decisions.list();
+  }
+
+  /** Returns a page of the undecided transactions, as far as it has applied the log. */
+  public MasterReply.Transactions undecidedTransactions(long startAfter) {
+    return node.undecidedTransactions(startAfter);
   }
 
   public LogAdmin logAdmin() {

@@ -71,6 +71,24 @@ public final class Limits {
    */
   public static final int EXTENTS_PER_CHANGE_MAX = 65_536;
 
+  /** Files that one transaction appends to. */
+  public static final int TRANSACTION_PARTS_MAX = 1_000;
+
+  /** Bytes that one transaction appends to all its files. */
+  public static final long TRANSACTION_BYTES_MAX = 64L << 30;
+
+  /** Transactions of a cluster that are open or prepared. */
+  public static final int TRANSACTIONS_UNDECIDED_MAX = 10_000;
+
+  /** Bytes that undecided transactions may stage, for each chunkserver of the cluster. */
+  public static final long STAGED_BYTES_PER_SERVER_MAX = 64L << 30;
+
+  /** How long a transaction may stay open, and how long it may stay prepared. */
+  public static final long TRANSACTION_TIMEOUT_MILLIS_MAX = 7 * 86_400_000L;
+
+  /** The highest sequence of a transaction name. */
+  public static final long TRANSACTION_SEQUENCE_MAX = 1L << 62;
+
   /** Entries of one directory page, one chunk list page, one record search. */
   public static final int PAGE_MAX = 1_000;
 

@@ -77,6 +77,25 @@ public sealed interface MasterReply {
    */
   record Snapshot(FileId root, String path, String source, long createdMillis, boolean complete) {}
 
+  /**
+   * To a {@link TransactionChange}, GetTransaction and GetLastCommit.
+   *
+   * @param changed whether this request brought the transaction into its state
+   */
+  record Transaction(TransactionStatus status, boolean changed) implements MasterReply {}
+
+  /**
+   * To ListTransactions.
+   *
+   * @param next where the next page starts; 0 if this is the last one
+   */
+  record Transactions(List<TransactionStatus> transactions, long next) implements MasterReply {
+
+    public Transactions {
+      transactions = List.copyOf(transactions);
+    }
+  }
+
   /** Answers {@code ConfirmLeader}: a majority still follows this master. */
   record LeaderConfirmed() implements MasterReply {}
 

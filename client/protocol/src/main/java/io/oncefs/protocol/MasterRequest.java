@@ -22,7 +22,15 @@ public sealed interface MasterRequest {
 
   /** A change that carries the request id under which its result is remembered. */
   sealed interface Change extends MasterRequest
-      permits CreateFile, MakeDirectory, Rename, Delete, Undelete, Expunge, Touch, FileChange {
+      permits CreateFile,
+          MakeDirectory,
+          Rename,
+          Delete,
+          Undelete,
+          Expunge,
+          Touch,
+          FileChange,
+          TransactionChange {
     RequestId request();
   }
 
@@ -136,6 +144,22 @@ public sealed interface MasterRequest {
    */
   @SentBy(CLIENT)
   record ListSnapshots(long startAfter, int max) implements Look {}
+
+  /** Reads a transaction that is undecided or whose decision is still kept. */
+  @SentBy(CLIENT)
+  record GetTransaction(long transaction) implements Look {}
+
+  /** Reads the last committed transaction with a name. */
+  @SentBy(CLIENT)
+  record GetLastCommit(String name) implements Look {}
+
+  /**
+   * Lists the undecided transactions, oldest first.
+   *
+   * @param startAfter {@link MasterReply.Transactions#next} of the previous page; 0 for the first
+   */
+  @SentBy(CLIENT)
+  record ListTransactions(long startAfter) implements Look {}
 
   /** Where a chunk lies, and where it is sealed if it is. */
   @SentBy({CLIENT, CHUNKSERVER})

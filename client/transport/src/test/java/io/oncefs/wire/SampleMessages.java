@@ -186,6 +186,7 @@ public final class SampleMessages {
     RequestId zero = new RequestId(SampleValues.ZERO_ID, 0);
     all.add(new MasterRequest.CreateFile(REQUEST, LONGEST_PATH, OPTIONS, true, false));
     all.addAll(SampleFileMessages.requests());
+    all.addAll(SampleTransactionMessages.requests());
     all.add(new MasterRequest.CreateFile(zero, "", FileOptions.DEFAULT, false, true));
     all.add(new MasterRequest.MakeDirectory(REQUEST, "/a/b", true));
     all.add(new MasterRequest.Rename(REQUEST, "/a", LONGEST_PATH, false));
@@ -256,6 +257,7 @@ public final class SampleMessages {
   public static List<MasterReply> masterReplies() {
     List<MasterReply> all = new ArrayList<>();
     all.addAll(SampleFileMessages.replies());
+    all.addAll(SampleTransactionMessages.replies());
     all.add(new MasterReply.Status(ROOT));
     all.add(new MasterReply.Status(STATUS));
     all.add(new MasterReply.Deleted(MAX_LONG));

@@ -1,5 +1,6 @@
 package io.oncefs.master.context;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.master.model.Command;
@@ -7,6 +8,7 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import io.oncefs.runtime.metrics.BucketedTimer;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,19 @@ public final class MasterMetrics {
   /** A number read when somebody asks; null while it is not known. */
   public void gauge(String name, Supplier<@Nullable Long> value) {
     registry.gauge(PREFIX + name, () -> (Gauge<@Nullable Long>) value::get);
+  }
+
+  /** A count that is kept elsewhere, and read when somebody asks. */
+  public void counter(String name, LongSupplier count) {
+    registry.counter(
+        PREFIX + name,
+        () ->
+            new Counter() {
+              @Override
+              public long getCount() {
+                return count.getAsLong();
+              }
+            });
   }
 
   private static String labelled(String name, String label, String value) {

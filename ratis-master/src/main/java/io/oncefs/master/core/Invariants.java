@@ -16,6 +16,7 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.FileRow;
@@ -64,6 +65,7 @@ public final class Invariants {
     check.everyChunk();
     check.validByStore();
     check.orders();
+    check.broken.addAll(new TransactionIndex(rows).broken());
     return check.broken;
   }
 
@@ -111,7 +113,10 @@ public final class Invariants {
                 || trashed.contains(file.id());
         FileId parent = file.parent();
         if (parent == null) {
-          require(detached || file.id().equals(FileRow.ROOT), file, " is nowhere");
+          require(
+              detached != (file.id().equals(FileRow.ROOT) || tree.isStaged(file.id())),
+              file,
+              " is nowhere");
         } else {
           FileId child = rows.rows(NamespaceTables.CHILDREN).get(new ChildKey(parent, file.name()));
           require(file.id().equals(child) && !detached, file, " is not under its name");

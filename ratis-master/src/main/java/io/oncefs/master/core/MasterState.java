@@ -13,11 +13,13 @@ import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.core.servers.Registration;
+import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.log.codec.EntryCodec;
 import io.oncefs.master.log.codec.OutcomeCodec;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.LogEntry;
+import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.model.Outcome;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
@@ -25,7 +27,9 @@ import io.oncefs.master.tables.AppliedPosition;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Carries out logged commands: the one way the tables change. What a command does depends on the
@@ -41,8 +45,18 @@ public final class MasterState {
   private final Seals seals;
   private final OperationContext operations;
   private final Registration registration;
+  private final Transactions transactions;
+  private final Consumer<LoggedDecision> onDecision;
 
   public MasterState(TableStore store) {
+    this(store, decision -> {});
+  }
+
+  /**
+   * @param onDecision hears of each seal and each decision of a transaction while it is applied
+   */
+  public MasterState(TableStore store, Consumer<LoggedDecision> onDecision) {
+    this.onDecision = onDecision;
     TableSource tables = store::table;
     this.counters = new Counters(tables);
     this.requests = new Requests(tables, counters, Limits.REQUESTS_MAX);
@@ -53,6 +67,7 @@ public final class MasterState {
     this.operations = OperationContext.of(tables, counters, namespace);
     this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), orders);
     this.registration = new Registration(tables, counters);
+    this.transactions = new Transactions(tables, operations, onDecision);
   }
 
   /** Applies an entry of the log; to be handed to it as its {@code CommandApplier}. */
@@ -126,8 +141,10 @@ public final class MasterState {
 
     @Override
     public Result change(Command.Change command) {
-      return NamespaceOperations.apply(
-          command.change(), operations, new Stamp(nowMillis, ledMillis));
+      Stamp now = new Stamp(nowMillis, ledMillis);
+      return command.change() instanceof TransactionChange step
+          ? transactions.apply(step, now)
+          : NamespaceOperations.apply(command.change(), operations, now);
     }
 
     @Override
@@ -167,7 +184,11 @@ public final class MasterState {
 
     @Override
     public Result seal(Command.Seal command) {
-      return seals.seal(command, nowMillis);
+      Result result = seals.seal(command, nowMillis);
+      if (result instanceof Result.Decided decided && decided.first()) {
+        onDecision.accept(LoggedDecision.of(decided.chunk(), nowMillis));
+      }
+      return result;
     }
 
     @Override
@@ -210,6 +231,11 @@ public final class MasterState {
     @Override
     public Result continueSnapshot(Command.ContinueSnapshot command) {
       return operations.snapshots().step(command.rows());
+    }
+
+    @Override
+    public Result expireTransactions(Command.ExpireTransactions command) {
+      return transactions.expire(command.rows(), new Stamp(nowMillis, ledMillis));
     }
 
     @Override

@@ -254,6 +254,18 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Aborts transactions that have passed their deadline, and forgets old decisions, in about {@code
+   * rows} rows.
+   */
+  record ExpireTransactions(int rows) implements Command {
+
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.expireTransactions(this);
+    }
+  }
+
   /** One method for each kind of command. */
   interface Cases<R> {
     R change(Change command);
@@ -291,5 +303,7 @@ public sealed interface Command {
     R releaseExtents(ReleaseExtents command);
 
     R continueSnapshot(ContinueSnapshot command);
+
+    R expireTransactions(ExpireTransactions command);
   }
 }

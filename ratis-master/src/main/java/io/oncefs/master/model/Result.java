@@ -5,6 +5,7 @@ import io.oncefs.common.Generation;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.TransactionStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,13 @@ public sealed interface Result {
    * @param nextTail the tail that is open afterwards, if one was wanted and could be had
    */
   record Decided(ChunkInfo chunk, boolean first, @Nullable Tail nextTail) implements Result {}
+
+  /**
+   * Of a step of a transaction.
+   *
+   * @param changed whether this command brought the transaction into its state
+   */
+  record Transaction(TransactionStatus status, boolean changed) implements Result {}
 
   /** Of PlanChunk. */
   record Planned(ChunkId id) implements Result {}

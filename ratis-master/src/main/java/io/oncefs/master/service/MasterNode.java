@@ -7,6 +7,11 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.Counts;
 import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.transactions.TransactionIndex;
+import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.leader.Leader;
 import io.oncefs.master.log.CommandLog;
 import io.oncefs.master.log.LeadershipListener;
@@ -93,7 +98,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
             proposer,
             calls,
             metrics);
-    this.changes = new NamespaceChangeHandler(proposer, leader, settings.defaults(), replies);
+    this.changes =
+        new NamespaceChangeHandler(proposer, loop, views, leader, settings.defaults(), replies);
     this.servers =
         new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, metrics);
     this.reads = new ReadHandler(settings, host, log, views, replies);
@@ -272,7 +278,18 @@ public final class MasterNode implements MasterService, AutoCloseable {
         leader.seals(),
         leader.hasCounted(),
         leader.repairs(),
-        leader.openChunks().shortOnes());
+        leader.openChunks().shortOnes(),
+        views.look(this::transactions));
+  }
+
+  private TransactionSummary transactions(RowSource rows) {
+    long ledMillis = Math.max(proposer.ledMillis(), Counters.read(rows, Counter.LED_MILLIS));
+    return new TransactionIndex(rows).summary(ledMillis, clock.wallMillis());
+  }
+
+  /** Returns a page of the undecided transactions that this node has applied. */
+  public MasterReply.Transactions undecidedTransactions(long startAfter) {
+    return views.look(rows -> new TransactionIndex(rows).undecided(startAfter));
   }
 
   /** Stops at once: nothing that was begun is finished, as if the process had ended. */

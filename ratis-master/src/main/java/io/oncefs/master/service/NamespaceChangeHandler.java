@@ -3,7 +3,10 @@ package io.oncefs.master.service;
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.context.ProposalResult;
 import io.oncefs.master.context.Proposer;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.leader.Leader;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Command;
@@ -14,8 +17,12 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionChange.CommitTransaction;
+import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,22 +31,43 @@ import org.jspecify.annotations.Nullable;
  * the handler sees to that and proposes it again.
  */
 final class NamespaceChangeHandler {
+  /**
+   * A commit does not seal a tail that is younger than this. Otherwise a stream of transactions
+   * could seal every tail before an ordinary writer has appended to it.
+   */
+  private static final long TAIL_GRACE_MILLIS = 50;
+
   private final Proposer proposer;
+  private final EventLoop loop;
+  private final TableViews views;
   private final Leader leader;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
   NamespaceChangeHandler(
-      Proposer proposer, Leader leader, FileOptions defaults, ReplyFactory replies) {
+      Proposer proposer,
+      EventLoop loop,
+      TableViews views,
+      Leader leader,
+      FileOptions defaults,
+      ReplyFactory replies) {
     this.proposer = proposer;
+    this.loop = loop;
+    this.views = views;
     this.leader = leader;
     this.defaults = defaults;
     this.replies = replies;
   }
 
   void handle(MasterRequest.Change request, Consumer<MasterReply> answer) {
-    MasterRequest.Change change = NamespaceOperations.withDefaults(request, defaults);
-    String problem = NamespaceOperations.problemWith(change);
+    MasterRequest.Change change = request;
+    String problem;
+    if (request instanceof TransactionChange step) {
+      problem = Transactions.problemWith(step);
+    } else {
+      change = NamespaceOperations.withDefaults(request, defaults);
+      problem = NamespaceOperations.problemWith(change);
+    }
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
     } else {
@@ -65,11 +93,32 @@ final class NamespaceChangeHandler {
           outcome -> {
             if (outcome instanceof ProposalResult.Applied applied
                 && applied.result() instanceof Result.Blocked blocked) {
-              seal(blocked.openChunks());
+              sealAfterGrace(blocked.openChunks());
             } else {
               finish(replies.toChange(outcome));
             }
           });
+    }
+
+    private void sealAfterGrace(List<ChunkId> chunks) {
+      long waitMillis =
+          command.change() instanceof CommitTransaction && proposer.leads()
+              ? chunks.stream().mapToLong(this::graceLeftMillis).max().orElse(0)
+              : 0;
+      if (waitMillis > 0) {
+        loop.after(TimeUnit.MILLISECONDS.toNanos(waitMillis), () -> seal(chunks));
+      } else {
+        seal(chunks);
+      }
+    }
+
+    private long graceLeftMillis(ChunkId chunk) {
+      ChunkRow row = leader.chunk(chunk);
+      return row == null
+              || !row.isOpen()
+              || views.look(rows -> new FileTree(rows).isStaged(row.file()))
+          ? 0
+          : Math.min(TAIL_GRACE_MILLIS, row.ledMillis() + TAIL_GRACE_MILLIS - proposer.ledMillis());
     }
 
     private void seal(List<ChunkId> chunks) {

@@ -1,6 +1,7 @@
 package io.oncefs.master.service;
 
 import io.oncefs.master.core.Counts;
+import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.master.seal.SealStatus;
@@ -24,7 +25,8 @@ public record NodeStatus(
     List<SealStatus> seals,
     boolean counted,
     RepairSummary repair,
-    long shortTails) {
+    long shortTails,
+    TransactionSummary transactions) {
   public NodeStatus {
     servers = List.copyOf(servers);
     seals = List.copyOf(seals);

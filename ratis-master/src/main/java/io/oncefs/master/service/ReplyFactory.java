@@ -49,6 +49,8 @@ final class ReplyFactory {
       return new MasterReply.Deleted(cleared.rows());
     } else if (result instanceof Result.Tail tail) {
       return new MasterReply.Chunk(tail.chunk());
+    } else if (result instanceof Result.Transaction transaction) {
+      return new MasterReply.Transaction(transaction.status(), transaction.changed());
     } else if (result instanceof Result.Registered registered) {
       return new MasterReply.Registered(registered.generation());
     } else if (result instanceof Result.Refused refused) {

@@ -3,6 +3,8 @@ package io.oncefs.master.service;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.seal.SealStatus;
 import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.TransactionStatus;
+import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -28,6 +30,17 @@ final class StatusGauges {
     counted(metrics, status, "chunks-sharing-rack", each -> each.repair().sharingRack());
     counted(metrics, status, "chunks-damaged", each -> each.repair().damaged());
     counted(metrics, status, "copies-waiting", each -> each.repair().waiting());
+    gauge(metrics, status, "transactions-undecided", each -> each.transactions().undecided());
+    gauge(metrics, status, "transactions-stuck", each -> each.transactions().stuck());
+    gauge(metrics, status, "transaction-age-max-ms", each -> each.transactions().oldestAgeMillis());
+    gauge(metrics, status, "transaction-staged-bytes", each -> each.transactions().stagedBytes());
+    for (TransactionStatus.State outcome : TransactionStatus.State.values()) {
+      if (outcome.isDecided()) {
+        metrics.counter(
+            "transactions{outcome=" + outcome.name().toLowerCase(Locale.ROOT) + "}",
+            () -> status.get().transactions().outcomes().getOrDefault(outcome, 0L));
+      }
+    }
     gauge(metrics, status, "trashed", each -> each.counts().trashed());
     gauge(metrics, status, "copies-arriving", each -> each.counts().arrivingCopies());
     gauge(metrics, status, "deleted-trees", each -> each.counts().deletedTrees());

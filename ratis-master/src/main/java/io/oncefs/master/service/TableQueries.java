@@ -16,11 +16,14 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.core.transactions.TransactionIndex;
+import io.oncefs.master.core.transactions.Transactions;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SnapshotRow;
+import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.protocol.ChunkInfo;
@@ -72,6 +75,24 @@ final class TableQueries {
                   FileTree.status(get.path(), row), new PropertyIndex(rows).of(row)));
     } else if (look instanceof MasterRequest.ListSnapshots list) {
       return listSnapshots(rows, list);
+    } else if (look instanceof MasterRequest.GetTransaction get) {
+      TransactionIndex index = new TransactionIndex(rows);
+      TransactionRow row = index.row(get.transaction());
+      return row == null
+          ? ReplyFactory.failed(TransactionIndex.unknown(get.transaction()))
+          : new MasterReply.Transaction(index.status(row), false);
+    } else if (look instanceof MasterRequest.GetLastCommit get) {
+      TransactionIndex index = new TransactionIndex(rows);
+      String problem = Transactions.problemWithName(get.name());
+      TransactionRow row = problem == null ? index.lastCommit(get.name()) : null;
+      if (row != null) {
+        return new MasterReply.Transaction(index.status(row), false);
+      }
+      return problem != null
+          ? new Failed(Code.INVALID, problem)
+          : new Failed(Code.NOT_FOUND, "no transaction named " + get.name() + " was committed");
+    } else if (look instanceof MasterRequest.ListTransactions list) {
+      return new TransactionIndex(rows).undecided(list.startAfter());
     }
     throw new InvariantBroken("unknown kind of read: " + look);
   }
@@ -157,7 +178,9 @@ final class TableQueries {
     if (!request.extents() && file.edits().isRearranged()) {
       return new Failed(
           Code.INVALID,
-          request.file() + " was truncated, concatenated or cloned; using it needs a newer client");
+          request.file()
+              + " was truncated, concatenated, cloned or changed by a transaction;"
+              + " using it needs a newer client");
     }
     if (!request.extents() && request.offset() < first) {
       return new Failed(
@@ -177,6 +200,7 @@ final class TableQueries {
   /** What has left the trash is cleared away from its end: nobody may take the rest for a file. */
   private static boolean isThere(RowSource rows, @Nullable FileId top, boolean deletedToo) {
     return FileRow.ROOT.equals(top)
+        || (top != null && new FileTree(rows).isStaged(top))
         || (deletedToo && top != null && rows.rows(NamespaceTables.DETACHED).get(top) == null);
   }
 

@@ -87,6 +87,10 @@ public final class MasterReplyCodec {
       answer.setProperties(PropertiesCodec.write(properties));
     } else if (reply instanceof MasterReply.Snapshots snapshots) {
       answer.setSnapshots(PropertiesCodec.write(snapshots));
+    } else if (reply instanceof MasterReply.Transaction transaction) {
+      answer.setTransaction(TransactionCodec.write(transaction));
+    } else if (reply instanceof MasterReply.Transactions page) {
+      answer.setTransactions(TransactionCodec.write(page));
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
@@ -126,6 +130,8 @@ public final class MasterReplyCodec {
       case TRASH -> TrashCodec.read(answer.getTrash());
       case PROPERTIES -> PropertiesCodec.read(answer.getProperties());
       case SNAPSHOTS -> PropertiesCodec.read(answer.getSnapshots());
+      case TRANSACTION -> TransactionCodec.read(answer.getTransaction());
+      case TRANSACTIONS -> TransactionCodec.read(answer.getTransactions());
       case SERVERS -> read(answer.getServers());
       case IDENTITY -> IdentityCodec.read(answer.getIdentity());
       case NOT_LEADER -> read(answer.getNotLeader());

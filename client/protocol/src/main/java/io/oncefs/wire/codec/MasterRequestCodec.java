@@ -118,6 +118,12 @@ public final class MasterRequestCodec {
     } else if (request instanceof MasterRequest.ListSnapshots list) {
       call.setListSnapshots(
           ListSnapshotsRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
+    } else if (request instanceof MasterRequest.GetTransaction get) {
+      call.setGetTransaction(get.transaction());
+    } else if (request instanceof MasterRequest.GetLastCommit get) {
+      call.setGetLastCommit(get.name());
+    } else if (request instanceof MasterRequest.ListTransactions list) {
+      call.setListTransactionsAfter(list.startAfter());
     } else if (request instanceof ListTrash list) {
       call.setListTrash(TrashCodec.write(list));
     } else if (request instanceof ListServers) {
@@ -174,6 +180,16 @@ public final class MasterRequestCodec {
                   call.getListSnapshots().getStartAfter()),
               FieldChecks.within(
                   1, Limits.PAGE_MAX, "list_snapshots.max", call.getListSnapshots().getMax()));
+      case GET_TRANSACTION -> new MasterRequest.GetTransaction(call.getGetTransaction());
+      case GET_LAST_COMMIT ->
+          new MasterRequest.GetLastCommit(TransactionCodec.name(call.getGetLastCommit()));
+      case LIST_TRANSACTIONS_AFTER ->
+          new MasterRequest.ListTransactions(
+              FieldChecks.within(
+                  0,
+                  Long.MAX_VALUE - 1,
+                  "list_transactions_after",
+                  call.getListTransactionsAfter()));
       case LIST_SERVERS -> new ListServers();
       case IDENTIFY -> new Identify();
       default -> NamespaceChangeCodec.read(call);

@@ -14,6 +14,7 @@ import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
 import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange;
 import io.oncefs.wire.proto.CreateFileRequest;
 import io.oncefs.wire.proto.DeleteRequest;
 import io.oncefs.wire.proto.ExpungeRequest;
@@ -24,6 +25,7 @@ import io.oncefs.wire.proto.MasterCall.RequestCase;
 import io.oncefs.wire.proto.RenameRequest;
 import io.oncefs.wire.proto.RequestIdProto;
 import io.oncefs.wire.proto.TouchRequest;
+import io.oncefs.wire.proto.TransactionChangeRequest;
 import io.oncefs.wire.proto.UndeleteRequest;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +127,8 @@ public final class NamespaceChangeCodec {
   static void write(Change change, MasterCall.Builder call) {
     if (change instanceof FileChange fileChange) {
       call.setFileChange(FileChangeCodec.write(write(change.request()), fileChange));
+    } else if (change instanceof TransactionChange step) {
+      call.setTransactionChange(TransactionCodec.write(write(change.request()), step));
     } else {
       Objects.requireNonNull(BY_TYPE.get(change.getClass())).writeAny(change, call);
     }
@@ -135,6 +139,10 @@ public final class NamespaceChangeCodec {
     if (call.hasFileChange()) {
       FileChangeRequest change = call.getFileChange();
       return FileChangeCodec.read(read(change.hasRequest(), change.getRequest()), change);
+    }
+    if (call.hasTransactionChange()) {
+      TransactionChangeRequest step = call.getTransactionChange();
+      return TransactionCodec.read(read(step.hasRequest(), step.getRequest()), step);
     }
     Codec<?> codec = BY_CASE.get(call.getRequestCase());
     if (codec == null) {

@@ -160,7 +160,7 @@ public final class Seals {
 
   private Result.@Nullable Tail nextTail(
       ChunkRow row, @Nullable List<Candidate> candidates, @Nullable PlannedChunk planned) {
-    if (candidates == null || namespace.tree().pathOf(row.file()) == null) {
+    if (candidates == null || !namespace.tree().isLive(row.file())) {
       return null;
     }
     FileRow file = namespace.tree().row(row.file());

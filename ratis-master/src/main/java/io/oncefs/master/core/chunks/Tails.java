@@ -1,6 +1,7 @@
 package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkTables.Place;
 import io.oncefs.master.core.namespace.Namespace;
@@ -55,7 +56,7 @@ public final class Tails {
   /** Compare-and-set: only if the file's last chunk is the one the command names. */
   public Result openTail(Command.OpenTail command) {
     FileRow file = namespace.tree().row(command.file());
-    if (file == null || namespace.tree().pathOf(file.id()) == null) {
+    if (file == null || !namespace.tree().isLive(file.id())) {
       return new Refused(Code.NOT_FOUND, "no such file: " + command.file() + "; it was deleted");
     }
     if (file.directory()) {
@@ -95,10 +96,28 @@ public final class Tails {
 
   /** Says why the file may not grow by another chunk; null if it may. */
   private @Nullable Refused refusal(FileRow file) {
+    if (file.parent() == null) {
+      return stagingRefusal(file);
+    }
     if (file.edits().access() == Access.WRITABLE) {
       return namespace.properties().refusalOfTail(file);
     }
     return notWritable(file, String.valueOf(namespace.tree().pathOf(file.id())));
+  }
+
+  private @Nullable Refused stagingRefusal(FileRow staged) {
+    if (staged.edits().access() != Access.WRITABLE) {
+      return new Refused(Code.FINISHED, "the transaction is prepared, so it cannot be appended to");
+    }
+    long limit = Limits.STAGED_BYTES_PER_SERVER_MAX * Math.max(1, counters.get(Counter.SERVERS));
+    return counters.get(Counter.STAGED_BYTES) + staged.options().chunkBytes() <= limit
+        ? null
+        : new Refused(
+            Code.LIMIT,
+            "undecided transactions can hold at most "
+                + limit
+                + " bytes in this cluster; see `oncefs txn ls`",
+            limit);
   }
 
   /** Returns the refusal for a file that is final or in a snapshot. */

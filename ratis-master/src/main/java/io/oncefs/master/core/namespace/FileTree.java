@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 public final class FileTree {
   private final Rows<FileId, FileRow> files;
   private final Rows<ChildKey, FileId> children;
+  private final RowSource source;
 
   public FileTree(RowSource source) {
     this.files = source.rows(NamespaceTables.FILES);
     this.children = source.rows(NamespaceTables.CHILDREN);
+    this.source = source;
   }
 
   /** The row of an id, also of what was deleted and is not yet cleared away. */
@@ -90,6 +92,16 @@ public final class FileTree {
       parent = at == null ? null : at.parent();
     }
     return at == null ? null : at.id();
+  }
+
+  /** Returns whether a file holds a part of an undecided transaction. */
+  public boolean isStaged(FileId id) {
+    return source.rows(NamespaceTables.STAGED).get(id) != null;
+  }
+
+  /** Returns whether a file has a path or is staged, so that it may be appended to. */
+  public boolean isLive(FileId id) {
+    return pathOf(id) != null || isStaged(id);
   }
 
   /** Returns the row and then the directories above it, up to the root or to what was deleted. */

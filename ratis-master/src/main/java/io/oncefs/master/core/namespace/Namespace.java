@@ -146,7 +146,27 @@ public final class Namespace {
     if (parent != null && before != null && before.chargedBytes() != row.chargedBytes()) {
       usage.add(parent, row.name(), new Usage(0, row.chargedBytes() - before.chargedBytes()));
     }
+    if (parent == null && !row.directory() && tree.isStaged(row.id())) {
+      counters.add(
+          Counter.STAGED_BYTES, row.chargedBytes() - tree.existing(row.id()).chargedBytes());
+    }
     files.put(row.id(), row);
+  }
+
+  /** Adds an empty file without a path, to hold a part of a transaction. */
+  public FileId stage(long transaction, FileOptions options, long nowMillis) {
+    FileId id = new FileId(counters.take(Counter.NEXT_FILE));
+    put(FileRow.fresh(id, null, "", false, options, nowMillis));
+    set(NamespaceTables.STAGED, id, transaction);
+    return id;
+  }
+
+  /** Removes a staged file permanently. Chunks that no other file refers to are freed. */
+  public void unstage(FileId id, long nowMillis) {
+    FileRow row = tree.existing(id);
+    counters.add(Counter.STAGED_BYTES, -row.chargedBytes());
+    set(NamespaceTables.STAGED, id, null);
+    detach(row, nowMillis);
   }
 
   /** Adds what the walk did not find, with the directories above it if they may be made. */

@@ -87,6 +87,10 @@ public final class NamespaceTables {
   public static final TableSpec<FileId, SnapshotRow> SNAPSHOTS =
       new TableSpec<>("snapshots", Keys.FILE, FileRowCodecs.SNAPSHOT);
 
+  /** Files without a path that hold the parts of undecided transactions, with the transaction. */
+  public static final TableSpec<FileId, Long> STAGED =
+      new TableSpec<>("staged", Keys.FILE, Keys.NUMBER);
+
   private NamespaceTables() {}
 
   /** The path of something deleted, and which deletion it was. */

@@ -46,7 +46,7 @@ public final class Counters {
 
   /** What a counter is called, and where it begins. */
   public enum Counter {
-    /** The next file id; 1 is the root. */
+    /** The next id of a file or a transaction; 1 is the root. */
     NEXT_FILE("next-file", 2),
     NEXT_CHUNK("next-chunk", 1),
     /** Names an order to a store, to copy or to drop. */
@@ -74,6 +74,14 @@ public final class Counters {
     SERVER_CHANGES("server-changes", 0),
     /** Registered chunkservers. */
     SERVERS("servers", 0),
+    /** Transactions that are open or prepared. */
+    TRANSACTIONS_UNDECIDED("transactions-undecided", 0),
+    TRANSACTIONS_COMMITTED("transactions-committed", 0),
+    TRANSACTIONS_ABORTED("transactions-aborted", 0),
+    TRANSACTIONS_FENCED("transactions-fenced", 0),
+    TRANSACTIONS_EXPIRED("transactions-expired", 0),
+    /** Bytes of all staged files, with open chunks at their capacity. */
+    STAGED_BYTES("staged-bytes", 0),
     /** Remembered requests. */
     REQUESTS("requests", 0),
     /** See {@link io.oncefs.master.model.Stamp#ledMillis}. */

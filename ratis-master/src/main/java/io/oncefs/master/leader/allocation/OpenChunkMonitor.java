@@ -144,7 +144,7 @@ public final class OpenChunkMonitor {
     Map<Long, Integer> rooms = new HashMap<>();
     return new TailPolicy(
         registry::row,
-        chunk -> tree.pathOf(chunk.file()) == null ? null : tree.row(chunk.file()),
+        chunk -> tree.isLive(chunk.file()) ? tree.row(chunk.file()) : null,
         (StoreId store) -> liveness.isExpired(store, now),
         store -> registry.duty(store).at(proposer.ledMillis()),
         chunk -> rooms.computeIfAbsent(chunk.capacity(), bytes -> room(trusted, bytes)));

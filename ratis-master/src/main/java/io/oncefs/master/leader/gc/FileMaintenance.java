@@ -12,14 +12,16 @@ import io.oncefs.master.core.namespace.PropertyIndex;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Does the leader's background work on files: it builds snapshots, enforces retention, and frees
- * trimmed chunks.
+ * Does the leader's background work on files: it builds snapshots, enforces retention, frees
+ * trimmed chunks, and expires transactions.
  */
 public final class FileMaintenance {
   /** Rows that one log entry handles, so that other changes do not wait long behind it. */
@@ -80,6 +82,7 @@ public final class FileMaintenance {
         views.look(rows -> retention.next(rows, proposer.ledMillis(), RETENTION_ENTRIES_PER_TICK));
     work.seals().forEach(seal);
     work.trims().forEach(this::propose);
+    expireTransactions();
     List<FileId> files =
         views.look(
             rows ->
@@ -116,6 +119,23 @@ public final class FileMaintenance {
     return new PropertyIndex(rows).refusalOfTail(file) == null
         ? () -> openTail.accept(id)
         : () -> {};
+  }
+
+  private void expireTransactions() {
+    if (views.look(rows -> new TransactionIndex(rows).due(proposer.ledMillis(), 1).isEmpty())) {
+      return;
+    }
+    underWay++;
+    proposer.propose(
+        new Command.ExpireTransactions(STEP_ROWS),
+        answer -> {
+          underWay--;
+          if (answer instanceof ProposalResult.Applied applied
+              && applied.result() instanceof Result.Cleared cleared
+              && cleared.rows() >= STEP_ROWS) {
+            expireTransactions();
+          }
+        });
   }
 
   private void propose(Command command) {

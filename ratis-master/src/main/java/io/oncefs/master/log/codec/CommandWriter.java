@@ -155,4 +155,10 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   public Entries.Entry.Builder continueSnapshot(Command.ContinueSnapshot from) {
     return entry.setContinueSnapshot(Entries.ContinueSnapshot.newBuilder().setRows(from.rows()));
   }
+
+  @Override
+  public Entries.Entry.Builder expireTransactions(Command.ExpireTransactions from) {
+    return entry.setExpireTransactions(
+        Entries.ExpireTransactions.newBuilder().setRows(from.rows()));
+  }
 }

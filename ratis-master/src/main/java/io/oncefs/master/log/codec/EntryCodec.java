@@ -78,6 +78,8 @@ public final class EntryCodec {
           new Command.ReleaseExtents(
               new FileId(entry.getReleaseExtents().getFile()), entry.getReleaseExtents().getRows());
       case CONTINUE_SNAPSHOT -> new Command.ContinueSnapshot(entry.getContinueSnapshot().getRows());
+      case EXPIRE_TRANSACTIONS ->
+          new Command.ExpireTransactions(entry.getExpireTransactions().getRows());
       case COMMAND_NOT_SET ->
           throw new InvariantBroken(
               "the Raft log contains an unknown command, written by a newer master: start this"

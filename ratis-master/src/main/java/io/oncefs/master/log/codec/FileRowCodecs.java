@@ -9,6 +9,7 @@ import io.oncefs.master.model.DirectoryCopy;
 import io.oncefs.master.model.FileEdits;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.SnapshotRow;
+import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.model.UsageRow;
 import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.FileLayout.Cut;
@@ -18,9 +19,10 @@ import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.wire.codec.TransactionCodec;
 import java.util.List;
 
-/** Encodes the rows of extents, file properties and snapshots. */
+/** Encodes the rows of extents, file properties, snapshots and transactions. */
 public final class FileRowCodecs {
   public static final Codec<ChunkSpan> SPAN =
       RowCodecs.codec(
@@ -61,6 +63,21 @@ public final class FileRowCodecs {
               new RetentionRow(
                   new Retention(from.getMaxAgeMillis(), from.getMaxBytes()),
                   from.getSetLedMillis()));
+
+  public static final Codec<TransactionRow> TRANSACTION =
+      RowCodecs.codec(
+          TableRows.TransactionRow.parser(),
+          row ->
+              TableRows.TransactionRow.newBuilder()
+                  .setStatus(TransactionCodec.encode(row.status()))
+                  .setDueLedMillis(row.dueLedMillis())
+                  .setStuckLedMillis(row.stuckLedMillis())
+                  .build(),
+          from ->
+              new TransactionRow(
+                  TransactionCodec.decode(from.getStatus()),
+                  from.getDueLedMillis(),
+                  from.getStuckLedMillis()));
 
   public static final Codec<Quota> QUOTA =
       RowCodecs.codec(

@@ -12,6 +12,7 @@ import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.wire.codec.TransactionCodec;
 
 /** What applying an entry came to, as bytes. */
 public final class OutcomeCodec {
@@ -57,6 +58,11 @@ public final class OutcomeCodec {
               .setCode(refused.code().name())
               .setMessage(refused.message())
               .setDetail(refused.detail()));
+    } else if (result instanceof Result.Transaction transaction) {
+      to.setTransaction(
+          Entries.TransactionResult.newBuilder()
+              .setStatus(TransactionCodec.encode(transaction.status()))
+              .setChanged(transaction.changed()));
     } else if (result instanceof Result.Blocked blocked) {
       to.setBlocked(
           Entries.Blocked.newBuilder()
@@ -83,6 +89,10 @@ public final class OutcomeCodec {
       case BLOCKED ->
           new Result.Blocked(
               from.getBlocked().getOpenChunksList().stream().map(ChunkId::new).toList());
+      case TRANSACTION ->
+          new Result.Transaction(
+              TransactionCodec.decode(from.getTransaction().getStatus()),
+              from.getTransaction().getChanged());
       case RESULT_NOT_SET -> throw new IllegalArgumentException("unknown kind of result");
     };
   }

@@ -1,0 +1,50 @@
+package io.oncefs.wire;
+
+import io.oncefs.common.FileId;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange.AbortTransaction;
+import io.oncefs.protocol.TransactionChange.AddTransactionParts;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitTransaction;
+import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.Part;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Samples of the messages about transactions. */
+final class SampleTransactionMessages {
+
+  private static final RequestId ID = SampleValues.REQUEST;
+
+  private SampleTransactionMessages() {}
+
+  static List<MasterRequest> requests() {
+    return List.of(
+        new BeginTransaction(ID, "", 0, 1),
+        new BeginTransaction(ID, "j\u00f6b", 42, 60_000),
+        new AddTransactionParts(ID, 7, List.of(new NewPart(SampleValues.FILE, 1 << 20))),
+        new PrepareTransaction(ID, 7, List.of(0L, 5L), 1_000),
+        new CommitTransaction(ID, 7, List.of()),
+        new CommitTransaction(ID, 7, List.of(5L)),
+        new CommitTransaction(ID, 7, null),
+        new AbortTransaction(ID, 7),
+        new MasterRequest.GetTransaction(7),
+        new MasterRequest.GetLastCommit("job"),
+        new MasterRequest.ListTransactions(0));
+  }
+
+  static List<MasterReply> replies() {
+    List<Part> parts = List.of(new Part(SampleValues.FILE, "/f", new FileId(9), 1, -1, 5));
+    List<TransactionStatus> all =
+        Stream.of(State.values())
+            .map(state -> new TransactionStatus(7, "job", 42, state, 1, 2, parts))
+            .toList();
+    return List.of(
+        new MasterReply.Transaction(all.get(0), true), new MasterReply.Transactions(all, 7));
+  }
+}

@@ -1,0 +1,177 @@
+package io.oncefs.master.core.transactions;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.rows.Scans;
+import io.oncefs.master.core.transactions.TransactionTables.Numbered;
+import io.oncefs.master.core.transactions.TransactionTables.Timed;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.TransactionRow;
+import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.Part;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the tables of transactions. */
+public final class TransactionIndex {
+
+  private final RowSource rows;
+
+  public TransactionIndex(RowSource rows) {
+    this.rows = rows;
+  }
+
+  public @Nullable TransactionRow row(long id) {
+    return id < 1 ? null : rows.rows(TransactionTables.BY_ID).get(id);
+  }
+
+  private TransactionRow existing(long id) {
+    return Objects.requireNonNull(row(id), "an index names an unknown transaction");
+  }
+
+  public @Nullable TransactionRow lastCommit(String name) {
+    return rows.rows(TransactionTables.LAST_COMMITS).get(name);
+  }
+
+  /** Returns the last committed sequence of a name, or 0 if there is none. */
+  long lastSequence(String name) {
+    TransactionRow last = lastCommit(name);
+    return last == null ? 0 : last.status().sequence();
+  }
+
+  /** Returns the undecided transactions of a name whose sequence is below a bound, in order. */
+  List<TransactionRow> named(String name, long below) {
+    // None is at or below the last commit, and starting after it skips the deleted keys.
+    Numbered from = new Numbered(name, lastSequence(name));
+    return Scans.values(
+            rows.rows(TransactionTables.BY_NAME).scan(from, new Numbered(name, below)),
+            Limits.TRANSACTIONS_UNDECIDED_MAX)
+        .stream()
+        .map(this::existing)
+        .toList();
+  }
+
+  /** Returns transactions that are to be aborted or forgotten at this cluster time. */
+  public List<TransactionRow> due(long ledMillis, int max) {
+    return upTo(TransactionTables.DUE, ledMillis, max).stream()
+        .map(each -> existing(each.transaction()))
+        .toList();
+  }
+
+  private List<Timed> upTo(TableSpec<Timed, Present> index, long ledMillis, int max) {
+    return Scans.keys(rows.rows(index).scan(null, new Timed(ledMillis + 1, 0)), max);
+  }
+
+  /** Returns a transaction with the current paths of its files. */
+  public TransactionStatus status(TransactionRow row) {
+    FileTree tree = new FileTree(rows);
+    return row.status()
+        .with(
+            row.state(),
+            row.status().parts().stream()
+                .map(each -> each.at(Objects.requireNonNullElse(tree.pathOf(each.target()), "")))
+                .toList());
+  }
+
+  /** Returns a page of the undecided transactions. Their parts count against the page size too. */
+  public MasterReply.Transactions undecided(long startAfter) {
+    List<TransactionStatus> page = new ArrayList<>();
+    int size = 0;
+    for (long id : undecidedIds(startAfter, Limits.PAGE_MAX)) {
+      TransactionStatus status = status(existing(id));
+      page.add(status);
+      size += 1 + status.parts().size();
+      if (size >= Limits.PAGE_MAX) {
+        return new MasterReply.Transactions(page, id);
+      }
+    }
+    return new MasterReply.Transactions(page, 0);
+  }
+
+  private List<Long> undecidedIds(long startAfter, int max) {
+    return Scans.keys(rows.rows(TransactionTables.UNDECIDED).scan(startAfter + 1, null), max);
+  }
+
+  /** Counts the transactions at the given cluster time and wall-clock time. */
+  public TransactionSummary summary(long ledMillis, long wallMillis) {
+    long undecided = Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED);
+    long oldestAgeMillis = 0;
+    List<Timed> stuck = List.of();
+    if (undecided > 0) {
+      long createdMillis = existing(undecidedIds(0, 1).get(0)).status().createdMillis();
+      oldestAgeMillis = Math.max(0, wallMillis - createdMillis);
+      stuck = upTo(TransactionTables.PREPARED, ledMillis, Limits.TRANSACTIONS_UNDECIDED_MAX);
+    }
+    Map<State, Long> outcomes = new EnumMap<>(State.class);
+    TransactionTables.OUTCOMES.forEach(
+        (state, counter) -> outcomes.put(state, Counters.read(rows, counter)));
+    return new TransactionSummary(
+        undecided,
+        oldestAgeMillis,
+        stuck.size(),
+        stuck.isEmpty() ? 0 : stuck.get(0).transaction(),
+        Counters.read(rows, Counter.STAGED_BYTES),
+        outcomes);
+  }
+
+  /** Returns the refusal for an id without a row. */
+  public static Refused unknown(long id) {
+    return new Refused(
+        Code.NOT_FOUND,
+        "no such transaction: " + id + "; it never existed, or its decision is no longer kept");
+  }
+
+  /** Says what is wrong between the tables of transactions, one line each. It reads all rows. */
+  public List<String> broken() {
+    List<String> broken = new ArrayList<>();
+    Map<FileId, Long> staged = new HashMap<>();
+    long stagedBytes = 0;
+    List<Long> undecided = new ArrayList<>();
+    List<TransactionRow> all = due(Long.MAX_VALUE - 1, Integer.MAX_VALUE);
+    for (TransactionRow row : all) {
+      if (row.state().isDecided()) {
+        continue;
+      }
+      undecided.add(row.id());
+      String name = row.status().name();
+      if (!name.isEmpty() && row.status().sequence() <= lastSequence(name)) {
+        broken.add(row + " is undecided, but its name has committed a later sequence");
+      }
+      for (Part each : row.status().parts()) {
+        staged.put(each.staged(), row.id());
+        stagedBytes += new FileTree(rows).existing(each.staged()).chargedBytes();
+      }
+    }
+    Collections.sort(undecided);
+    if (all.size() != count(TransactionTables.BY_ID)
+        || !undecided.equals(undecidedIds(0, Integer.MAX_VALUE))
+        || undecided.size() != Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED)) {
+      broken.add("the indexes of transactions do not match the undecided ones: " + undecided);
+    }
+    if (staged.size() != count(NamespaceTables.STAGED)
+        || stagedBytes != Counters.read(rows, Counter.STAGED_BYTES)) {
+      broken.add("the staged files are not " + staged + " with " + stagedBytes + " bytes");
+    }
+    return broken;
+  }
+
+  private int count(TableSpec<?, ?> table) {
+    return Scans.keys(rows.rows(table).scan(null, null), Integer.MAX_VALUE).size();
+  }
+}

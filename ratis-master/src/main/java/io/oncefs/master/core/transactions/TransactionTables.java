@@ -1,0 +1,121 @@
+package io.oncefs.master.core.transactions;
+
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.Keys;
+import io.oncefs.master.core.rows.Keys.Present;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.log.codec.FileRowCodecs;
+import io.oncefs.master.model.TransactionRow;
+import io.oncefs.master.tables.KeyCodec;
+import io.oncefs.master.tables.KeyCodecs;
+import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.util.Map;
+import java.util.Objects;
+
+/** Writes the tables of transactions, and keeps their indexes and counters in step. */
+final class TransactionTables {
+
+  private static final KeyCodec<Timed> TIMED =
+      KeyCodecs.pair(
+          KeyCodecs.unsignedLong(),
+          KeyCodecs.unsignedLong(),
+          Timed::new,
+          Timed::ledMillis,
+          Timed::transaction);
+
+  /** Undecided transactions and recent decisions, by id. */
+  static final TableSpec<Long, TransactionRow> BY_ID =
+      new TableSpec<>("transactions", KeyCodecs.unsignedLong(), FileRowCodecs.TRANSACTION);
+
+  /** All of them, by when they expire or are forgotten. */
+  static final TableSpec<Timed, Present> DUE =
+      new TableSpec<>("transactions-due", TIMED, Keys.PRESENT);
+
+  static final TableSpec<Long, Present> UNDECIDED =
+      new TableSpec<>("transactions-undecided", KeyCodecs.unsignedLong(), Keys.PRESENT);
+
+  /** The prepared ones, by when they count as stuck. */
+  static final TableSpec<Timed, Present> PREPARED =
+      new TableSpec<>("transactions-prepared", TIMED, Keys.PRESENT);
+
+  /** The ids of the undecided ones that have a name. */
+  static final TableSpec<Numbered, Long> BY_NAME =
+      new TableSpec<>(
+          "transactions-by-name",
+          KeyCodecs.pair(
+              KeyCodecs.text(),
+              KeyCodecs.unsignedLong(),
+              Numbered::new,
+              Numbered::name,
+              Numbered::sequence),
+          Keys.NUMBER);
+
+  /** The last committed transaction of each name. These rows are never removed. */
+  static final TableSpec<String, TransactionRow> LAST_COMMITS =
+      new TableSpec<>("transaction-names", KeyCodecs.text(), FileRowCodecs.TRANSACTION);
+
+  /** The counter of each outcome. */
+  static final Map<State, Counter> OUTCOMES =
+      Map.of(
+          State.COMMITTED, Counter.TRANSACTIONS_COMMITTED,
+          State.ABORTED, Counter.TRANSACTIONS_ABORTED,
+          State.FENCED, Counter.TRANSACTIONS_FENCED,
+          State.EXPIRED, Counter.TRANSACTIONS_EXPIRED);
+
+  record Timed(long ledMillis, long transaction) {}
+
+  record Numbered(String name, long sequence) {}
+
+  private final TableSource tables;
+  private final Counters counters;
+
+  TransactionTables(TableSource tables, Counters counters) {
+    this.tables = tables;
+    this.counters = counters;
+  }
+
+  /** Stores a new transaction, or the next state of an undecided one. */
+  void put(TransactionRow row) {
+    TransactionRow before = tables.table(BY_ID).get(row.id());
+    if (before != null) {
+      remove(before);
+    }
+    TransactionStatus status = row.status();
+    boolean named = !status.name().isEmpty();
+    tables.table(BY_ID).put(row.id(), row);
+    tables.table(DUE).put(new Timed(row.dueLedMillis(), row.id()), Present.HERE);
+    if (row.state().isDecided()) {
+      counters.add(Objects.requireNonNull(OUTCOMES.get(row.state())), 1);
+    } else {
+      counters.add(Counter.TRANSACTIONS_UNDECIDED, 1);
+      tables.table(UNDECIDED).put(row.id(), Present.HERE);
+      if (named) {
+        tables.table(BY_NAME).put(new Numbered(status.name(), status.sequence()), row.id());
+      }
+    }
+    if (row.state() == State.PREPARED) {
+      tables.table(PREPARED).put(new Timed(row.stuckLedMillis(), row.id()), Present.HERE);
+    }
+    if (row.state() == State.COMMITTED && named) {
+      tables.table(LAST_COMMITS).put(status.name(), row);
+    }
+  }
+
+  void remove(TransactionRow row) {
+    tables.table(BY_ID).delete(row.id());
+    tables.table(DUE).delete(new Timed(row.dueLedMillis(), row.id()));
+    if (!row.state().isDecided()) {
+      counters.add(Counter.TRANSACTIONS_UNDECIDED, -1);
+      tables.table(UNDECIDED).delete(row.id());
+      if (!row.status().name().isEmpty()) {
+        tables.table(BY_NAME).delete(new Numbered(row.status().name(), row.status().sequence()));
+      }
+    }
+    if (row.state() == State.PREPARED) {
+      tables.table(PREPARED).delete(new Timed(row.stuckLedMillis(), row.id()));
+    }
+  }
+}

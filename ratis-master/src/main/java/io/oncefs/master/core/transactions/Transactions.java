@@ -1,0 +1,345 @@
+package io.oncefs.master.core.transactions;
+
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.operations.OperationContext;
+import io.oncefs.master.core.rows.Counters;
+import io.oncefs.master.core.rows.Counters.Counter;
+import io.oncefs.master.core.rows.TableSource;
+import io.oncefs.master.model.FileOptionRules;
+import io.oncefs.master.model.LoggedDecision;
+import io.oncefs.master.model.Result;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.Stamp;
+import io.oncefs.master.model.TransactionRow;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionChange.AbortTransaction;
+import io.oncefs.protocol.TransactionChange.AddTransactionParts;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitTransaction;
+import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.Part;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the logged steps of transactions.
+ *
+ * <pre>
+ * from      event                                         to
+ * (none)    begin                                         OPEN
+ * OPEN      add parts                                     OPEN
+ * OPEN      prepare, and every part votes yes             PREPARED
+ * OPEN      its name begins again or commits a later one  FENCED
+ * either    commit, and every part votes yes              COMMITTED
+ * either    abort                                         ABORTED
+ * either    the deadline passes                           EXPIRED
+ * decided   the retention passes                          (none)
+ * </pre>
+ *
+ * <p>The entry that commits a transaction also appends all its parts. So there is no state in which
+ * a transaction is committed but not applied, or visible in only some of its files. A refused step
+ * leaves the transaction as it was.
+ */
+public final class Transactions {
+
+  /** How long the decision of a transaction that was prepared is kept for its coordinator. */
+  static final long PREPARED_RETENTION_MILLIS = 2 * Limits.TRANSACTION_TIMEOUT_MILLIS_MAX;
+
+  private static final long STUCK_AFTER_MILLIS_MAX = 3_600_000;
+
+  private final Counters counters;
+  private final Namespace namespace;
+  private final TransactionTables tables;
+  private final TransactionIndex index;
+  private final TransactionParts parts;
+  private final Consumer<LoggedDecision> onDecision;
+
+  /**
+   * @param onDecision hears of each decision while it is applied
+   */
+  public Transactions(
+      TableSource tables, OperationContext context, Consumer<LoggedDecision> onDecision) {
+    this.counters = context.counters();
+    this.namespace = context.namespace();
+    this.tables = new TransactionTables(tables, counters);
+    this.index = new TransactionIndex(tables::table);
+    this.parts = new TransactionParts(namespace, context.extents(), context.snapshots());
+    this.onDecision = onDecision;
+  }
+
+  /** Says why a step must not be logged; null if it may be. */
+  public static @Nullable String problemWith(TransactionChange change) {
+    if (change instanceof BeginTransaction begin) {
+      String problem = problemWithTimeout(begin.timeoutMillis());
+      if (problem != null || (begin.name().isEmpty() && begin.sequence() == 0)) {
+        return problem;
+      }
+      return begin.sequence() < 1 || begin.sequence() > Limits.TRANSACTION_SEQUENCE_MAX
+          ? "a transaction's sequence must be between 1 and "
+              + Limits.TRANSACTION_SEQUENCE_MAX
+              + "; got "
+              + begin.sequence()
+          : problemWithName(begin.name());
+    } else if (change instanceof AddTransactionParts add) {
+      return add.parts().stream()
+          .map(each -> FileOptionRules.problemWith(new FileOptions(1, 1, each.chunkBytes())))
+          .filter(Objects::nonNull)
+          .findFirst()
+          .orElse(null);
+    }
+    return change instanceof PrepareTransaction prepare
+        ? problemWithTimeout(prepare.timeoutMillis())
+        : null;
+  }
+
+  /** Says why a text cannot name a transaction; null if it can. */
+  public static @Nullable String problemWithName(String name) {
+    return name.isEmpty() || name.codePoints().anyMatch(Character::isISOControl)
+        ? "a transaction name must not be empty or have control characters"
+        : null;
+  }
+
+  private static @Nullable String problemWithTimeout(long millis) {
+    return millis < 1 || millis > Limits.TRANSACTION_TIMEOUT_MILLIS_MAX
+        ? "a transaction's timeout must be between 1 ms and 7 days; got " + millis + " ms"
+        : null;
+  }
+
+  /** Applies a valid step. */
+  public Result apply(TransactionChange change, Stamp now) {
+    if (change instanceof BeginTransaction begin) {
+      counters.useFormat3();
+      return begin(begin, now);
+    } else if (change instanceof AddTransactionParts add) {
+      return ifUndecided(add.transaction(), now, row -> addParts(row, add.parts(), now));
+    } else if (change instanceof PrepareTransaction prepare) {
+      return ifUndecided(prepare.transaction(), now, row -> prepare(row, prepare, now));
+    } else if (change instanceof CommitTransaction commit) {
+      return ifUndecided(commit.transaction(), now, row -> commit(row, commit.lengths(), now));
+    }
+    return ifUndecided(
+        ((AbortTransaction) change).transaction(),
+        now,
+        row -> answer(abort(row, State.ABORTED, now), true));
+  }
+
+  /** The first decision stands. Every later step only hears it. */
+  private Result ifUndecided(long id, Stamp now, Function<TransactionRow, Result> step) {
+    TransactionRow stored = index.row(id);
+    if (stored == null) {
+      return TransactionIndex.unknown(id);
+    }
+    TransactionRow row = expireIfDue(stored, now);
+    return row.state().isDecided() ? answer(row, false) : step.apply(row);
+  }
+
+  private TransactionRow expireIfDue(TransactionRow row, Stamp now) {
+    return !row.state().isDecided() && row.dueLedMillis() <= now.ledMillis()
+        ? abort(row, State.EXPIRED, now)
+        : row;
+  }
+
+  private Result begin(BeginTransaction begin, Stamp now) {
+    Result earlier = begin.name().isEmpty() ? null : takeOver(begin.name(), begin.sequence(), now);
+    if (earlier != null) {
+      return earlier;
+    }
+    if (counters.get(Counter.TRANSACTIONS_UNDECIDED) >= Limits.TRANSACTIONS_UNDECIDED_MAX) {
+      return new Refused(
+          Code.LIMIT,
+          "a cluster can have at most "
+              + Limits.TRANSACTIONS_UNDECIDED_MAX
+              + " undecided transactions; see `oncefs txn ls`",
+          Limits.TRANSACTIONS_UNDECIDED_MAX);
+    }
+    TransactionStatus status =
+        new TransactionStatus(
+            counters.take(Counter.NEXT_FILE),
+            begin.name(),
+            begin.sequence(),
+            State.OPEN,
+            now.wallMillis(),
+            now.wallMillis() + begin.timeoutMillis(),
+            List.of());
+    return store(new TransactionRow(status, now.ledMillis() + begin.timeoutMillis(), 0));
+  }
+
+  /**
+   * Fences the open transaction of a name. Returns the transaction that has prepared or committed
+   * the sequence before, or null if there is none.
+   */
+  private @Nullable Result takeOver(String name, long sequence, Stamp now) {
+    Result prepared = null;
+    for (TransactionRow each : index.named(name, Long.MAX_VALUE)) {
+      TransactionRow row = expireIfDue(each, now);
+      if (row.state() == State.OPEN) {
+        abort(row, State.FENCED, now);
+      } else if (row.state() == State.PREPARED && row.status().sequence() == sequence) {
+        prepared = answer(row, false);
+      }
+    }
+    TransactionRow last = index.lastCommit(name);
+    if (last == null || sequence > last.status().sequence()) {
+      return prepared;
+    }
+    return sequence == last.status().sequence()
+        ? answer(last, false)
+        : new Result.Transaction(
+            new TransactionStatus(0, name, sequence, State.COMMITTED, 0, 0, List.of()), false);
+  }
+
+  private Result addParts(TransactionRow row, List<NewPart> added, Stamp now) {
+    List<Part> all = new ArrayList<>(row.status().parts());
+    Refused refusal =
+        row.state() == State.PREPARED
+            ? new Refused(
+                Code.INVALID, "transaction " + row.id() + " is prepared and cannot be appended to")
+            : parts.refusalToAdd(all, added);
+    if (refusal != null) {
+      return refusal;
+    }
+    added.forEach(each -> all.add(parts.stage(row.id(), each, now.wallMillis())));
+    return store(new TransactionRow(row.status().with(State.OPEN, all), row.dueLedMillis(), 0));
+  }
+
+  private Result prepare(TransactionRow row, PrepareTransaction prepare, Stamp now) {
+    if (row.state() == State.PREPARED) {
+      return answer(row, false);
+    }
+    List<Part> written = withLengths(row, prepare.lengths());
+    if (written == null) {
+      return wrongLengths(row);
+    }
+    Result objection = parts.vote(written, false);
+    if (objection != null) {
+      return objection;
+    }
+    written.forEach(parts::freeze);
+    long timeout = prepare.timeoutMillis();
+    return store(
+        new TransactionRow(
+            row.status().with(State.PREPARED, written).until(now.wallMillis() + timeout),
+            now.ledMillis() + timeout,
+            now.ledMillis() + Math.min(STUCK_AFTER_MILLIS_MAX, (timeout + 1) / 2)));
+  }
+
+  private Result commit(TransactionRow row, @Nullable List<Long> lengths, Stamp now) {
+    List<Part> written;
+    if (row.state() == State.PREPARED) {
+      written = row.status().parts();
+    } else if (lengths == null) {
+      return new Refused(
+          Code.INVALID,
+          "transaction " + row.id() + " is not prepared, so only its own client can commit it");
+    } else {
+      written = withLengths(row, lengths);
+    }
+    if (written == null) {
+      return wrongLengths(row);
+    }
+    String name = row.status().name();
+    List<TransactionRow> earlier =
+        name.isEmpty() ? List.of() : index.named(name, row.status().sequence());
+    Result objection = unlessInOrder(earlier, now);
+    objection = objection != null ? objection : parts.vote(written, true);
+    if (objection != null) {
+      return objection;
+    }
+    for (TransactionRow each : earlier) {
+      abort(each, each.dueLedMillis() <= now.ledMillis() ? State.EXPIRED : State.FENCED, now);
+    }
+    List<Part> linked = written.stream().map(each -> parts.link(each, now.wallMillis())).toList();
+    return answer(decide(row, State.COMMITTED, linked, now), true);
+  }
+
+  /** A commit must not overtake a prepared sequence, which would then pass for a duplicate. */
+  private static @Nullable Refused unlessInOrder(List<TransactionRow> earlier, Stamp now) {
+    for (TransactionRow each : earlier) {
+      if (each.state() == State.PREPARED && each.dueLedMillis() > now.ledMillis()) {
+        return new Refused(
+            Code.PRECONDITION_FAILED,
+            "sequence "
+                + each.status().sequence()
+                + " of "
+                + each.status().name()
+                + " is prepared; commit or abort transaction "
+                + each.id()
+                + " first",
+            -1);
+      }
+    }
+    return null;
+  }
+
+  /** Returns the parts with these lengths, or null if their number differs. */
+  private static @Nullable List<Part> withLengths(TransactionRow row, List<Long> lengths) {
+    List<Part> parts = row.status().parts();
+    return parts.size() != lengths.size()
+        ? null
+        : IntStream.range(0, parts.size())
+            .mapToObj(i -> parts.get(i).placed(-1, lengths.get(i)))
+            .toList();
+  }
+
+  private static Refused wrongLengths(TransactionRow row) {
+    return new Refused(
+        Code.INVALID,
+        "transaction "
+            + row.id()
+            + " needs the lengths of "
+            + row.status().parts().size()
+            + " parts");
+  }
+
+  private TransactionRow abort(TransactionRow row, State outcome, Stamp now) {
+    return decide(row, outcome, row.status().parts(), now);
+  }
+
+  private TransactionRow decide(TransactionRow row, State outcome, List<Part> ended, Stamp now) {
+    ended.forEach(each -> namespace.unstage(each.staged(), now.wallMillis()));
+    long keptMillis =
+        row.state() == State.PREPARED ? PREPARED_RETENTION_MILLIS : Limits.REQUEST_RETENTION_MILLIS;
+    TransactionRow decided =
+        new TransactionRow(
+            row.status().with(outcome, ended), now.ledMillis() + keptMillis, row.stuckLedMillis());
+    tables.put(decided);
+    onDecision.accept(LoggedDecision.of(decided.status(), now.wallMillis()));
+    return decided;
+  }
+
+  /** Aborts the transactions whose deadline has passed, and forgets old decisions. */
+  public Result expire(int rows, Stamp now) {
+    int done = 0;
+    for (TransactionRow each : index.due(now.ledMillis(), rows)) {
+      if (done < rows) {
+        done += each.state().isDecided() ? 1 : 1 + each.status().parts().size();
+        if (each.state().isDecided()) {
+          tables.remove(each);
+        } else {
+          abort(each, State.EXPIRED, now);
+        }
+      }
+    }
+    return new Result.Cleared(done);
+  }
+
+  private Result store(TransactionRow row) {
+    tables.put(row);
+    return answer(row, true);
+  }
+
+  private Result answer(TransactionRow row, boolean changed) {
+    return new Result.Transaction(index.status(row), changed);
+  }
+}

@@ -1,0 +1,22 @@
+package io.oncefs.master.model;
+
+import io.oncefs.protocol.TransactionStatus;
+
+/**
+ * A transaction as it is stored. Its parts have no paths. Times are {@linkplain Stamp#ledMillis
+ * cluster time}.
+ *
+ * @param dueLedMillis its deadline while it is undecided; afterwards, when it is forgotten
+ * @param stuckLedMillis from when on it counts as stuck while it is prepared; 0 if it was never
+ *     prepared
+ */
+public record TransactionRow(TransactionStatus status, long dueLedMillis, long stuckLedMillis) {
+
+  public long id() {
+    return status.id();
+  }
+
+  public TransactionStatus.State state() {
+    return status.state();
+  }
+}

@@ -411,7 +411,7 @@ public final class Appender implements AutoCloseable {
               + " bytes, but the limit is "
               + recordBytesMax
               + (recordBytesMax < Limits.RECORD_BYTES_MAX ? " (the file's chunk size)" : "")
-              + "; append it in parts",
+              + "; append it in parts, or as a whole in a transaction",
           recordBytesMax);
     }
   }

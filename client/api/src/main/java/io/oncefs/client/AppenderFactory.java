@@ -70,13 +70,30 @@ final class AppenderFactory implements AutoCloseable {
 
   private Appender open(FileStatus status, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
+    // A finished file still answers the duplicates of a named writer.
+    if (writer == null || status.access() != Access.FINISHED) {
+      requireWritable(status);
+    }
+    return open(status.file(), status.options().chunkBytes(), writer, settings);
+  }
+
+  static void requireWritable(FileStatus status) throws OnceFsException {
     if (status.access() == Access.SNAPSHOT) {
       throw new ReadOnly(status.path() + " is in a snapshot, which is read-only");
     }
-    if (status.access() == Access.FINISHED && writer == null) {
+    if (status.access() == Access.FINISHED) {
       throw new FileFinished(status.path() + " is finished, so it cannot be appended to");
     }
-    FileId file = status.file();
+  }
+
+  /** Opens the staged file of a transaction. */
+  Appender staged(FileId file, long chunkBytes) throws OnceFsException {
+    return open(file, chunkBytes, null, usual);
+  }
+
+  private Appender open(
+      FileId file, long chunkBytes, @Nullable String writer, AppenderSettings settings)
+      throws OnceFsException {
     CompletableFuture<AppendSession> opened =
         writer == null
             ? session.appender(file, settings.terms())
@@ -84,7 +101,7 @@ final class AppenderFactory implements AutoCloseable {
     return new Appender(
         session,
         file,
-        status.options().chunkBytes(),
+        chunkBytes,
         ExceptionMapper.await(opened, session::close),
         new CallbackDispatcher(callbacks, besideCallbacks, faults, UNTOLD_FUTURES_MAX),
         unacked,

@@ -69,6 +69,7 @@ public final class OnceFs implements AutoCloseable {
   private final FileEditor editor;
   private final PropertyClient properties;
   private final SnapshotClient snapshots;
+  private final Transactions transactions;
   private final List<AutoCloseable> parts;
 
   /**
@@ -90,6 +91,7 @@ public final class OnceFs implements AutoCloseable {
     this.editor = new FileEditor(session, namespace, appenders, shared, host.entropy());
     this.properties = new PropertyClient(session, namespace);
     this.snapshots = new SnapshotClient(session, namespace);
+    this.transactions = new Transactions(session, namespace, appenders);
     this.parts = parts;
   }
 
@@ -140,6 +142,35 @@ public final class OnceFs implements AutoCloseable {
    */
   public AppenderBuilder appender(String path) {
     return appenders.at(Objects.requireNonNull(path, "path"));
+  }
+
+  /**
+   * Begins a transaction, which appends to several files atomically. It is aborted after an hour
+   * unless it is prepared or decided.
+   *
+   * @throws LimitExceeded if the cluster has 10,000 undecided transactions
+   */
+  public Transaction transaction() throws OnceFsException {
+    return transactions.begin(Transactions.DEFAULT_TIMEOUT);
+  }
+
+  /**
+   * Begins a transaction that commits at most once, however often the program is restarted. A
+   * sequence at or below the name's last committed one is a {@linkplain Transaction#isDuplicate
+   * duplicate}. An open transaction with the same name is aborted, but a prepared one is not.
+   *
+   * @param name 1 to 255 bytes in UTF-8, without control characters; the masters never forget it
+   * @param sequence from 1 to {@link Appender#SEQUENCE_MAX}; sequences may have gaps
+   * @throws InvalidArgument if the name or the sequence is invalid
+   * @throws LimitExceeded if the cluster has 10,000 undecided transactions
+   */
+  public Transaction transaction(String name, long sequence) throws OnceFsException {
+    return transactions.begin(name, sequence, Transactions.DEFAULT_TIMEOUT);
+  }
+
+  /** Returns a handle for transactions with other timeouts, and for those of other processes. */
+  public Transactions transactions() {
+    return transactions;
   }
 
   /**

@@ -1,0 +1,159 @@
+package io.oncefs.client;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.TransactionChange.AddTransactionParts;
+import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionStatus;
+import java.io.ByteArrayOutputStream;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the parts of one transaction to their staged files. Up to 1 MiB waits in memory, so that a
+ * small transaction stages all its parts at once. Not thread-safe.
+ */
+final class StagedParts {
+
+  static final int BUFFER_BYTES = 1 << 20;
+
+  /** Keeps the largest transaction within the chunks that one commit may link. */
+  private static final long STREAMED_CHUNK_BYTES_MIN = 4L << 20;
+
+  /** The bytes for one file. */
+  static final class Part {
+    private final FileStatus target;
+    private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private long length;
+    private @Nullable Appender staged;
+
+    private Part(FileStatus target) {
+      this.target = target;
+    }
+  }
+
+  private final Transactions transactions;
+  private final long id;
+  private final NamespaceClient namespace;
+  private final AppenderFactory appenders;
+  private final Map<String, Part> byPath = new HashMap<>();
+
+  /** In the order in which the masters list them. */
+  private final Map<FileId, Part> byFile = new LinkedHashMap<>();
+
+  private int buffered;
+  private long total;
+
+  StagedParts(
+      Transactions transactions, long id, NamespaceClient namespace, AppenderFactory appenders) {
+    this.transactions = transactions;
+    this.id = id;
+    this.namespace = namespace;
+    this.appenders = appenders;
+  }
+
+  /** Returns the part for a path, and creates the file if it is missing. */
+  Part part(String path) throws OnceFsException {
+    Part part = byPath.get(path);
+    if (part == null) {
+      if (byFile.size() >= Limits.TRANSACTION_PARTS_MAX) {
+        throw new LimitExceeded(
+            "a transaction can append to at most " + Limits.TRANSACTION_PARTS_MAX + " files",
+            Limits.TRANSACTION_PARTS_MAX);
+      }
+      FileStatus target = namespace.existingOrNew(path);
+      AppenderFactory.requireWritable(target);
+      part = byFile.computeIfAbsent(target.file(), file -> new Part(target));
+      byPath.put(path, part);
+    }
+    return part;
+  }
+
+  void write(Part part, byte[] bytes, int offset, int length) throws OnceFsException {
+    if (total + length > Limits.TRANSACTION_BYTES_MAX) {
+      throw new LimitExceeded(
+          "a transaction can append at most " + Limits.TRANSACTION_BYTES_MAX + " bytes",
+          Limits.TRANSACTION_BYTES_MAX);
+    }
+    total += length;
+    part.length += length;
+    for (int done = 0; done < length; ) {
+      if (buffered == BUFFER_BYTES) {
+        send(false);
+      }
+      int count = Math.min(length - done, BUFFER_BYTES - buffered);
+      part.buffer.write(bytes, offset + done, count);
+      buffered += count;
+      done += count;
+    }
+  }
+
+  /** Waits until all bytes are durable, and returns the length of each part. */
+  List<Long> finish() throws OnceFsException {
+    send(true);
+    for (Part each : byFile.values()) {
+      Objects.requireNonNull(each.staged).flush();
+    }
+    return byFile.values().stream().map(each -> each.length).toList();
+  }
+
+  private void send(boolean last) throws OnceFsException {
+    stageNewParts(last);
+    for (Part each : byFile.values()) {
+      if (each.buffer.size() > 0) {
+        Objects.requireNonNull(each.staged)
+            .appendPart(each.buffer.toByteArray(), each.buffer.size());
+        each.buffer = new ByteArrayOutputStream();
+      }
+    }
+    buffered = 0;
+  }
+
+  private void stageNewParts(boolean last) throws OnceFsException {
+    List<Part> fresh = byFile.values().stream().filter(each -> each.staged == null).toList();
+    if (fresh.isEmpty()) {
+      return;
+    }
+    List<NewPart> added =
+        fresh.stream()
+            .map(each -> new NewPart(each.target.file(), chunkBytes(each, last)))
+            .toList();
+    List<TransactionStatus.Part> all =
+        Transactions.unlessAborted(
+                transactions.step(request -> new AddTransactionParts(request, id, added)))
+            .status()
+            .parts();
+    for (int i = 0; i < fresh.size(); i++) {
+      FileId staged = all.get(all.size() - fresh.size() + i).staged();
+      fresh.get(i).staged = appenders.staged(staged, added.get(i).chunkBytes());
+    }
+  }
+
+  /** A complete part gets one small chunk, with room to spare so that it does not fill up. */
+  private static long chunkBytes(Part part, boolean complete) {
+    return complete
+        ? Limits.CHUNK_BYTES_MIN + part.buffer.size()
+        : Math.max(STREAMED_CHUNK_BYTES_MIN, part.target.options().chunkBytes());
+  }
+
+  /** Returns the path under which a file was first appended to; null if it was not. */
+  @Nullable String pathOf(long file) {
+    Part part = byFile.get(new FileId(file));
+    return part == null ? null : part.target.path();
+  }
+
+  /** Closes the appenders, and drops what is not sent. */
+  void close() {
+    for (Part each : byFile.values()) {
+      each.buffer = new ByteArrayOutputStream();
+      if (each.staged != null) {
+        each.staged.end();
+      }
+    }
+  }
+}

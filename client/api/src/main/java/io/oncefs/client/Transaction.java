@@ -1,0 +1,286 @@
+package io.oncefs.client;
+
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Appends to several files, all or nothing. Its bytes are invisible until the commit, and then
+ * appear in all files at one instant. All bytes for one file stay together, in the order of the
+ * calls. A transaction is thread-safe.
+ *
+ * <pre>{@code
+ * try (Transaction txn = fs.transaction("orders-job", 42)) {
+ *   txn.append("/orders", order);
+ *   txn.append("/audit", entry);
+ *   CommitResult result = txn.commit();
+ * }
+ * }</pre>
+ *
+ * <p>One transaction can append 64 GiB to 1,000 files, in bounded memory. Each file gets at least
+ * one new chunk, so put many records into one transaction.
+ *
+ * <p>If bytes cannot be stored, the call throws the cause and the transaction is aborted. Every
+ * method except {@link #abort} and {@link #close} throws {@link TransactionAborted} once it finds
+ * the transaction aborted, and {@link IllegalStateException} if it is called out of order.
+ */
+public final class Transaction implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Transaction.class);
+
+  /** How long a prepared transaction waits for its decision unless another timeout is given. */
+  public static final Duration DEFAULT_PREPARED_TIMEOUT = Duration.ofDays(1);
+
+  private static final int COPY_BYTES = 64 << 10;
+
+  private final Transactions transactions;
+  private final StagedParts parts;
+  private final long id;
+  private final boolean duplicate;
+
+  /** The last state that the masters reported. */
+  private State state;
+
+  /** The lengths of the parts, once no more can be appended. */
+  private @Nullable List<Long> lengths;
+
+  private @Nullable CommitResult result;
+
+  /** Set when this client gives the transaction up. It never asks for a commit afterwards. */
+  private boolean abandoned;
+
+  Transaction(Transactions transactions, StagedParts parts, MasterReply.Transaction begun) {
+    this.transactions = transactions;
+    this.parts = parts;
+    this.id = begun.status().id();
+    this.state = begun.status().state();
+    this.duplicate = !begun.changed();
+    this.result = state == State.COMMITTED ? Transactions.result(begun) : null;
+  }
+
+  /** Returns the id that {@link Transactions} and {@code oncefs txn} know it by. */
+  public long id() {
+    return id;
+  }
+
+  /**
+   * Returns whether this name and sequence were already prepared or committed. Appends are then
+   * ignored without being compared, and {@link #commit} completes the earlier transaction.
+   */
+  public boolean isDuplicate() {
+    return duplicate;
+  }
+
+  /**
+   * Adds bytes for a file. A missing file is created empty at once, with its parent directories,
+   * and stays if the transaction is aborted.
+   *
+   * @throws IsADirectory if the path is a directory
+   * @throws FileFinished if the file is final
+   * @throws LimitExceeded if the transaction would have too many files or bytes
+   */
+  public void append(String path, byte[] bytes) throws OnceFsException {
+    append(path, bytes, 0, bytes.length);
+  }
+
+  /** Adds a range of an array, like {@link #append(String, byte[])}. */
+  public synchronized void append(String path, byte[] bytes, int offset, int length)
+      throws OnceFsException {
+    Objects.checkFromIndexSize(offset, length, bytes.length);
+    if (isAppendable()) {
+      write(parts.part(path), bytes, offset, length);
+    }
+  }
+
+  /**
+   * Adds all bytes of a stream, like {@link #append(String, byte[])}. This is the way to make a
+   * single append that is larger than a record or a chunk. The stream is not closed, and a
+   * {@linkplain #isDuplicate duplicate} does not read it.
+   *
+   * @throws IOException if the stream fails; the transaction is then aborted
+   */
+  public synchronized void append(String path, InputStream content) throws IOException {
+    Objects.requireNonNull(content, "content");
+    if (!isAppendable()) {
+      return;
+    }
+    StagedParts.Part part = parts.part(path);
+    byte[] block = new byte[COPY_BYTES];
+    boolean complete = false;
+    try {
+      for (int count = content.read(block); count >= 0; count = content.read(block)) {
+        write(part, block, 0, count);
+      }
+      complete = true;
+    } finally {
+      if (!complete) {
+        close();
+      }
+    }
+  }
+
+  private boolean isAppendable() throws TransactionAborted {
+    requireNotAbandoned();
+    if (lengths != null) {
+      throw new IllegalStateException("nothing can be appended after prepare() or commit()");
+    }
+    return !duplicate;
+  }
+
+  private void write(StagedParts.Part part, byte[] bytes, int offset, int length)
+      throws OnceFsException {
+    try {
+      parts.write(part, bytes, offset, length);
+    } catch (OnceFsException failed) {
+      throw abandon(failed);
+    }
+  }
+
+  private List<Long> finishParts() throws OnceFsException {
+    if (lengths == null) {
+      try {
+        lengths = parts.finish();
+      } catch (OnceFsException failed) {
+        throw abandon(failed);
+      }
+    }
+    return lengths;
+  }
+
+  /** Prepares the transaction for one day. See {@link #prepare(Duration)}. */
+  public long prepare() throws OnceFsException {
+    return prepare(DEFAULT_PREPARED_TIMEOUT);
+  }
+
+  /**
+   * Makes the bytes durable, and hands the decision to whoever has the id. The transaction then
+   * outlives {@link #close}, this process and a new holder of its name. Preparing again has no
+   * effect. It fails for the same changes to its files as {@link #commit}, and does not prevent
+   * later ones.
+   *
+   * @param timeout after which it is aborted if it is still undecided; at most 7 days
+   * @return the id for {@link Transactions#commit(long)} and {@link Transactions#abort}
+   */
+  public synchronized long prepare(Duration timeout) throws OnceFsException {
+    long millis = Transactions.millis(timeout);
+    requireNotAbandoned();
+    if (state == State.OPEN) {
+      List<Long> written = finishParts();
+      state =
+          Transactions.unlessAborted(
+                  transactions.step(
+                      request -> new PrepareTransaction(request, id, written, millis)))
+              .status()
+              .state();
+      parts.close();
+    }
+    return id;
+  }
+
+  /**
+   * Appends the bytes to their files. If the commit is refused, nothing is appended and the
+   * transaction stays undecided. Committing again is always safe.
+   *
+   * @throws NotFound if a file was deleted
+   * @throws FileFinished if a file was finished
+   * @throws QuotaExceeded if the bytes do not fit a quota
+   * @throws PreconditionFailed if a file was truncated after bytes for it were stored, or an
+   *     earlier sequence of the name is still prepared
+   * @throws OutcomeUnknown if it may or may not be committed; commit again to find out
+   */
+  public synchronized CommitResult commit() throws OnceFsException {
+    if (result == null) {
+      requireNotAbandoned();
+      CommitResult committed =
+          Transactions.result(transactions.commit(id, state == State.OPEN ? finishParts() : null));
+      state = State.COMMITTED;
+      parts.close();
+      result =
+          new CommitResult(
+              id, committed.duplicate(), committed.parts().stream().map(this::asNamed).toList());
+    }
+    return result;
+  }
+
+  /** The caller looks a part up by the path that it used, even if the file was renamed since. */
+  private TransactionPart asNamed(TransactionPart part) {
+    String path = Objects.requireNonNullElse(parts.pathOf(part.fileId()), part.path());
+    return new TransactionPart(path, part.fileId(), part.offset(), part.length());
+  }
+
+  /**
+   * Aborts the transaction, also if it is prepared. Aborting again has no effect.
+   *
+   * @throws TransactionCommitted if it is committed
+   */
+  public synchronized void abort() throws OnceFsException {
+    if (state == State.COMMITTED) {
+      throw new TransactionCommitted("the transaction is committed and cannot be aborted");
+    }
+    transactions.abort(id);
+    abandoned = true;
+    state = State.ABORTED;
+    parts.close();
+  }
+
+  /**
+   * Aborts the transaction unless it is prepared or decided. If the masters cannot be reached, they
+   * abort it at its deadline.
+   */
+  @Override
+  public synchronized void close() {
+    if (state == State.OPEN && !abandoned) {
+      abandoned = true;
+      parts.close();
+      try {
+        state = transactions.tryAbort(id).status().state();
+      } catch (OnceFsException failed) {
+        LOG.debug("transaction {} is left to its deadline", id, failed);
+      }
+    }
+  }
+
+  /** Gives up after some bytes could not be stored, and returns what to throw. */
+  private OnceFsException abandon(OnceFsException thrown) {
+    abandoned = true;
+    parts.close();
+    OnceFsException failed =
+        thrown instanceof OutcomeUnknown || thrown instanceof DeadlineExceeded
+            ? Transactions.nothingAppended(thrown)
+            : thrown;
+    try {
+      MasterReply.Transaction reply = transactions.tryAbort(id);
+      state = reply.status().state();
+      if (!reply.changed()) {
+        // An earlier abort removed the staged files, which is why the write failed.
+        Transactions.unlessAborted(reply);
+      }
+    } catch (TransactionAborted cause) {
+      return cause;
+    } catch (OnceFsException unreachable) {
+      failed.addSuppressed(unreachable);
+    }
+    return failed;
+  }
+
+  private void requireNotAbandoned() throws TransactionAborted {
+    if (!abandoned) {
+      return;
+    }
+    // A commit that timed out before close() may still have won.
+    if (state == State.COMMITTED || (state == State.OPEN && lengths != null)) {
+      throw new IllegalStateException("the transaction is closed");
+    }
+    throw new TransactionAborted(
+        "transaction " + id + " was aborted",
+        TransactionInfo.State.valueOf((state.isDecided() ? state : State.ABORTED).name()));
+  }
+}

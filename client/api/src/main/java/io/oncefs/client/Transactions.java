@@ -1,0 +1,224 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionChange.AbortTransaction;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitTransaction;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins transactions, and finds or decides those of any process. It is thread-safe.
+ *
+ * <p>The decision of a prepared transaction is kept for 14 days, and that of any other for an hour.
+ * After that its id is {@link NotFound}.
+ */
+public final class Transactions {
+
+  /** How long a transaction may stay open unless another timeout is given. */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
+
+  private final ClusterSession session;
+  private final NamespaceClient namespace;
+  private final AppenderFactory appenders;
+
+  Transactions(ClusterSession session, NamespaceClient namespace, AppenderFactory appenders) {
+    this.session = session;
+    this.namespace = namespace;
+    this.appenders = appenders;
+  }
+
+  /**
+   * Begins a transaction like {@link OnceFs#transaction()}.
+   *
+   * @param timeout after which it is aborted unless it is prepared or decided; at most 7 days
+   */
+  public Transaction begin(Duration timeout) throws OnceFsException {
+    return open("", 0, timeout);
+  }
+
+  /**
+   * Begins a transaction like {@link OnceFs#transaction(String, long)}.
+   *
+   * @param timeout after which it is aborted unless it is prepared or decided; at most 7 days
+   */
+  public Transaction begin(String name, long sequence, Duration timeout) throws OnceFsException {
+    return open(checked(name), sequence, timeout);
+  }
+
+  private Transaction open(String name, long sequence, Duration timeout) throws OnceFsException {
+    long millis = millis(timeout);
+    try {
+      MasterReply.Transaction begun =
+          step(request -> new BeginTransaction(request, name, sequence, millis));
+      return new Transaction(
+          this, new StagedParts(this, begun.status().id(), namespace, appenders), begun);
+    } catch (DeadlineExceeded inDoubt) {
+      throw nothingAppended(inDoubt);
+    }
+  }
+
+  /**
+   * Commits a prepared transaction. Committing it again returns a duplicate.
+   *
+   * @throws InvalidArgument if it is open
+   * @throws NotFound if the id is unknown, or a file of the transaction was deleted
+   * @see Transaction#commit
+   */
+  public CommitResult commit(long id) throws OnceFsException {
+    return result(commit(id, null));
+  }
+
+  /**
+   * Aborts an open or prepared transaction. Aborting it again has no effect.
+   *
+   * @throws TransactionCommitted if it is committed
+   * @throws NotFound if the id is unknown
+   */
+  public void abort(long id) throws OnceFsException {
+    if (tryAbort(id).status().state() == State.COMMITTED) {
+      throw new TransactionCommitted("transaction " + id + " is committed and cannot be aborted");
+    }
+  }
+
+  /**
+   * Returns the status of a transaction.
+   *
+   * @throws NotFound if the id is unknown
+   */
+  public TransactionInfo get(long id) throws OnceFsException {
+    return info(ask(new MasterRequest.GetTransaction(id)));
+  }
+
+  /** Returns the open and prepared transactions, oldest first. */
+  public List<TransactionInfo> list() throws OnceFsException {
+    List<TransactionInfo> all = new ArrayList<>();
+    long next = 0;
+    do {
+      MasterReply.Transactions page =
+          ExceptionMapper.await(
+              session.ask(
+                  new MasterRequest.ListTransactions(next), MasterReply.Transactions.class));
+      page.transactions().forEach(each -> all.add(info(each)));
+      next = page.next();
+    } while (next != 0);
+    return all;
+  }
+
+  /**
+   * Returns the last committed sequence of a name, or 0 if there is none. A restarted producer
+   * continues after it.
+   */
+  public long lastSequence(String name) throws OnceFsException {
+    try {
+      return ask(new MasterRequest.GetLastCommit(checked(name))).sequence();
+    } catch (NotFound none) {
+      return 0;
+    }
+  }
+
+  private TransactionStatus ask(MasterRequest.Look look) throws OnceFsException {
+    return ExceptionMapper.await(session.ask(look, MasterReply.Transaction.class)).status();
+  }
+
+  MasterReply.Transaction step(Function<RequestId, MasterRequest.Change> step)
+      throws OnceFsException {
+    return ExceptionMapper.await(session.change(step, MasterReply.Transaction.class));
+  }
+
+  MasterReply.Transaction tryAbort(long id) throws OnceFsException {
+    return step(request -> new AbortTransaction(request, id));
+  }
+
+  MasterReply.Transaction commit(long id, @Nullable List<Long> lengths) throws OnceFsException {
+    try {
+      return unlessAborted(step(request -> new CommitTransaction(request, id, lengths)));
+    } catch (DeadlineExceeded inDoubt) {
+      throw new OutcomeUnknown(
+          "transaction "
+              + id
+              + " may or may not be committed; commit it again or run `oncefs txn show "
+              + id
+              + "` to find out: "
+              + inDoubt.getMessage(),
+          "",
+          0);
+    }
+  }
+
+  static MasterReply.Transaction unlessAborted(MasterReply.Transaction reply)
+      throws TransactionAborted {
+    TransactionInfo info = info(reply.status());
+    String how =
+        switch (info.state()) {
+          case OPEN, PREPARED, COMMITTED -> null;
+          case ABORTED -> "on request";
+          case FENCED -> "because another transaction took over the name " + info.name();
+          case EXPIRED -> "at its deadline";
+        };
+    if (how == null) {
+      return reply;
+    }
+    throw new TransactionAborted("transaction " + info.id() + " was aborted " + how, info.state());
+  }
+
+  /** Before the commit, a request with an unknown outcome cannot have appended anything. */
+  static Unavailable nothingAppended(OnceFsException inDoubt) {
+    Unavailable failure =
+        new Unavailable(
+            "the transaction appended nothing, because the cluster did not answer in time");
+    failure.initCause(inDoubt);
+    return failure;
+  }
+
+  static CommitResult result(MasterReply.Transaction committed) {
+    TransactionInfo info = info(committed.status());
+    return new CommitResult(info.id(), !committed.changed(), info.parts());
+  }
+
+  private static TransactionInfo info(TransactionStatus status) {
+    return new TransactionInfo(
+        status.id(),
+        status.name(),
+        status.sequence(),
+        TransactionInfo.State.valueOf(status.state().name()),
+        status.createdMillis(),
+        status.deadlineMillis(),
+        status.parts().stream()
+            .map(
+                each ->
+                    new TransactionPart(
+                        each.path(), each.target().value(), each.offset(), each.length()))
+            .toList());
+  }
+
+  static long millis(Duration timeout) throws InvalidArgument {
+    if (timeout.compareTo(Duration.ofMillis(1)) < 0
+        || timeout.compareTo(Duration.ofMillis(Limits.TRANSACTION_TIMEOUT_MILLIS_MAX)) > 0) {
+      throw new InvalidArgument("a transaction's timeout must be between 1 ms and 7 days");
+    }
+    return timeout.toMillis();
+  }
+
+  private static String checked(String name) throws InvalidArgument {
+    byte[] bytes = Objects.requireNonNull(name, "name").getBytes(StandardCharsets.UTF_8);
+    if (bytes.length == 0
+        || bytes.length > Limits.NAME_BYTES_MAX
+        || !new String(bytes, StandardCharsets.UTF_8).equals(name)) {
+      throw new InvalidArgument(
+          "a transaction name must be 1 to " + Limits.NAME_BYTES_MAX + " bytes of valid Unicode");
+    }
+    return name;
+  }
+}

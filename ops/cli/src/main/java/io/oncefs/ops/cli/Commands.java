@@ -49,6 +49,7 @@ import io.oncefs.ops.cli.file.edit.SnapshotCommand;
 import io.oncefs.ops.cli.file.edit.TrimCommand;
 import io.oncefs.ops.cli.file.edit.TruncateCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
+import io.oncefs.ops.cli.transaction.TransactionCommand;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,6 +75,7 @@ final class Commands {
           PutCommand.class,
           GetCommand.class,
           AppendCommand.class,
+          TransactionCommand.class,
           MakeDirectoryCommand.class,
           CopyCommand.class,
           MoveCommand.class,

@@ -1,15 +1,13 @@
 package io.oncefs.ops.daemon;
 
-import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterReply;
-import java.util.function.Consumer;
-import io.oncefs.protocol.CallContext;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.master.MasterServer;
+import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminPages;
@@ -20,6 +18,9 @@ import io.oncefs.ops.http.MasterView;
 import io.oncefs.ops.http.RaftActions;
 import io.oncefs.ops.http.RaftChecks;
 import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ServerInfo;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
@@ -27,6 +28,7 @@ import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** A master with its admin HTTP. */
 public final class RunningMaster implements MasterView, AutoCloseable {
@@ -154,6 +156,21 @@ public final class RunningMaster implements MasterView, AutoCloseable {
         counts.balancing(),
         repair.moved(),
         minimumReplicas());
+  }
+
+  @Override
+  public TransactionSummary transactions() {
+    return server.status().transactions();
+  }
+
+  @Override
+  public MasterReply.Transactions undecidedTransactions(long startAfter) {
+    return server.undecidedTransactions(startAfter);
+  }
+
+  @Override
+  public List<LoggedDecision> decisions() {
+    return server.decisions();
   }
 
   @Override

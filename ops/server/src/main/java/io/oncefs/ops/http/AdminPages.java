@@ -31,6 +31,8 @@ public final class AdminPages {
             HttpResponse.json(
                 200, all.of(master.servers().stream().filter(ServerInfo::live).toList())));
     pages.put(Route.FILES.path(), new FilesPage(master));
+    pages.put(Route.TRANSACTIONS.path(), query -> TransactionPages.transactions(master, query));
+    pages.put(Route.DECISIONS.path(), query -> TransactionPages.decisions(master));
     pages.put(Route.HOME.path(), new LivePage(master));
     return pages;
   }

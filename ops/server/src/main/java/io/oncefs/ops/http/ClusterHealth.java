@@ -29,6 +29,7 @@ public record ClusterHealth(
     problems.addAll(ServerProblems.of(servers, master.minimumReplicas(), room, disks, fixes));
     if (log.role() == LogStatus.Role.LEADER) {
       problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room, fixes));
+      problems.addAll(TransactionPages.problems(master.transactions()));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
     }

@@ -1,14 +1,16 @@
 package io.oncefs.ops.http;
 
-import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.CallContext;
-import java.util.function.Consumer;
+import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
+import io.oncefs.master.model.LoggedDecision;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ServerInfo;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** What a master shows on top. */
 public interface MasterView extends NodeView {
@@ -25,6 +27,14 @@ public interface MasterView extends NodeView {
 
   /** How the chunks stand; only the leader knows of the sealed ones. */
   ChunksSummary chunks();
+
+  TransactionSummary transactions();
+
+  /** Returns a page of the undecided transactions, as far as this master has applied the log. */
+  MasterReply.Transactions undecidedTransactions(long startAfter);
+
+  /** Returns the last seals and transaction decisions, newest first. */
+  List<LoggedDecision> decisions();
 
   /** Chunkservers a new tail needs by default. */
   int minimumReplicas();

@@ -42,6 +42,16 @@ public enum Route {
       "/v1/chunks/summary",
       "Chunk counts and re-replication progress. Ask the leader, and check that `counted` is"
           + " true."),
+  TRANSACTIONS(
+      Kind.MASTER_PAGE,
+      "/v1/transactions",
+      "The open and prepared transactions, oldest first. If `next` is not 0, pass it as `?after=`"
+          + " for more."),
+  DECISIONS(
+      Kind.MASTER_PAGE,
+      "/v1/decisions",
+      "The last 1,000 seals and transaction decisions that this master has applied since it"
+          + " started, newest first."),
   HEALTH(
       Kind.MASTER_PAGE,
       "/v1/cluster/health",

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
+import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.log.LogAdmin;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
@@ -11,7 +12,9 @@ import io.oncefs.master.log.NotLeader;
 import io.oncefs.master.log.Voter;
 import io.oncefs.master.log.VotersChanging;
 import io.oncefs.master.log.VotersRefused;
+import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -291,6 +294,21 @@ final class SampleMaster implements MasterView {
         balancing,
         0,
         2);
+  }
+
+  @Override
+  public TransactionSummary transactions() {
+    return TransactionSummary.NONE;
+  }
+
+  @Override
+  public MasterReply.Transactions undecidedTransactions(long startAfter) {
+    return new MasterReply.Transactions(List.of(), 0);
+  }
+
+  @Override
+  public List<LoggedDecision> decisions() {
+    return List.of();
   }
 
   @Override

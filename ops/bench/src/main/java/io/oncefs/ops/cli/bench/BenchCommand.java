@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
       ReadBenchCommand.class,
       MetaBenchCommand.class,
       EditsBenchCommand.class,
+      TransactionBenchCommand.class,
       MachineBenchCommand.class,
       TailBenchCommand.class,
       LongBenchCommand.class,

@@ -19,6 +19,8 @@ import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.client.RecordTrimmed;
 import io.oncefs.client.SequenceReused;
+import io.oncefs.client.TransactionAborted;
+import io.oncefs.client.TransactionCommitted;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Truncated;
 import io.oncefs.client.Unavailable;
@@ -78,6 +80,8 @@ public final class FailureMapper {
     CODES.put(WriterFenced.class, ExitCode.EXISTS);
     CODES.put(WriterExpired.class, ExitCode.EXISTS);
     CODES.put(FileFinished.class, ExitCode.EXISTS);
+    CODES.put(TransactionAborted.class, ExitCode.EXISTS);
+    CODES.put(TransactionCommitted.class, ExitCode.EXISTS);
     CODES.put(Trimmed.class, ExitCode.EXISTS);
     CODES.put(Truncated.class, ExitCode.EXISTS);
     CODES.put(RecordTrimmed.class, ExitCode.EXISTS);

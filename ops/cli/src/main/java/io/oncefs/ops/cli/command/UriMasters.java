@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.command;
 import io.oncefs.common.config.MasterList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,9 +46,20 @@ public record UriMasters(List<String> authorities, boolean mixed) {
     }
   }
 
+  /** Marks a list of operands in which the first of each pair is a cluster path. */
+  public static final class Pairs extends ClusterPath {
+    @Override
+    public String convert(String typed) {
+      return typed;
+    }
+  }
+
   private static Stream<String> clusterPaths(ArgSpec argument) {
     List<String> values = argument.originalStringValues();
     int last = Math.max(0, values.size() - 1);
+    if (argument.converters()[0] instanceof Pairs) {
+      return IntStream.range(0, values.size()).filter(i -> i % 2 == 0).mapToObj(values::get);
+    }
     if (argument.converters()[0] instanceof Last) {
       return values.stream().skip(last);
     }

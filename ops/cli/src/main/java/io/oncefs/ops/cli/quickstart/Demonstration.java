@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.quickstart;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.Transaction;
 import io.oncefs.ops.cli.command.Futures;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
@@ -16,6 +17,7 @@ import io.oncefs.ops.history.NumberedAppends;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
@@ -35,6 +37,9 @@ final class Demonstration {
   private static final String LARGE = DIRECTORY + "/modules";
   private static final String TEXT = DIRECTORY + "/license.txt";
   private static final String NUMBERED = DIRECTORY + "/numbered";
+  private static final List<String> ACCOUNTS =
+      List.of(DIRECTORY + "/debits", DIRECTORY + "/credits");
+  private static final byte[] TRANSFER = "transfer 1\n".getBytes(StandardCharsets.UTF_8);
   private static final String WRITER = "quickstart";
   private static final int RECORD_BYTES = 1 << 20;
   private static final int NUMBERED_BYTES = 1 << 10;
@@ -142,6 +147,7 @@ final class Demonstration {
         "the first appends",
         LIMIT,
         () -> appends.acknowledged() > NUMBERED_RECORDS / 10 || appends.hasFailed());
+    long transfer = prepareTransfer();
     int leader = cluster.leader();
     appends.resetPause();
     // Before the kill: that returns late, and appenders and the other masters do not wait for it.
@@ -165,9 +171,34 @@ final class Demonstration {
         "another master leads",
         next != leader,
         cluster.masterAddresses().get(next) + " after " + elected + " ms");
+    commitTransfer(transfer);
     cluster.startMaster(leader);
     cluster.awaitReady();
     findings.add("the killed master is back", true, cluster.masterAddresses().get(leader));
+  }
+
+  private long prepareTransfer() throws IOException {
+    options.say("preparing a transaction over " + String.join(" and ", ACCOUNTS));
+    try (Transaction txn = fs.transaction(WRITER, 1)) {
+      for (String each : ACCOUNTS) {
+        txn.append(each, TRANSFER);
+      }
+      return txn.prepare();
+    }
+  }
+
+  /** Commits it twice under the new leader. */
+  private void commitTransfer(long id) throws IOException {
+    boolean once = accountsHave(0);
+    once &= !fs.transactions().commit(id).duplicate() && fs.transactions().commit(id).duplicate();
+    findings.add(
+        "transaction across the failover",
+        once && accountsHave(TRANSFER.length),
+        "prepared before the kill, committed after it, in both files once");
+  }
+
+  private boolean accountsHave(long bytes) throws IOException {
+    return fs.length(ACCOUNTS.get(0)) == bytes && fs.length(ACCOUNTS.get(1)) == bytes;
   }
 
   private void compare(String path, String expected, long size, long start) throws IOException {

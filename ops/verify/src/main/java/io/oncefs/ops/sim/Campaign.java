@@ -169,7 +169,10 @@ public final class Campaign {
   public Set<CoverageProbe> unseen(@Nullable Workload workload) {
     Set<CoverageProbe> unseen = EnumSet.allOf(CoverageProbe.class);
     unseen.removeIf(
-        each -> sightings.containsKey(each) || each.needsEdits() != (workload == Workload.EDITS));
+        each ->
+            sightings.containsKey(each)
+                || each.needsEdits() != (workload == Workload.EDITS)
+                || each.needsBank() != (workload == Workload.BANK));
     return unseen;
   }
 }

@@ -11,6 +11,7 @@ import io.oncefs.master.core.chunks.ChunkTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.snapshots.SnapshotProgress;
+import io.oncefs.master.core.transactions.TransactionIndex;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.tables.ReadView;
 import io.oncefs.ops.sim.cluster.SimCluster;
@@ -44,6 +45,10 @@ final class QuiescenceCheck {
           missing,
           new SnapshotProgress(view::rows).building() == null ? 0 : 1,
           "snapshot to complete");
+      require(
+          missing,
+          new TransactionIndex(view::rows).undecided(0).transactions().size(),
+          "undecided transactions");
       missing.addAll(underGoal(view::rows, cluster));
       for (SimServer each : cluster.servers) {
         if (!each.isUp()) {

@@ -5,6 +5,7 @@ import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.Checks;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.bank.BankWorkload;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.cluster.SimCluster;
 import io.oncefs.ops.sim.cluster.SimMaster;
@@ -18,9 +19,11 @@ import io.oncefs.runtime.FaultHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +100,7 @@ public final class Simulation implements ActorWorkload.Run {
         appendAgain();
       } else {
         stepWhile(actors::isBusy, PEACE_NANOS_MAX, "the last operations to end");
-        stepFor(EXPIRY_NANOS, "retention");
+        stepFor(plan.workload() == Workload.EDITS ? EXPIRY_NANOS : 0, "retention");
       }
       if (anomalies.isEmpty()) {
         new FinalCheck(this, targets, scratches, tailed, actors).run();
@@ -179,7 +182,17 @@ public final class Simulation implements ActorWorkload.Run {
     }
     if (plan.workload() == Workload.EDITS) {
       actors = new EditWorkload(cluster, this, plan.operations());
+    } else if (plan.workload() == Workload.BANK) {
+      actors = new BankWorkload(cluster, this, plan.operations());
+    }
+    if (actors != null) {
       actors.setUp(first);
+    }
+    if (plan.workload() == Workload.BANK) {
+      // The bank has its own ordinary writers and readers.
+      operationsLeft = 0;
+      IntStream.range(0, plan.workload().clients).forEach(this::addActorsOnly);
+      return;
     }
     SimMark mark = SimMark.make(this, first);
     List<SimClient> applications = new ArrayList<>();
@@ -187,6 +200,13 @@ public final class Simulation implements ActorWorkload.Run {
       applications.add(addApplication(i));
     }
     mark.goOn(applications);
+  }
+
+  private void addActorsOnly(int index) {
+    List<Runnable> starts = new ArrayList<>();
+    SimClient client = cluster.addClient(() -> starts.forEach(Runnable::run));
+    starts.add(Objects.requireNonNull(actors).addActors(client, index));
+    client.start();
   }
 
   private SimClient addApplication(int index) {

@@ -27,9 +27,7 @@ public record SimulationPlan(Workload workload, FaultMix faults, int operations)
   public static SimulationPlan ofSeed(
       long seed, @Nullable Workload workload, @Nullable FaultMix faults, int operations) {
     Workload[] workloads =
-        Stream.of(Workload.values())
-            .filter(each -> each != Workload.EDITS)
-            .toArray(Workload[]::new);
+        Stream.of(Workload.values()).filter(Workload::rotates).toArray(Workload[]::new);
     FaultMix[] mixes = FaultMix.values();
     int turn = (int) Math.floorMod(seed, (long) workloads.length * mixes.length);
     return new SimulationPlan(

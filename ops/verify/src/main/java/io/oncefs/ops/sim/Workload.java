@@ -62,7 +62,13 @@ public enum Workload {
    * Other files are truncated, trimmed, concatenated, cloned and snapshotted while they are
    * appended to and read. It runs only when it is named.
    */
-  EDITS(1, 3, 1, 2, 500, 2, 50, 150);
+  EDITS(1, 3, 1, 2, 500, 2, 50, 150),
+
+  /**
+   * Transactions move money between files, and their clients die between any two steps. It runs
+   * only when it is named.
+   */
+  BANK(0, 3, 0, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -125,6 +131,11 @@ public enum Workload {
   /** Whether files are deleted while appends are under way. */
   boolean deletesWhatIsAppendedTo() {
     return false;
+  }
+
+  /** Whether it takes its turn when no workload is named. */
+  public boolean rotates() {
+    return this != EDITS && this != BANK;
   }
 
   /** How named writers behave. */

@@ -13,13 +13,13 @@ class PlanTest {
   @Test
   void everyWorkloadMeetsEveryMixOfFaults() {
     Set<SimulationPlan> plans = new HashSet<>();
-    // EDITS runs only when it is named.
-    int all = (Workload.values().length - 1) * FaultMix.values().length;
+    // EDITS and BANK run only when they are named.
+    int all = (Workload.values().length - 2) * FaultMix.values().length;
     for (long seed = 1; seed <= all; seed++) {
       plans.add(SimulationPlan.ofSeed(seed, null, null, 10));
     }
     assertEquals(all, plans.size());
-    assertFalse(plans.stream().anyMatch(plan -> plan.workload() == Workload.EDITS));
+    assertFalse(plans.stream().anyMatch(plan -> !plan.workload().rotates()));
   }
 
   @Test

@@ -28,12 +28,18 @@ class SimulationTest {
   }
 
   @Test
+  void everyTransferIsInBothFilesOnceOrInNeither() throws InterruptedException {
+    run(Workload.BANK, 15, 2);
+  }
+
+  @Test
   @Tag("long")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aThousandSeedsPassAndReachEveryRareBranch() throws InterruptedException {
     assertEquals(
         Set.of(), run(null, 1_000, 20).unseen(null), "rare branches that no run has come to");
     assertEquals(Set.of(), run(Workload.EDITS, 150, 5).unseen(Workload.EDITS));
+    assertEquals(Set.of(), run(Workload.BANK, 60, 3).unseen(Workload.BANK));
   }
 
   private static Campaign run(Workload workload, int seeds, int repeated)

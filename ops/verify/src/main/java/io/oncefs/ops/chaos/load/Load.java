@@ -51,6 +51,9 @@ public final class Load {
       for (String each : files) {
         fs.create(each, new FileSettings(0, 0, CHUNK_BYTES));
       }
+      for (String each : BankTeller.FILES) {
+        fs.create(each);
+      }
     }
     int writer = 0;
     for (String file : files) {
@@ -64,6 +67,9 @@ public final class Load {
     clients.add(new OneByOneWriter(desk, files.get(0), ++writer, LARGE_SIZE, false, BETWEEN_LARGE));
     clients.add(new NamespaceClient(desk));
     clients.add(new EditingClient(desk));
+    List<BankTeller> tellers = List.of(new BankTeller(desk, 0), new BankTeller(desk, 1));
+    clients.addAll(tellers);
+    clients.add(new BankAuditor(desk, tellers));
   }
 
   private boolean isConditional(String file) {

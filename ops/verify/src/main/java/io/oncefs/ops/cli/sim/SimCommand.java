@@ -46,7 +46,8 @@ public final class SimCommand implements Callable<Integer> {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, except EDITS.")
+      description =
+          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, except EDITS and BANK.")
   private @Nullable Workload workload;
 
   @Option(
@@ -153,7 +154,7 @@ public final class SimCommand implements Callable<Integer> {
         .forEach(each -> options.say("seed " + each + " is not deterministic: two runs differed"));
     boolean allSeen = true;
     if (seeds >= Campaign.SEEDS_FOR_ALL_SIGHTINGS
-        && (workload == null || workload == Workload.EDITS)
+        && (workload == null || !workload.rotates())
         && faults == null) {
       for (CoverageProbe each : campaign.unseen(workload)) {
         options.say("never reached: " + name(each) + ", " + each.what());

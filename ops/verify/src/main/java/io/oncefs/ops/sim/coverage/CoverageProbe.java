@@ -89,7 +89,7 @@ public enum CoverageProbe {
   NEW_SERVER("a server joined while the cluster ran"),
   SERVER_WITHOUT_ITS_DISK("a server lost its disk and came back as another store"),
 
-  // Only the workload that edits files reaches the branches from here on.
+  // Only the workload that edits files reaches the following branches.
   APPEND_TO_FINISHED("an append was refused because its file was finished"),
   APPEND_OVER_QUOTA("an append was refused because of a quota"),
   DUPLICATE_TRUNCATED("a repeated append was marked as truncated"),
@@ -99,7 +99,17 @@ public enum CoverageProbe {
   READER_PAST_CUT("a reader or tailer was past a truncation"),
   READER_BEFORE_TRIM("a reader or tailer was before the first readable offset"),
   TAILER_AT_CUT("a tailer that was not past a truncation received bytes beyond it"),
-  TAILER_AT_FINISHED_END("a tailer reached the end of a finished file");
+  TAILER_AT_FINISHED_END("a tailer reached the end of a finished file"),
+
+  // Only the bank workload reaches the branches from here on.
+  TRANSFER_DUPLICATE("a sequence was run again after its commit"),
+  TRANSFER_RESUMED("a sequence was run again while it was prepared"),
+  TRANSFER_FENCED("a transaction was aborted by a new holder of its name"),
+  TRANSFER_EXPIRED("a transaction was aborted at its deadline"),
+  TRANSFER_INCOMPLETE("a commit was refused because a part was incomplete"),
+  TRANSFER_OVERTAKEN("a commit was refused because a file was deleted, finished or truncated"),
+  TRANSFER_OUT_OF_ORDER("a commit was refused because an earlier sequence was prepared"),
+  ABORT_TOO_LATE("an abort found its transaction committed");
 
   private final String what;
 
@@ -109,7 +119,12 @@ public enum CoverageProbe {
 
   /** Returns whether only the workload that edits files can reach it. */
   public boolean needsEdits() {
-    return compareTo(APPEND_TO_FINISHED) >= 0;
+    return compareTo(APPEND_TO_FINISHED) >= 0 && !needsBank();
+  }
+
+  /** Returns whether only the bank workload can reach it. */
+  public boolean needsBank() {
+    return compareTo(TRANSFER_DUPLICATE) >= 0;
   }
 
   /** What was seen, as a clause. */

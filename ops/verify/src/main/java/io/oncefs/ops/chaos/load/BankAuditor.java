@@ -1,0 +1,106 @@
+package io.oncefs.ops.chaos.load;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.client.Unavailable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the two files of the {@link BankTeller}s in turn. Each must have every teller's transfers
+ * once and in order, including all that were acknowledged or seen in the other file before.
+ */
+final class BankAuditor implements Client {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BankAuditor.class);
+
+  private static final Duration BETWEEN = Duration.ofMillis(200);
+
+  private final LoadContext context;
+  private final List<BankTeller> tellers;
+
+  /** The last sequence that was read, by file and teller. */
+  private final long[][] seen;
+
+  private volatile long progressNanos;
+  private volatile boolean done;
+
+  /**
+   * @param tellers in the order of their numbers, from 0
+   */
+  BankAuditor(LoadContext context, List<BankTeller> tellers) {
+    this.context = context;
+    this.tellers = tellers;
+    this.seen = new long[BankTeller.FILES.size()][tellers.size()];
+    this.progressNanos = context.now();
+  }
+
+  @Override
+  public String name() {
+    return "auditor";
+  }
+
+  @Override
+  public void live() throws IOException {
+    try (OnceFs fs = context.connect()) {
+      while (!done) {
+        long invoked = context.now();
+        boolean last = context.isStopping();
+        if (last) {
+          // Bytes that were right when they were new must still be there.
+          Arrays.stream(seen).forEach(each -> Arrays.fill(each, 0));
+        }
+        audit(fs, 0);
+        audit(fs, 1);
+        progressNanos = invoked;
+        done = last;
+        context.pause(BETWEEN);
+      }
+      LOG.info("the transfers of each teller, in both files once: {}", Arrays.toString(seen[0]));
+    } catch (Unavailable timedOut) {
+      context.pause(BETWEEN);
+    }
+  }
+
+  private void audit(OnceFs fs, int file) throws IOException {
+    String path = BankTeller.FILES.get(file);
+    long[] due = new long[tellers.size()];
+    Arrays.setAll(due, i -> Math.max(tellers.get(i).acknowledged(), seen[1 - file][i]));
+    try (ReadChannel channel = fs.channel(path)) {
+      long position = Arrays.stream(seen[file]).sum() * BankTeller.RECORD_BYTES;
+      ByteBuffer fresh = ByteBuffer.allocate(Math.toIntExact(channel.size() - position));
+      while (fresh.hasRemaining()) {
+        channel.read(fresh, position + fresh.position());
+      }
+      for (fresh.flip(); fresh.hasRemaining(); ) {
+        int teller = Math.toIntExact(fresh.getLong());
+        long sequence = fresh.getLong();
+        if (sequence != seen[file][teller] + 1) {
+          throw new IllegalStateException(
+              path + " has transfer " + sequence + " after " + seen[file][teller]);
+        }
+        seen[file][teller] = sequence;
+      }
+    }
+    for (int i = 0; i < due.length; i++) {
+      if (seen[file][i] < due[i]) {
+        throw new IllegalStateException(path + " lacks transfer " + due[i] + " of teller " + i);
+      }
+    }
+  }
+
+  @Override
+  public boolean isDone() {
+    return done;
+  }
+
+  @Override
+  public long progressNanos() {
+    return progressNanos;
+  }
+}

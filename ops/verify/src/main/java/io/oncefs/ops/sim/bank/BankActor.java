@@ -1,0 +1,33 @@
+package io.oncefs.ops.sim.bank;
+
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.TransactionStatus;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** An application of the bank. */
+abstract class BankActor extends Actor {
+
+  final BankWorkload bank;
+
+  BankActor(BankWorkload bank, SimClient client) {
+    super(bank, client);
+    this.bank = bank;
+  }
+
+  /** Sends a step of a transaction, and continues with its status. A failure ends the action. */
+  final void step(
+      Function<RequestId, MasterRequest.Change> step, Consumer<TransactionStatus> onStatus) {
+    then(
+        session().change(step, MasterReply.Transaction.class),
+        reply -> {
+          bank.told(reply.status());
+          onStatus.accept(reply.status());
+        },
+        failure -> next());
+  }
+}

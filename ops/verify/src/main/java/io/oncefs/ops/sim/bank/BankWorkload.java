@@ -1,0 +1,211 @@
+package io.oncefs.ops.sim.bank;
+
+import io.oncefs.client.session.read.FileReadSession;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.master.model.Command;
+import io.oncefs.master.model.Outcome;
+import io.oncefs.master.model.Result;
+import io.oncefs.ops.sim.actor.Actor;
+import io.oncefs.ops.sim.actor.ActorWorkload;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.cluster.SimCluster;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.FileOptions;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.Part;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs tellers, a coordinator, depositors and auditors on a few accounts. In the end every transfer
+ * must be in both its accounts once or in neither, as its clients were told.
+ */
+public final class BankWorkload extends ActorWorkload {
+
+  static final int ACCOUNTS = 3;
+  static final FileOptions OPTIONS = new FileOptions(3, 2, Limits.CHUNK_BYTES_MIN);
+
+  private static final String ROOT = "/bank";
+
+  /** A third file of some transfers, which is truncated, finished and deleted under them. */
+  static final String JOURNAL = ROOT + "/journal";
+
+  final List<FileId> accounts = new ArrayList<>();
+
+  /** Where the last acknowledged transfer of each account ends. */
+  final long[] acknowledgedLengths = new long[ACCOUNTS];
+
+  private final DecisionOracle oracle = new DecisionOracle(this);
+  private final Set<Posting> committed = new HashSet<>();
+
+  /** The offset of each posting in each account, once the run is over. */
+  private final List<Map<Posting, Long>> offsets = new ArrayList<>();
+
+  private long deposits;
+
+  /**
+   * @param transfers how many the tellers attempt
+   */
+  public BankWorkload(SimCluster cluster, Run run, int transfers) {
+    super(cluster, run, transfers);
+    cluster.raft.observer = (command, outcome) -> run.guarded(() -> logged(command, outcome));
+  }
+
+  private void logged(Command command, Outcome outcome) {
+    oracle.logged(command, outcome);
+    if (outcome.result() instanceof Result.Transaction step
+        && !outcome.repeated()
+        && step.changed()
+        && step.status().state() == State.COMMITTED) {
+      require(committed.add(transfer(step.status())), step.status(), "was committed twice");
+    }
+  }
+
+  private static Posting transfer(TransactionStatus status) {
+    return new Posting(Integer.parseInt(status.name()), status.sequence());
+  }
+
+  private static String path(int account) {
+    return ROOT + "/account-" + account;
+  }
+
+  @Override
+  public void setUp(SimClient client) {
+    for (int i = 0; i < ACCOUNTS; i++) {
+      String path = path(i);
+      accounts.add(
+          change(client, id -> new MasterRequest.CreateFile(id, path, OPTIONS, true, true)).file());
+    }
+  }
+
+  @Override
+  protected List<Actor> actors(SimClient client, int index) {
+    return List.of(
+        new Teller(this, client, index / 2),
+        new Auditor(this, client),
+        index == 0 ? new Depositor(this, client) : new Coordinator(this, client));
+  }
+
+  /** Notes what a client was told about a transaction. */
+  void told(TransactionStatus status) {
+    oracle.heard(status);
+    if (status.state() == State.FENCED || status.state() == State.EXPIRED) {
+      saw(
+          status.state() == State.FENCED
+              ? CoverageProbe.TRANSFER_FENCED
+              : CoverageProbe.TRANSFER_EXPIRED);
+    }
+    if (status.state() != State.COMMITTED) {
+      return;
+    }
+    Posting transfer = transfer(status);
+    require(
+        committed.stream()
+            .anyMatch(
+                each ->
+                    status.id() == 0
+                        ? each.teller() == transfer.teller()
+                            && each.sequence() > transfer.sequence()
+                        : each.equals(transfer)),
+        status,
+        "was reported, but not logged");
+    for (Part each : status.parts()) {
+      int account = accounts.indexOf(each.target());
+      if (account >= 0) {
+        acknowledgedLengths[account] =
+            Math.max(acknowledgedLengths[account], each.offset() + each.length());
+        atEnd(() -> requireAt(account, transfer, each.offset()));
+      }
+    }
+  }
+
+  @Override
+  public void settle(SimClient client) {
+    for (int i = 0; i < ACCOUNTS; i++) {
+      seal(client, path(i));
+    }
+  }
+
+  @Override
+  public void check(SimClient client) {
+    for (int i = 0; i < ACCOUNTS; i++) {
+      int account = i;
+      offsets.add(postings(account, read(client, accounts.get(account))));
+      Set<Posting> found = new HashSet<>(offsets(account).keySet());
+      found.removeIf(each -> each.teller() == Posting.DEPOSIT);
+      Set<Posting> expected = new HashSet<>(committed);
+      expected.removeIf(each -> !each.accounts().contains(account));
+      require(found.equals(expected), path(account), "has", found, "instead of", expected);
+    }
+    runFinalChecks();
+  }
+
+  private byte[] read(SimClient client, FileId file) {
+    FileReadSession reader = run.await(client.session().reader(file), "a reader");
+    long length = run.await(reader.length(), "the length of an account");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    if (length > 0) {
+      run.await(reader.read(0, (int) length, length), "an account to be read")
+          .forEach(each -> bytes.writeBytes(each.toBytes()));
+    }
+    return bytes.toByteArray();
+  }
+
+  private Map<Posting, Long> postings(int account, byte[] bytes) {
+    Map<Posting, Long> found = new LinkedHashMap<>();
+    for (int at = 0; at < bytes.length; ) {
+      Posting posting = Posting.at(bytes, at);
+      if (posting == null) {
+        require(false, path(account), "has a broken record at", at);
+        break;
+      }
+      require(found.put(posting, (long) at) == null, path(account), "has", posting, "twice");
+      at += posting.bytes().length;
+    }
+    return found;
+  }
+
+  @Override
+  public void deleteAll(SimClient client) {
+    delete(client, ROOT);
+  }
+
+  Map<Posting, Long> offsets(int account) {
+    return offsets.get(account);
+  }
+
+  void requireAt(int account, Posting posting, long offset) {
+    require(
+        Objects.equals(offsets(account).get(posting), offset),
+        posting,
+        "was acknowledged, but is not in",
+        path(account),
+        "at",
+        offset);
+  }
+
+  Posting freshDeposit() {
+    return new Posting(Posting.DEPOSIT, ++deposits);
+  }
+
+  void saw(CoverageProbe probe) {
+    cluster.watch().sightings().saw(probe);
+  }
+
+  void require(boolean holds, Object... what) {
+    if (!holds) {
+      run.anomaly(Stream.of(what).map(String::valueOf).collect(Collectors.joining(" ")));
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.oncefs.ops.sim.bank;
+
+import io.oncefs.client.session.write.AppendSession;
+import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.protocol.ChunkRequest;
+
+/** Makes ordinary appends to the accounts, between the transfers. */
+final class Depositor extends BankActor {
+
+  Depositor(BankWorkload bank, SimClient client) {
+    super(bank, client);
+  }
+
+  @Override
+  protected void act() {
+    int account = random.nextInt(BankWorkload.ACCOUNTS);
+    then(
+        session().appender(bank.accounts.get(account), SimClient.TERMS),
+        appender -> deposit(account, appender, 1 + random.nextInt(4)),
+        failure -> next());
+  }
+
+  private void deposit(int account, AppendSession appender, int left) {
+    if (left == 0) {
+      session().close(appender);
+      next();
+      return;
+    }
+    Posting deposit = bank.freshDeposit();
+    then(
+        appender.append(0, Slice.of(deposit.bytes()), ChunkRequest.AppendRecord.ANY_LENGTH),
+        done -> {
+          bank.atEnd(() -> bank.requireAt(account, deposit, done.offset()));
+          pause(() -> deposit(account, appender, left - 1));
+        },
+        failure -> deposit(account, appender, 0));
+  }
+}

@@ -1,0 +1,182 @@
+package io.oncefs.ops.sim.bank;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Slice;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.ops.sim.coverage.CoverageProbe;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange.AbortTransaction;
+import io.oncefs.protocol.TransactionChange.AddTransactionParts;
+import io.oncefs.protocol.TransactionChange.BeginTransaction;
+import io.oncefs.protocol.TransactionChange.CommitTransaction;
+import io.oncefs.protocol.TransactionChange.NewPart;
+import io.oncefs.protocol.TransactionChange.PrepareTransaction;
+import io.oncefs.protocol.TransactionStatus;
+import io.oncefs.protocol.TransactionStatus.State;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes numbered transfers. Two tellers may share a name, and then fence each other. Besides the
+ * crashes of its process, it drops a transaction between any two steps and runs the sequence again.
+ */
+final class Teller extends BankActor {
+
+  private static final int APPEND_BYTES = 30_000;
+
+  private final int number;
+
+  /** The position in its input, which survives a restart. */
+  private long sequence = 1;
+
+  Teller(BankWorkload bank, SimClient client, int number) {
+    super(bank, client);
+    this.number = number;
+  }
+
+  @Override
+  protected void act() {
+    bank.attempted();
+    // It may not have saved its position.
+    Posting transfer =
+        new Posting(
+            number, Math.max(1, sequence - (random.nextInt(6) == 0 ? 1 + random.nextInt(2) : 0)));
+    long timeoutMillis = anyTimeout();
+    step(
+        id ->
+            new BeginTransaction(id, Integer.toString(number), transfer.sequence(), timeoutMillis),
+        begun -> {
+          if (begun.state() == State.OPEN) {
+            unlessDropped(() -> chooseFiles(begun.id(), transfer));
+          } else if (begun.state() == State.PREPARED) {
+            saw(CoverageProbe.TRANSFER_RESUMED);
+            commit(begun.id(), null);
+          } else {
+            saw(CoverageProbe.TRANSFER_DUPLICATE);
+            ended(begun);
+          }
+        });
+  }
+
+  private long anyTimeout() {
+    return random.nextInt(8) == 0 ? 1 + random.nextInt(100) : 5_000;
+  }
+
+  private void unlessDropped(Runnable nextStep) {
+    switch (random.nextInt(16)) {
+      case 0 -> next();
+      case 1, 2, 3 -> pause(nextStep);
+      default -> nextStep.run();
+    }
+  }
+
+  /** Some transfers also go to the journal, which the coordinator changes. */
+  private void chooseFiles(long id, Posting transfer) {
+    List<FileId> targets = new ArrayList<>();
+    transfer.accounts().forEach(each -> targets.add(bank.accounts.get(each)));
+    if (random.nextInt(3) > 0) {
+      addParts(id, transfer, targets);
+      return;
+    }
+    then(
+        session()
+            .change(
+                request ->
+                    new MasterRequest.CreateFile(
+                        request, BankWorkload.JOURNAL, BankWorkload.OPTIONS, true, false),
+                MasterReply.Status.class),
+        journal -> {
+          targets.add(journal.status().file());
+          addParts(id, transfer, targets);
+        },
+        failure -> next());
+  }
+
+  private void addParts(long id, Posting transfer, List<FileId> targets) {
+    List<NewPart> parts =
+        targets.stream().map(each -> new NewPart(each, BankWorkload.OPTIONS.chunkBytes())).toList();
+    step(
+        request -> new AddTransactionParts(request, id, parts),
+        status -> {
+          if (status.state() == State.OPEN) {
+            unlessDropped(() -> stage(status, transfer.bytes()));
+          } else {
+            next();
+          }
+        });
+  }
+
+  private void stage(TransactionStatus status, byte[] bytes) {
+    List<Long> lengths = Collections.nCopies(status.parts().size(), (long) bytes.length);
+    CompletableFuture<?>[] written =
+        status.parts().stream()
+            .map(each -> write(session(), each.staged(), bytes))
+            .toArray(CompletableFuture<?>[]::new);
+    // A hasty client does not wait for its appends. The masters must not rely on it.
+    then(
+        CompletableFuture.allOf(
+            Arrays.copyOf(written, random.nextInt(8) == 0 ? 1 : written.length)),
+        done -> unlessDropped(() -> decide(status.id(), lengths)),
+        failure -> next());
+  }
+
+  private static CompletableFuture<?> write(ClusterSession session, FileId staged, byte[] bytes) {
+    return session
+        .appender(staged, SimClient.TERMS)
+        .thenCompose(
+            appender -> {
+              List<CompletableFuture<?>> appends = new ArrayList<>();
+              for (int at = 0; at < bytes.length; at += APPEND_BYTES) {
+                Slice piece = Slice.of(bytes).slice(at, Math.min(APPEND_BYTES, bytes.length - at));
+                appends.add(appender.append(0, piece, ChunkRequest.AppendRecord.ANY_LENGTH));
+              }
+              return CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new))
+                  .whenComplete((done, failed) -> session.close(appender));
+            });
+  }
+
+  private void decide(long id, List<Long> lengths) {
+    switch (random.nextInt(10)) {
+      case 0 -> step(request -> new AbortTransaction(request, id), this::ended);
+      case 1, 2, 3, 4 -> prepare(id, lengths);
+      default -> commit(id, lengths);
+    }
+  }
+
+  private void prepare(long id, List<Long> lengths) {
+    long timeoutMillis = anyTimeout();
+    step(
+        request -> new PrepareTransaction(request, id, lengths, timeoutMillis),
+        status -> {
+          if (status.state() != State.PREPARED) {
+            ended(status);
+          } else if (random.nextInt(3) == 0) {
+            // It leaves the decision to the coordinator, and goes on.
+            sequence = Math.max(sequence, status.sequence() + 1);
+            next();
+          } else {
+            unlessDropped(() -> commit(id, null));
+          }
+        });
+  }
+
+  private void commit(long id, @Nullable List<Long> lengths) {
+    step(
+        request -> new CommitTransaction(request, id, lengths),
+        status -> unlessDropped(() -> ended(status)));
+  }
+
+  private void ended(TransactionStatus status) {
+    if (status.state() == State.COMMITTED) {
+      sequence = Math.max(sequence, status.sequence() + 1);
+    }
+    next();
+  }
+}

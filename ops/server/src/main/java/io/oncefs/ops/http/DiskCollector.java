@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Asks chunkservers for their disks, because the masters know only store ids and addresses. */
 final class DiskCollector {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCollector.class);
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final long CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -37,7 +37,7 @@ final class DiskCollector {
 
   /**
    * Returns the disks of the chunkservers that have these stores, leaving out those that do not
-   * answer within a second. Concurrent callers share one round of requests.
+   * answer within two seconds. Concurrent callers share one round of requests.
    */
   synchronized List<DiskRow> of(List<ServerInfo> stores) {
     Set<String> addresses =

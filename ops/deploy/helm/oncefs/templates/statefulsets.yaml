@@ -1,0 +1,146 @@
+{{- range $role, $port := dict "master" 9640 "chunkserver" 9650 }}
+{{- $values := index $.Values $role }}
+{{- $name := printf "%s-%s" $.Release.Name $role }}
+{{- $selector := include "oncefs.selector" (list $ $role) }}
+{{- $scheme := ternary "HTTPS" "HTTP" $.Values.tls.enabled }}
+{{- $disks := until (int ($values.disks | default 1)) }}
+{{- $secrets := dict }}
+{{- if and $.Values.tls.enabled (eq $role "master") }}
+{{- $secrets = dict "master" $.Values.tls.masterSecret "admin" $.Values.tls.adminSecret }}
+{{- else if $.Values.tls.enabled }}
+{{- $secrets = dict "chunkserver" $.Values.tls.chunkserverSecret }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- $selector | nindent 4 }}
+spec:
+  serviceName: {{ $name }}
+  replicas: {{ $values.replicas }}
+  # The masters wait for each other on their first start. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  # Gives the open chunks time to regain their replicas before the next pod is replaced.
+  minReadySeconds: 30
+  selector:
+    matchLabels: {{- $selector | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- $selector | nindent 8 }}
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: {{ add $port 2 | quote }}
+        prometheus.io/scheme: {{ lower $scheme }}
+    spec:
+      automountServiceAccountToken: false
+      # Kubernetes would set variables such as ONCEFS_MASTER_PORT.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      imagePullSecrets: {{ toJson $.Values.image.pullSecrets }}
+      nodeSelector: {{ toJson $values.nodeSelector }}
+      tolerations: {{ toJson $values.tolerations }}
+      {{- if $.Values.onePerNode }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {{- $selector | nindent 18 }}
+      {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 9640
+        runAsGroup: 9640
+        fsGroup: 9640
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: {{ $role }}
+          image: {{ printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.AppVersion | toString) | quote }}
+          imagePullPolicy: {{ $.Values.image.pullPolicy }}
+          args: [{{ $role }}]
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: ADVERTISED_HOST
+              value: $(POD_NAME).{{ $name }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+            - name: ONCEFS_MASTERS
+              value: {{ include "oncefs.masters" $ | quote }}
+            - name: DATA_DIR
+              value: /disks/0
+            {{- if eq $role "chunkserver" }}
+            - name: ONCEFS_CHUNKSERVER_DIRS
+              value: "{{ range $disks }}{{ if . }},{{ end }}/disks/{{ . }}/chunkserver{{ end }}"
+            {{- end }}
+            {{- if $secrets }}
+            - name: ONCEFS_TLS_DIR
+              value: /etc/oncefs/tls
+            {{- end }}
+            {{- range $key, $value := $.Values.env }}
+            - name: {{ $key }}
+              value: {{ $value | quote }}
+            {{- end }}
+          ports:
+            - name: grpc
+              containerPort: {{ $port }}
+            - name: admin
+              containerPort: {{ add $port 2 }}
+          startupProbe:
+            httpGet: {path: /livez, port: admin, scheme: {{ $scheme }}}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 120
+          livenessProbe:
+            httpGet: {path: /livez, port: admin, scheme: {{ $scheme }}}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin, scheme: {{ $scheme }}}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources: {{ toJson $values.resources }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: tmp
+              mountPath: /tmp
+            {{- range $disks }}
+            - name: disk{{ . }}
+              mountPath: /disks/{{ . }}
+            {{- end }}
+            {{- range $identity, $_ := $secrets }}
+            - name: tls-{{ $identity }}
+              mountPath: /etc/oncefs/tls/{{ $identity }}
+              readOnly: true
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        {{- range $identity, $secret := $secrets }}
+        - name: tls-{{ $identity }}
+          secret:
+            secretName: {{ required "each identity in tls needs a secret" $secret }}
+            defaultMode: 0440
+        {{- end }}
+  volumeClaimTemplates:
+    {{- range $disks }}
+    - metadata:
+        name: disk{{ . }}
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $values.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ $values.storage }}
+    {{- end }}
+{{- end }}

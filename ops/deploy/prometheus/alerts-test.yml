@@ -1,0 +1,193 @@
+# Run with: promtool test rules alerts-test.yml
+# Each condition holds for the first 40 minutes, and has ended by minute 60.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: NoLeader
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_leader_ready{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0x40 1x40
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 1x40
+    alert_rule_test:
+      - {alertname: OnceFSNoLeader, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSNoLeader
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: critical}
+            exp_annotations:
+              summary: The masters have no leader.
+              runbook: ops/docs/monitoring.md#oncefsnoleader
+      - {alertname: OnceFSNoLeader, eval_time: 60m, exp_alerts: []}
+
+  - name: NoLeader when no master answers
+    interval: 1m
+    input_series:
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0x40 1x40
+      - series: 'oncefs_master_leader_ready{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: _x40 1x40
+    alert_rule_test:
+      - {alertname: OnceFSNoLeader, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSNoLeader
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: critical}
+            exp_annotations:
+              summary: The masters have no leader.
+              runbook: ops/docs/monitoring.md#oncefsnoleader
+      - {alertname: OnceFSNoLeader, eval_time: 60m, exp_alerts: []}
+
+  - name: ServerDown
+    interval: 1m
+    input_series:
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0x40 1x40
+    alert_rule_test:
+      - {alertname: OnceFSServerDown, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSServerDown
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-master, instance: m1, severity: warning}
+            exp_annotations:
+              summary: m1 does not answer.
+              runbook: ops/docs/monitoring.md#oncefsserverdown
+      - {alertname: OnceFSServerDown, eval_time: 60m, exp_alerts: []}
+
+  - name: ChunksUnavailable
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_chunks_unavailable{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 2x40 0x40
+      - series: 'oncefs_master_chunks_damaged{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSChunksUnavailable, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSChunksUnavailable
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: critical}
+            exp_annotations:
+              summary: Some chunks have no readable replica.
+              runbook: ops/docs/monitoring.md#oncefschunksunavailable
+      - {alertname: OnceFSChunksUnavailable, eval_time: 60m, exp_alerts: []}
+
+  - name: ChunksWithOneReplica
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_chunks_with_one_replica{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 2x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSChunksWithOneReplica, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSChunksWithOneReplica
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: critical}
+            exp_annotations:
+              summary: Some chunks have only one good replica.
+              runbook: ops/docs/monitoring.md#oncefschunkswithonereplica
+      - {alertname: OnceFSChunksWithOneReplica, eval_time: 60m, exp_alerts: []}
+
+  - name: ChunksUnderReplicated
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_chunks_under_goal{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 2x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSChunksUnderReplicated, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSChunksUnderReplicated
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: Some chunks have been under-replicated for 30 minutes.
+              runbook: ops/docs/monitoring.md#oncefschunksunderreplicated
+      - {alertname: OnceFSChunksUnderReplicated, eval_time: 60m, exp_alerts: []}
+
+  - name: DiskFailed
+    interval: 1m
+    input_series:
+      - series: 'oncefs_chunkserver_disk_failed{cluster="prod",job="oncefs-chunkserver",instance="c1",disk="/d1"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSDiskFailed, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSDiskFailed
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-chunkserver, instance: c1, disk: /d1, severity: warning}
+            exp_annotations:
+              summary: Disk /d1 of c1 is out of service.
+              runbook: ops/docs/monitoring.md#oncefsdiskfailed
+      - {alertname: OnceFSDiskFailed, eval_time: 60m, exp_alerts: []}
+
+  - name: DiskAlmostFull
+    interval: 1m
+    input_series:
+      - series: 'oncefs_chunkserver_disk_free_bytes{cluster="prod",job="oncefs-chunkserver",instance="c1",disk="/d1"}'
+        values: 9x40 11x40
+      - series: 'oncefs_chunkserver_disk_capacity_bytes{cluster="prod",job="oncefs-chunkserver",instance="c1",disk="/d1"}'
+        values: 100x40 100x40
+    alert_rule_test:
+      - {alertname: OnceFSDiskAlmostFull, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSDiskAlmostFull
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-chunkserver, instance: c1, disk: /d1, severity: warning}
+            exp_annotations:
+              summary: A disk of c1 has less than 10% free.
+              runbook: ops/docs/monitoring.md#oncefsdiskalmostfull
+      - {alertname: OnceFSDiskAlmostFull, eval_time: 60m, exp_alerts: []}
+
+  - name: MasterDiskFull
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_has_room{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 0x40 1x40
+    alert_rule_test:
+      - {alertname: OnceFSMasterDiskFull, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSMasterDiskFull
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-master, instance: m1, severity: critical}
+            exp_annotations:
+              summary: m1 has no room for its Raft log.
+              runbook: ops/docs/monitoring.md#oncefsmasterdiskfull
+      - {alertname: OnceFSMasterDiskFull, eval_time: 60m, exp_alerts: []}
+
+  - name: SlowAppends
+    interval: 1m
+    input_series:
+      - series: 'oncefs_chunkserver_append_duration_seconds_bucket{cluster="prod",job="oncefs-chunkserver",instance="c1",disk="/d1",le="0.5"}'
+        values: 0+50x40 2100+100x40
+      - series: 'oncefs_chunkserver_append_duration_seconds_bucket{cluster="prod",job="oncefs-chunkserver",instance="c1",disk="/d1",le="1.0"}'
+        values: 0+100x81
+      - series: 'oncefs_chunkserver_append_duration_seconds_bucket{cluster="prod",job="oncefs-chunkserver",instance="c1",disk="/d1",le="+Inf"}'
+        values: 0+100x81
+    alert_rule_test:
+      - {alertname: OnceFSSlowAppends, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSSlowAppends
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: More than 1% of the appends take over 500 ms.
+              runbook: ops/docs/monitoring.md#oncefsslowappends
+      - {alertname: OnceFSSlowAppends, eval_time: 60m, exp_alerts: []}
+
+  - name: HealthProblem
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_problems{cluster="prod",job="oncefs-master",instance="m1",code="CERTIFICATE_EXPIRING"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSHealthProblem, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSHealthProblem
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, code: CERTIFICATE_EXPIRING, severity: warning}
+            exp_annotations:
+              summary: Cluster health has reported CERTIFICATE_EXPIRING for 15 minutes.
+              runbook: ops/docs/monitoring.md#oncefshealthproblem
+      - {alertname: OnceFSHealthProblem, eval_time: 60m, exp_alerts: []}

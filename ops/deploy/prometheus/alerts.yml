@@ -1,0 +1,94 @@
+# Alert rules for OnceFS. They expect the job names and the label "cluster" of prometheus.yml.
+# Each runbook annotation names a section of the manual in the release archive.
+groups:
+  - name: oncefs
+    rules:
+      - alert: OnceFSNoLeader
+        expr: max by (cluster) (oncefs_master_leader_ready or 0 * up{job="oncefs-master"}) == 0
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The masters have no leader."
+          runbook: ops/docs/monitoring.md#oncefsnoleader
+
+      - alert: OnceFSServerDown
+        expr: up{job=~"oncefs-(master|chunkserver)"} == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+          runbook: ops/docs/monitoring.md#oncefsserverdown
+
+      - alert: OnceFSChunksUnavailable
+        expr: max by (cluster) (oncefs_master_chunks_unavailable + oncefs_master_chunks_damaged) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Some chunks have no readable replica."
+          runbook: ops/docs/monitoring.md#oncefschunksunavailable
+
+      - alert: OnceFSChunksWithOneReplica
+        expr: max by (cluster) (oncefs_master_chunks_with_one_replica) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Some chunks have only one good replica."
+          runbook: ops/docs/monitoring.md#oncefschunkswithonereplica
+
+      - alert: OnceFSChunksUnderReplicated
+        expr: max by (cluster) (oncefs_master_chunks_under_goal) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Some chunks have been under-replicated for 30 minutes."
+          runbook: ops/docs/monitoring.md#oncefschunksunderreplicated
+
+      - alert: OnceFSDiskFailed
+        expr: oncefs_chunkserver_disk_failed == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Disk {{ $labels.disk }} of {{ $labels.instance }} is out of service."
+          runbook: ops/docs/monitoring.md#oncefsdiskfailed
+
+      - alert: OnceFSDiskAlmostFull
+        expr: oncefs_chunkserver_disk_free_bytes / oncefs_chunkserver_disk_capacity_bytes < 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A disk of {{ $labels.instance }} has less than 10% free."
+          runbook: ops/docs/monitoring.md#oncefsdiskalmostfull
+
+      - alert: OnceFSMasterDiskFull
+        expr: oncefs_master_has_room == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has no room for its Raft log."
+          runbook: ops/docs/monitoring.md#oncefsmasterdiskfull
+
+      - alert: OnceFSSlowAppends
+        expr: histogram_quantile(0.99, sum by (cluster, le) (rate(oncefs_chunkserver_append_duration_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "More than 1% of the appends take over 500 ms."
+          runbook: ops/docs/monitoring.md#oncefsslowappends
+
+      - alert: OnceFSHealthProblem
+        expr: max by (cluster, code) (oncefs_master_problems) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster health has reported {{ $labels.code }} for 15 minutes."
+          runbook: ops/docs/monitoring.md#oncefshealthproblem

@@ -1,0 +1,24 @@
+# An example configuration. Replace the targets with the admin HTTP addresses of your servers.
+global:
+  scrape_interval: 10s
+  evaluation_interval: 10s
+
+rule_files: [alerts.yml]
+
+# On a secure cluster, add these lines to both jobs, with any identity of the cluster:
+#   scheme: https
+#   tls_config: {ca_file: ca.crt, cert_file: tls.crt, key_file: tls.key}
+scrape_configs:
+  - job_name: oncefs-master
+    params:
+      deprecated: ["false"]
+    static_configs:
+      - targets: ["host1:9642", "host2:9642", "host3:9642"]
+        labels: {cluster: prod}
+
+  - job_name: oncefs-chunkserver
+    params:
+      deprecated: ["false"]
+    static_configs:
+      - targets: ["host1:9652", "host2:9652", "host3:9652"]
+        labels: {cluster: prod}

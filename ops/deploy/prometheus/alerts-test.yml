@@ -176,18 +176,50 @@ tests:
               runbook: ops/docs/monitoring.md#oncefsslowappends
       - {alertname: OnceFSSlowAppends, eval_time: 60m, exp_alerts: []}
 
+  - name: TransactionStuck
+    interval: 1m
+    input_series:
+      - series: 'oncefs_master_transactions_stuck{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x40 0x40
+    alert_rule_test:
+      - {alertname: OnceFSTransactionStuck, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSTransactionStuck
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: A prepared transaction waits for its decision.
+              runbook: ops/docs/monitoring.md#oncefstransactionstuck
+      - {alertname: OnceFSTransactionStuck, eval_time: 60m, exp_alerts: []}
+
+  - name: CertificateExpiring
+    interval: 1m
+    input_series:
+      - series: 'oncefs_security_certificate_expiry_seconds{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1209000x40 1210000x40
+    alert_rule_test:
+      - {alertname: OnceFSCertificateExpiring, eval_time: 0m, exp_alerts: []}
+      - alertname: OnceFSCertificateExpiring
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-master, instance: m1, severity: warning}
+            exp_annotations:
+              summary: The certificate of m1 expires within two weeks.
+              runbook: ops/docs/monitoring.md#oncefscertificateexpiring
+      - {alertname: OnceFSCertificateExpiring, eval_time: 60m, exp_alerts: []}
+
   - name: HealthProblem
     interval: 1m
     input_series:
-      - series: 'oncefs_master_problems{cluster="prod",job="oncefs-master",instance="m1",code="CERTIFICATE_EXPIRING"}'
+      - series: 'oncefs_master_problems{cluster="prod",job="oncefs-master",instance="m1",code="CHUNKS_SHARING_RACK"}'
         values: 1x40 0x40
     alert_rule_test:
       - {alertname: OnceFSHealthProblem, eval_time: 0m, exp_alerts: []}
       - alertname: OnceFSHealthProblem
         eval_time: 35m
         exp_alerts:
-          - exp_labels: {cluster: prod, code: CERTIFICATE_EXPIRING, severity: warning}
+          - exp_labels: {cluster: prod, code: CHUNKS_SHARING_RACK, severity: warning}
             exp_annotations:
-              summary: Cluster health has reported CERTIFICATE_EXPIRING for 15 minutes.
+              summary: Cluster health has reported CHUNKS_SHARING_RACK for 15 minutes.
               runbook: ops/docs/monitoring.md#oncefshealthproblem
       - {alertname: OnceFSHealthProblem, eval_time: 60m, exp_alerts: []}

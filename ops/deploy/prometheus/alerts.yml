@@ -84,6 +84,24 @@ groups:
           summary: "More than 1% of the appends take over 500 ms."
           runbook: ops/docs/monitoring.md#oncefsslowappends
 
+      - alert: OnceFSTransactionStuck
+        expr: max by (cluster) (oncefs_master_transactions_stuck) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A prepared transaction waits for its decision."
+          runbook: ops/docs/monitoring.md#oncefstransactionstuck
+
+      - alert: OnceFSCertificateExpiring
+        expr: oncefs_security_certificate_expiry_seconds < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within two weeks."
+          runbook: ops/docs/monitoring.md#oncefscertificateexpiring
+
       - alert: OnceFSHealthProblem
         expr: max by (cluster, code) (oncefs_master_problems) > 0
         for: 15m

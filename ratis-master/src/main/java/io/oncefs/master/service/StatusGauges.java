@@ -32,7 +32,11 @@ final class StatusGauges {
     counted(metrics, status, "copies-waiting", each -> each.repair().waiting());
     gauge(metrics, status, "transactions-undecided", each -> each.transactions().undecided());
     gauge(metrics, status, "transactions-stuck", each -> each.transactions().stuck());
-    gauge(metrics, status, "transaction-age-max-ms", each -> each.transactions().oldestAgeMillis());
+    gauge(
+        metrics,
+        status,
+        "transaction-age-max-seconds",
+        each -> each.transactions().oldestAgeMillis() / 1_000);
     gauge(metrics, status, "transaction-staged-bytes", each -> each.transactions().stagedBytes());
     for (TransactionStatus.State outcome : TransactionStatus.State.values()) {
       if (outcome.isDecided()) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -202,7 +203,10 @@ class MonitoringTest {
     Pattern.compile("oncefs_\\w+")
         .matcher(Files.readString(directory.resolve("alerts.yml")))
         .results()
-        .forEach(each -> queries.add(each.group()));
+        .map(MatchResult::group)
+        // This cluster has no certificates.
+        .filter(name -> !name.contains("certificate"))
+        .forEach(queries::add);
     for (String each : queries) {
       awaitData(each.replace("$cluster", "prod").replace("$__rate_interval", "1m"), true);
     }

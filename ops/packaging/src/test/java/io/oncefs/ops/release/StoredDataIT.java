@@ -18,6 +18,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.Retention;
+import io.oncefs.client.Transaction;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ChunkDescription;
@@ -113,7 +114,11 @@ class StoredDataIT {
       assertEquals(lines(1, 20_000), text(fs, "/snapshot/data/large"));
       fs.clone("/snapshot/logs/events", "/restored");
       fs.deleteSnapshot("/snapshot");
-      assertEquals(lines(1, EVENTS), text(fs, "/restored"));
+      try (Transaction txn = fs.transaction("upgraded", 1)) {
+        txn.append("/restored", line(EVENTS + 1));
+        txn.commit();
+      }
+      assertEquals(lines(1, EVENTS + 1), text(fs, "/restored"));
     }
     installed.shell("oncefs fsck /").ok();
   }

@@ -32,6 +32,7 @@ bit cut[T];         /* file 1 was truncated since */
 bit due[T];         /* its deadline has passed */
 byte begun, last;   /* transactions so far; the last committed sequence */
 byte copies[2 * S]; /* how often each sequence was appended to each file */
+bit aborted[S];     /* the sequence was aborted, and not committed since */
 bit closed;         /* file 1 is deleted or finished */
 bit tail;           /* file 0 has an open tail with an acknowledged ordinary append */
 byte seen;          /* a sequence that a reader has found in file 0 */
@@ -71,6 +72,9 @@ inline decide(x, outcome) {
   state[x] = outcome;
   assert(told[x] == NONE || told[x] == outcome); /* one decision */
   told[x] = outcome;
+#ifndef FORGET_ABORT
+  aborted[seq[x] - 1] = (outcome == ABORTED);
+#endif
   PART(x, 0) = EMPTY; PART(x, 1) = EMPTY; staged[x] = 0; cut[x] = 0; due[x] = 0
 }
 
@@ -93,7 +97,11 @@ inline begin(sequence) {
   :: s > last && begun < T ->
 #endif
      state[begun] = OPEN; seq[begun] = s; begun++
-  :: else
+  :: else ->
+     /* A sequence that was ever begun is called a duplicate only if it is in the files. */
+     for (u : 0 .. T - 1) {
+       assert(s == 0 || s > last || aborted[s - 1] || seq[u] != s || COPIES(0, s) == 1)
+     }
   fi;
   s = 0; u = 0
 }
@@ -103,7 +111,7 @@ inline commit(x) {
   for (u : 0 .. T - 1) {
     if
     :: UNDECIDED(u) && seq[u] < seq[x] ->
-       assert(state[u] == OPEN || due[u]); /* a prepared one would pass for a duplicate */
+       assert(state[u] == OPEN || due[u]); /* a prepared one could never commit */
        decide(u, ABORTED)
     :: else
     fi

@@ -18,15 +18,14 @@ public record CommitResult(long id, boolean duplicate, List<TransactionPart> par
   }
 
   /**
-   * Returns where the transaction's bytes start in a file.
-   *
-   * @throws IllegalArgumentException if no part has this path
+   * Returns where the transaction's bytes start in a file, or -1 if no part has this path. A
+   * duplicate may have no parts, and names them by their current paths.
    */
   public long offset(String path) {
     return parts.stream()
         .filter(part -> part.path().equals(path))
+        .mapToLong(TransactionPart::offset)
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("the result has no part for " + path))
-        .offset();
+        .orElse(-1);
   }
 }

@@ -162,6 +162,7 @@ public final class OnceFs implements AutoCloseable {
    * @param name 1 to 255 bytes in UTF-8, without control characters; the masters never forget it
    * @param sequence from 1 to {@link Appender#SEQUENCE_MAX}; sequences may have gaps
    * @throws InvalidArgument if the name or the sequence is invalid
+   * @throws OutOfSequence if this sequence was aborted and a later one is committed
    * @throws LimitExceeded if the cluster has 10,000 undecided transactions
    */
   public Transaction transaction(String name, long sequence) throws OnceFsException {

@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * <p>One transaction can append 64 GiB to 1,000 files, in bounded memory. Each file gets at least
  * one new chunk, so put many records into one transaction.
  *
- * <p>If bytes cannot be stored, the call throws the cause and the transaction is aborted. Every
- * method except {@link #abort} and {@link #close} throws {@link TransactionAborted} once it finds
- * the transaction aborted, and {@link IllegalStateException} if it is called out of order.
+ * <p>If an append fails, it throws the cause and the transaction is aborted. Every method except
+ * {@link #abort} and {@link #close} throws {@link TransactionAborted} once it finds the transaction
+ * aborted, and {@link IllegalStateException} if it is called out of order.
  */
 public final class Transaction implements AutoCloseable {
 
@@ -66,7 +66,7 @@ public final class Transaction implements AutoCloseable {
     this.result = state == State.COMMITTED ? Transactions.result(begun) : null;
   }
 
-  /** Returns the id that {@link Transactions} and {@code oncefs txn} know it by. */
+  /** Returns its id for {@link Transactions} and {@code oncefs txn}; see {@link CommitResult}. */
   public long id() {
     return id;
   }
@@ -96,7 +96,7 @@ public final class Transaction implements AutoCloseable {
       throws OnceFsException {
     Objects.checkFromIndexSize(offset, length, bytes.length);
     if (isAppendable()) {
-      write(parts.part(path), bytes, offset, length);
+      write(part(path), bytes, offset, length);
     }
   }
 
@@ -112,7 +112,7 @@ public final class Transaction implements AutoCloseable {
     if (!isAppendable()) {
       return;
     }
-    StagedParts.Part part = parts.part(path);
+    StagedParts.Part part = part(path);
     byte[] block = new byte[COPY_BYTES];
     boolean complete = false;
     try {
@@ -133,6 +133,14 @@ public final class Transaction implements AutoCloseable {
       throw new IllegalStateException("nothing can be appended after prepare() or commit()");
     }
     return !duplicate;
+  }
+
+  private StagedParts.Part part(String path) throws OnceFsException {
+    try {
+      return parts.part(path);
+    } catch (OnceFsException failed) {
+      throw abandon(failed);
+    }
   }
 
   private void write(StagedParts.Part part, byte[] bytes, int offset, int length)
@@ -167,7 +175,8 @@ public final class Transaction implements AutoCloseable {
    * later ones.
    *
    * @param timeout after which it is aborted if it is still undecided; at most 7 days
-   * @return the id for {@link Transactions#commit(long)} and {@link Transactions#abort}
+   * @return the id for {@link Transactions#commit(long)} and {@link Transactions#abort}, or {@link
+   *     Transactions#ALREADY_COMMITTED}
    */
   public synchronized long prepare(Duration timeout) throws OnceFsException {
     long millis = Transactions.millis(timeout);
@@ -182,7 +191,7 @@ public final class Transaction implements AutoCloseable {
               .state();
       parts.close();
     }
-    return id;
+    return state == State.COMMITTED ? Transactions.ALREADY_COMMITTED : id;
   }
 
   /**

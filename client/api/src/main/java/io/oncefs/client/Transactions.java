@@ -29,6 +29,12 @@ public final class Transactions {
   /** How long a transaction may stay open unless another timeout is given. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
 
+  /**
+   * What {@link Transaction#prepare} returns for a sequence that is committed already. Committing
+   * it returns a duplicate without parts.
+   */
+  public static final long ALREADY_COMMITTED = -1;
+
   private final ClusterSession session;
   private final NamespaceClient namespace;
   private final AppenderFactory appenders;
@@ -66,6 +72,8 @@ public final class Transactions {
           this, new StagedParts(this, begun.status().id(), namespace, appenders), begun);
     } catch (DeadlineExceeded inDoubt) {
       throw nothingAppended(inDoubt);
+    } catch (PreconditionFailed passed) {
+      throw new OutOfSequence(String.valueOf(passed.getMessage()), passed.length());
     }
   }
 
@@ -77,7 +85,9 @@ public final class Transactions {
    * @see Transaction#commit
    */
   public CommitResult commit(long id) throws OnceFsException {
-    return result(commit(id, null));
+    return id == ALREADY_COMMITTED
+        ? new CommitResult(0, true, List.of())
+        : result(commit(id, null));
   }
 
   /**
@@ -87,8 +97,8 @@ public final class Transactions {
    * @throws NotFound if the id is unknown
    */
   public void abort(long id) throws OnceFsException {
-    if (tryAbort(id).status().state() == State.COMMITTED) {
-      throw new TransactionCommitted("transaction " + id + " is committed and cannot be aborted");
+    if (id == ALREADY_COMMITTED || tryAbort(id).status().state() == State.COMMITTED) {
+      throw new TransactionCommitted("the transaction is committed and cannot be aborted");
     }
   }
 

@@ -199,6 +199,17 @@ class TransactionsTest {
   }
 
   @Test
+  void theAgeOfAPartStartsAtTheCommit() {
+    long txn = prepared("", 0, DAY);
+    state.pass(HOUR);
+    commit(txn);
+    assertEquals(
+        Long.valueOf(state.nowMillis()),
+        state.look(
+            rows -> new ChunkIndex(rows).firstExtents(target, 1).get(0).chunk().ledMillis()));
+  }
+
+  @Test
   void aQuotaRefusesTheCommitUntilItIsRaised() {
     long txn = prepared("", 0, DAY);
     change(id -> new SetQuota(id, "/d", new Quota(10, 99)));

@@ -16,6 +16,7 @@ import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OutOfSequence;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.Transaction;
 import io.oncefs.client.TransactionAborted;
@@ -82,9 +83,8 @@ class TransactionsTest {
         txn.append("/once", utf8("#" + sequence));
         assertEquals(again, txn.isDuplicate());
         assertEquals(again, txn.commit().duplicate());
-        if (sequence == 5) {
-          assertEquals(2, txn.commit().offset("/once"));
-        }
+        assertEquals(sequence == 5 ? 2 : again ? -1 : 0, txn.commit().offset("/once"));
+        assertTrue(fs.transactions().commit(txn.prepare()).duplicate());
       }
     }
     assertEquals("#1#5", text(fs, "/once"));
@@ -183,9 +183,19 @@ class TransactionsTest {
     assertThrows(InvalidArgument.class, () -> fs.transaction("job", 0));
     assertThrows(InvalidArgument.class, () -> fs.transactions().begin(Duration.ofDays(8)));
     try (Transaction txn = fs.transaction()) {
+      txn.append("/first-half", new byte[1]);
       assertThrows(IsADirectory.class, () -> txn.append("/", new byte[1]));
-      assertThrows(InvalidArgument.class, () -> txn.append("relative", new byte[1]));
-      assertEquals(List.of(), txn.commit().parts());
+      assertThrows(TransactionAborted.class, txn::commit);
     }
+  }
+
+  @Test
+  void anAbortedSequenceIsNeverReportedAsADuplicate() throws Exception {
+    fs.transactions().abort(prepare("skipped", "/skipped"));
+    try (Transaction later = fs.transaction("skipped", 2)) {
+      assertEquals(List.of(), later.commit().parts());
+    }
+    assertEquals(
+        2, assertThrows(OutOfSequence.class, () -> fs.transaction("skipped", 1)).lastSequence());
   }
 }

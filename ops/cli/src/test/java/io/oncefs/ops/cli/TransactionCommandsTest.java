@@ -62,6 +62,8 @@ class TransactionCommandsTest {
     exits(2, "txn append --name job /bad " + local("x"));
     exits(2, "txn append --timeout 8d /bad " + local("x"));
     exits(3, "txn append /bad " + local("x") + " /bad2 " + directory.resolve("missing"));
+    exits(
+        2, "txn append --name empty --sequence 1 /bad " + Files.createFile(directory.resolve("0")));
     assertTrue(exits(3, "txn show 999999").err().contains("txn ls"));
     assertFalse(cluster.fs().exists("/bad"));
   }

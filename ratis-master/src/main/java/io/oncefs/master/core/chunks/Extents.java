@@ -120,6 +120,13 @@ public final class Extents {
     return append(copy.withExtents(first, 0).with(copy.edits().trimmedTo(first)), List.of(source));
   }
 
+  /** Restarts the age of a file's sealed chunks, by which retention drops them. */
+  public void resetAge(FileRow file) {
+    for (FileExtent each : index.firstExtents(file.id(), Integer.MAX_VALUE)) {
+      chunks.put(each.chunk().stamped(chunks.ledMillis()));
+    }
+  }
+
   /** Gives a file other options, which its shared chunks must follow too. */
   public FileRow setOptions(FileRow file, FileOptions options) {
     FileRow next = file.with(options);

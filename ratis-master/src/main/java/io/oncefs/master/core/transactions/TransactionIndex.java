@@ -55,6 +55,11 @@ public final class TransactionIndex {
     return last == null ? 0 : last.status().sequence();
   }
 
+  /** Returns whether a sequence was aborted, and not committed afterwards. */
+  boolean wasAborted(String name, long sequence) {
+    return rows.rows(TransactionTables.UNCOMMITTED).get(new Numbered(name, sequence)) != null;
+  }
+
   /** Returns the undecided transactions of a name whose sequence is below a bound, in order. */
   List<TransactionRow> named(String name, long below) {
     // None is at or below the last commit, and starting after it skips the deleted keys.

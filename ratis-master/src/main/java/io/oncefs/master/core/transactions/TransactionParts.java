@@ -75,7 +75,10 @@ final class TransactionParts {
     String path = tree.pathOf(id);
     if (path == null) {
       return new Refused(
-          Code.NOT_FOUND, "a file of the transaction was deleted; its id was " + id.value());
+          Code.NOT_FOUND,
+          "a file of the transaction (id "
+              + id.value()
+              + ") was deleted; undelete it, or abort the transaction");
     }
     FileRow file = tree.existing(id);
     if (file.directory()) {
@@ -159,6 +162,7 @@ final class TransactionParts {
     }
     snapshots.beforeChange(tree.existing(part.target()));
     FileRow target = tree.existing(part.target());
+    extents.resetAge(tree.existing(part.staged()));
     extents.append(target.modified(nowMillis), List.of(tree.existing(part.staged())));
     return part.placed(target.sealedLength(), part.length());
   }

@@ -57,6 +57,10 @@ final class TransactionTables {
   static final TableSpec<String, TransactionRow> LAST_COMMITS =
       new TableSpec<>("transaction-names", KeyCodecs.text(), FileRowCodecs.TRANSACTION);
 
+  /** The sequences that were aborted and not committed since, and so are never duplicates. */
+  static final TableSpec<Numbered, Present> UNCOMMITTED =
+      new TableSpec<>("transactions-uncommitted", BY_NAME.keys(), Keys.PRESENT);
+
   /** The counter of each outcome. */
   static final Map<State, Counter> OUTCOMES =
       Map.of(
@@ -101,6 +105,9 @@ final class TransactionTables {
     }
     if (row.state() == State.COMMITTED && named) {
       tables.table(LAST_COMMITS).put(status.name(), row);
+      tables.table(UNCOMMITTED).delete(new Numbered(status.name(), status.sequence()));
+    } else if (row.state().isDecided() && named) {
+      tables.table(UNCOMMITTED).put(new Numbered(status.name(), status.sequence()), Present.HERE);
     }
   }
 

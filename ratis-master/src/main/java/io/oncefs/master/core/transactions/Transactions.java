@@ -193,6 +193,18 @@ public final class Transactions {
     if (last == null || sequence > last.status().sequence()) {
       return prepared;
     }
+    if (index.wasAborted(name, sequence)) {
+      return new Refused(
+          Code.PRECONDITION_FAILED,
+          "sequence "
+              + sequence
+              + " of "
+              + name
+              + " was aborted, and cannot run again because "
+              + last.status().sequence()
+              + " is committed; append its data under a new sequence",
+          last.status().sequence());
+    }
     return sequence == last.status().sequence()
         ? answer(last, false)
         : new Result.Transaction(
@@ -263,7 +275,7 @@ public final class Transactions {
     return answer(decide(row, State.COMMITTED, linked, now), true);
   }
 
-  /** A commit must not overtake a prepared sequence, which would then pass for a duplicate. */
+  /** A commit must not overtake a prepared sequence, which could then never commit. */
   private static @Nullable Refused unlessInOrder(List<TransactionRow> earlier, Stamp now) {
     for (TransactionRow each : earlier) {
       if (each.state() == State.PREPARED && each.dueLedMillis() > now.ledMillis()) {

@@ -13,7 +13,7 @@ import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.PushbackInputStream;
 import java.nio.file.AccessMode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,18 +79,18 @@ final class TransactionAppendCommand implements Callable<Integer> {
     check();
     try (OnceFs fs = cluster.connectToCreate();
         Transaction txn = begin(fs)) {
-      for (int i = 0; i < operands.size() && !txn.isDuplicate(); i += 2) {
-        try (InputStream in = Streams.source(operands.get(i + 1))) {
-          txn.append(ClusterPath.normalize(operands.get(i)), in);
-        }
-      }
       if (txn.isDuplicate()) {
-        options.say("sequence " + sequence + " was run before, so the input is ignored");
+        options.say("the input is ignored, because " + name + " has reached sequence " + sequence);
+      } else {
+        appendInputs(txn);
       }
-      if (prepare && !(txn.isDuplicate() && isCommitted(fs))) {
-        long id =
-            txn.prepare(Objects.requireNonNullElse(timeout, Transaction.DEFAULT_PREPARED_TIMEOUT));
-        TransactionOutput.print(options, fs.transactions().get(id));
+      long prepared =
+          prepare
+              ? txn.prepare(
+                  Objects.requireNonNullElse(timeout, Transaction.DEFAULT_PREPARED_TIMEOUT))
+              : 0;
+      if (prepared > 0) {
+        TransactionOutput.print(options, fs.transactions().get(prepared));
       } else {
         TransactionOutput.print(options, txn.commit());
       }
@@ -98,8 +98,27 @@ final class TransactionAppendCommand implements Callable<Integer> {
     return 0;
   }
 
-  private boolean isCommitted(OnceFs fs) throws OnceFsException {
-    return name != null && sequence != null && fs.transactions().lastSequence(name) >= sequence;
+  /** A producer that failed leaves an empty input, which must not use up the sequence. */
+  private void appendInputs(Transaction txn) throws CommandFailure, IOException {
+    boolean allEmpty = true;
+    for (int i = 0; i < operands.size(); i += 2) {
+      String local = operands.get(i + 1);
+      try (PushbackInputStream in = new PushbackInputStream(Streams.source(local))) {
+        int first = in.read();
+        if (first >= 0) {
+          in.unread(first);
+          allEmpty = false;
+        }
+        boolean last = i + 2 == operands.size();
+        if (sequence != null
+            && first < 0
+            && (local.equals(Streams.STANDARD) || (last && allEmpty))) {
+          throw new CommandFailure(
+              ExitCode.USAGE, "the input is empty, so sequence " + sequence + " was not used");
+        }
+        txn.append(ClusterPath.normalize(operands.get(i)), in);
+      }
+    }
   }
 
   private Transaction begin(OnceFs fs) throws OnceFsException {

@@ -1,5 +1,6 @@
 package io.oncefs.ops.sim.bank;
 
+import io.oncefs.client.core.Failure;
 import io.oncefs.ops.sim.actor.Actor;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.protocol.MasterReply;
@@ -28,6 +29,10 @@ abstract class BankActor extends Actor {
           bank.told(reply.status());
           onStatus.accept(reply.status());
         },
-        failure -> next());
+        this::failed);
+  }
+
+  void failed(Failure failure) {
+    next();
   }
 }

@@ -110,16 +110,7 @@ public final class BankWorkload extends ActorWorkload {
       return;
     }
     Posting transfer = transfer(status);
-    require(
-        committed.stream()
-            .anyMatch(
-                each ->
-                    status.id() == 0
-                        ? each.teller() == transfer.teller()
-                            && each.sequence() > transfer.sequence()
-                        : each.equals(transfer)),
-        status,
-        "was reported, but not logged");
+    require(committed.contains(transfer), status, "was reported, but not logged");
     for (Part each : status.parts()) {
       int account = accounts.indexOf(each.target());
       if (account >= 0) {

@@ -1,5 +1,6 @@
 package io.oncefs.ops.sim.bank;
 
+import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
@@ -63,6 +64,15 @@ final class Teller extends BankActor {
             ended(begun);
           }
         });
+  }
+
+  /** It gives up a sequence that was aborted and then overtaken. */
+  @Override
+  void failed(Failure failure) {
+    if (failure.kind() == Failure.Kind.PRECONDITION_FAILED && failure.detail() > 0) {
+      sequence = Math.max(sequence, failure.detail() + 1);
+    }
+    next();
   }
 
   private long anyTimeout() {

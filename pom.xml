@@ -49,6 +49,8 @@
     <protobuf.version>3.25.9</protobuf.version>
     <!-- The version that gRPC depends on. -->
     <guava.version>33.6.0-android</guava.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <nimbus.version>10.10</nimbus.version>
     <caffeine.version>3.3.1</caffeine.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- 4.2.40 is published without some of its files. -->
@@ -179,6 +181,26 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcutil-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>

@@ -10,6 +10,7 @@ import io.oncefs.chunk.store.StoreSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.config.MasterList;
+import io.oncefs.common.config.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
@@ -22,8 +23,19 @@ import java.util.function.Function;
  * @param storeKind name of the store's provider
  */
 public record ChunkConfig(
-    NodeSettings node, String bindHost, Path directory, String storeKind, StoreSettings store) {
+    NodeSettings node,
+    String bindHost,
+    Path directory,
+    String storeKind,
+    StoreSettings store,
+    TlsSettings tls) {
   private static final int HTTP_PORT_ABOVE = 2;
+
+  /** For a chunkserver without TLS. */
+  public ChunkConfig(
+      NodeSettings node, String bindHost, Path directory, String storeKind, StoreSettings store) {
+    this(node, bindHost, directory, storeKind, store, TlsSettings.PLAINTEXT);
+  }
 
   /**
    * Reads {@code oncefs.*}.
@@ -68,7 +80,8 @@ public record ChunkConfig(
         Path.of(required(root, "oncefs.chunkserver.dir")),
         config.getString("store"),
         new StoreSettings(
-            config.getBytes("memory"), config.getBytes("reserve"), config.getBytes("capacity")));
+            config.getBytes("memory"), config.getBytes("reserve"), config.getBytes("capacity")),
+        TlsSettings.of(root));
   }
 
   private static List<String> masters(Config root) {

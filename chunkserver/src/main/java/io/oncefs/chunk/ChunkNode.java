@@ -188,7 +188,7 @@ public final class ChunkNode implements ChunkService {
 
   private @Nullable Refused refusal(CallContext caller, StoreId target, ChunkRequest request) {
     if (!caller.maySend(request)) {
-      return new Refused(Code.INVALID, 0, caller.refusal(request));
+      return new Refused(Code.PERMISSION_DENIED, 0, caller.refusal(request));
     }
     if (closed) {
       return new Refused(Code.UNAVAILABLE, 0, "this server is stopping; ask another one");

@@ -9,6 +9,8 @@ import io.oncefs.chunk.store.ChunkStoreProvider;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkService;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.FaultHandler;
@@ -16,6 +18,8 @@ import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Authenticator;
+import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.BulkServer;
 import io.oncefs.wire.server.CannotListen;
@@ -43,18 +47,24 @@ public final class ChunkServer implements AutoCloseable {
   private final GrpcChunkCalls chunkCalls;
   private final GrpcMasterCalls masterCalls;
   private final ChunkNode node;
+  private final ChunkService service;
   private final GrpcServer server;
   private final @Nullable BulkServer bulkServer;
   private boolean ended;
 
   private ChunkServer(
-      ChunkConfig config, ChunkStore store, RealHost host, Consumer<String> onRejected)
+      ChunkConfig config,
+      Credentials credentials,
+      ChunkStore store,
+      RealHost host,
+      Consumer<String> onRejected)
       throws IOException {
     this.config = config;
     this.store = store;
-    this.network = Network.openForServer(host);
+    this.network = Network.openForServer(host, credentials);
     this.chunkCalls = new GrpcChunkCalls(network);
-    this.masterCalls = new GrpcMasterCalls(network);
+    ChunkAccess.TokenKeys keys = new ChunkAccess.TokenKeys();
+    this.masterCalls = new GrpcMasterCalls(network, (request, granted) -> keys.onGrant(granted));
     this.node =
         new ChunkNode(
             host,
@@ -65,6 +75,15 @@ public final class ChunkServer implements AutoCloseable {
             config.node(),
             new DropwizardMeter(metrics),
             onRejected);
+    this.service =
+        credentials.isEnabled()
+            ? new ChunkAccess(
+                node,
+                keys,
+                network.authenticator().audit(),
+                host.clock(),
+                credentials.requiresTls())
+            : node;
     gauges();
     try {
       BindAddress bind =
@@ -75,7 +94,7 @@ public final class ChunkServer implements AutoCloseable {
           "chunkserver.client-connections", () -> (Gauge<Integer>) limits.clients()::open);
       metrics.gauge(
           "chunkserver.client-connections-max", () -> (Gauge<Integer>) limits.clients()::max);
-      this.server = GrpcServer.forChunks(network, bind, node, limits);
+      this.server = GrpcServer.forChunks(network, bind, service, limits);
       this.bulkServer =
           listenForBulk(
               new BindAddress(bind.host(), server.port(), bind.configKey()), budget, host.clock());
@@ -102,7 +121,7 @@ public final class ChunkServer implements AutoCloseable {
         new ConnectionLimit(
             "connections for large reads", budget.bulkConnections(), clock, refusals("bulk")::inc);
     try {
-      return BulkServer.start(network, beside, node, limit, budget.sentFiles());
+      return BulkServer.start(network, beside, service, limit, budget.sentFiles());
     } catch (CannotListen taken) {
       LOG.warn("large reads will use gRPC, which is slower: {}", taken.getMessage());
       return null;
@@ -118,8 +137,10 @@ public final class ChunkServer implements AutoCloseable {
    */
   public static ChunkServer start(
       ChunkConfig config, FaultHandler faults, Consumer<String> onRejected) throws IOException {
+    Credentials credentials = Credentials.forServer(config.tls(), CallContext.Role.CHUNKSERVER);
     ChunkStore store = provider(config.storeKind()).open(config.directory(), config.store());
-    ChunkServer server = new ChunkServer(config, store, new RealHost(faults), onRejected);
+    ChunkServer server =
+        new ChunkServer(config, credentials, store, new RealHost(faults), onRejected);
     try {
       server.node.start();
     } catch (RuntimeException failed) {
@@ -162,6 +183,11 @@ public final class ChunkServer implements AutoCloseable {
 
   public MetricRegistry metrics() {
     return metrics;
+  }
+
+  /** Identifies the callers of this server, also for its admin HTTP. */
+  public Authenticator authenticator() {
+    return network.authenticator();
   }
 
   public NodeStatus status() {

@@ -9,6 +9,7 @@ import io.oncefs.master.ratis.membership.MasterQuorum;
 import io.oncefs.master.ratis.membership.Member;
 import io.oncefs.master.ratis.membership.RaftTiming;
 import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
+import io.oncefs.master.security.SecuritySettings;
 import io.oncefs.master.tables.rocksdb.RocksMemory;
 import io.oncefs.protocol.FileOptions;
 import java.nio.file.Path;
@@ -36,8 +37,41 @@ public record MasterConfig(
     RaftTiming timing,
     SnapshotPolicy snapshots,
     RocksMemory memory,
-    String version) {
+    String version,
+    SecuritySettings security) {
   private static final long RAFT_REQUEST_SECONDS = 3;
+
+  /** For a master without TLS. */
+  public MasterConfig(
+      ClusterId cluster,
+      List<String> masters,
+      String address,
+      String bindHost,
+      Path directory,
+      FileOptions defaults,
+      long leaseMillis,
+      long heartbeatMillis,
+      MaintenanceSettings upkeep,
+      RaftTiming timing,
+      SnapshotPolicy snapshots,
+      RocksMemory memory,
+      String version) {
+    this(
+        cluster,
+        masters,
+        address,
+        bindHost,
+        directory,
+        defaults,
+        leaseMillis,
+        heartbeatMillis,
+        upkeep,
+        timing,
+        snapshots,
+        memory,
+        version,
+        SecuritySettings.PLAINTEXT);
+  }
 
   public MasterConfig {
     masters = List.copyOf(masters);
@@ -86,7 +120,8 @@ public record MasterConfig(
             config.getBytes("tables-cache"),
             config.getBytes("tables-write-buffer"),
             config.getBytes("tables-rows")),
-        version);
+        version,
+        SecuritySettings.of(root));
   }
 
   private static String required(Config root, String key) {
@@ -110,7 +145,8 @@ public record MasterConfig(
         changedTiming,
         snapshots,
         changedMemory,
-        version);
+        version,
+        security);
   }
 
   /** The masters as the log knows them. */

@@ -14,11 +14,14 @@ import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.master.ratis.RatisCommandLog;
 import io.oncefs.master.ratis.RatisConfig;
 import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.master.security.RaftPortSecurity;
+import io.oncefs.master.security.SecureMasterService;
 import io.oncefs.master.service.MasterNode;
 import io.oncefs.master.service.NodeSettings;
 import io.oncefs.master.service.NodeStatus;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksTables;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterService;
 import io.oncefs.runtime.ConnectionLimit;
@@ -29,11 +32,14 @@ import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Authenticator;
+import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.GrpcLimits;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +62,7 @@ public final class MasterServer implements AutoCloseable {
   private final FullDiskHandover handover;
   private final MasterNode node;
   private final RecentDecisions decisions;
+  private final @Nullable SecureMasterService secure;
   private final GrpcServer server;
 
   private MasterServer(
@@ -71,6 +78,7 @@ public final class MasterServer implements AutoCloseable {
       FullDiskHandover handover,
       MasterNode node,
       RecentDecisions decisions,
+      @Nullable SecureMasterService secure,
       GrpcServer server) {
     this.config = config;
     this.lock = lock;
@@ -84,6 +92,7 @@ public final class MasterServer implements AutoCloseable {
     this.handover = handover;
     this.node = node;
     this.decisions = decisions;
+    this.secure = secure;
     this.server = server;
   }
 
@@ -94,6 +103,8 @@ public final class MasterServer implements AutoCloseable {
    *     says which command mends it
    */
   public static MasterServer start(MasterConfig config, FaultHandler faults) throws IOException {
+    Credentials credentials =
+        Credentials.forServer(config.security().tls(), CallContext.Role.MASTER);
     MasterStorage storage = MasterStorage.open(config.directory(), config.quorum(), config.self());
     DirectoryLock lock = DirectoryLock.take(config.directory(), LOCK);
     RealHost host = new RealHost(faults);
@@ -102,7 +113,7 @@ public final class MasterServer implements AutoCloseable {
     opened.keep(lock);
     try {
       storage.requireRoom();
-      Network network = opened.keep(Network.openForServer(host));
+      Network network = opened.keep(Network.openForServer(host, credentials));
       TableStore tables = opened.keep(RocksTables.open(storage.tables(), config.memory()));
       RecentDecisions decisions = new RecentDecisions();
       MasterState state = new MasterState(tables, decisions::add);
@@ -110,7 +121,9 @@ public final class MasterServer implements AutoCloseable {
           RatisConfig.standard(config.quorum(), storage.self())
               .withBindHost(config.bindHost())
               .withTiming(config.timing())
-              .withSnapshots(config.snapshots());
+              .withSnapshots(config.snapshots())
+              .withTls(
+                  credentials.isEnabled() ? new RaftPortSecurity(network.authenticator()) : null);
       GrpcMasterCalls asking = opened.keep(new GrpcMasterCalls(network));
       MasterPeerCalls others =
           new MasterPeerCalls(config.cluster(), asking, config.timing().electionMin());
@@ -135,6 +148,19 @@ public final class MasterServer implements AutoCloseable {
                   tables,
                   new MasterMetrics(metrics)));
       node.start();
+      SecureMasterService secure = null;
+      if (credentials.isEnabled()) {
+        secure =
+            opened.keep(
+                new SecureMasterService(
+                    node,
+                    config.security(),
+                    network.authenticator(),
+                    tables,
+                    log::isReadyLeader,
+                    host));
+        secure.start();
+      }
       EventLoop handovers = opened.keep(host.newLoop("handover"));
       FullDiskHandover handover =
           new FullDiskHandover(
@@ -144,10 +170,11 @@ public final class MasterServer implements AutoCloseable {
       GrpcLimits limits = GrpcLimits.of(budget, host.clock(), refusals(metrics, "grpc")::inc);
       metrics.gauge("master.client-connections", () -> (Gauge<Integer>) limits.clients()::open);
       metrics.gauge("master.client-connections-max", () -> (Gauge<Integer>) limits.clients()::max);
-      GrpcServer server = opened.keep(GrpcServer.forMaster(network, bind, node, limits));
+      GrpcServer server =
+          opened.keep(GrpcServer.forMaster(network, bind, secure == null ? node : secure, limits));
       return new MasterServer(
           config, lock, metrics, network, tables, asking, log, calls, handovers, handover, node,
-          decisions, server);
+          decisions, secure, server);
     } catch (IOException | RuntimeException failed) {
       opened.closeAll(failed);
       throw failed;
@@ -185,7 +212,25 @@ public final class MasterServer implements AutoCloseable {
 
   /** Answers requests that arrive by another way than the gRPC port. */
   public MasterService service() {
-    return node;
+    return secure == null
+        ? node
+        : (caller, request, answer) ->
+            secure.handle(
+                caller,
+                request,
+                reply ->
+                    answer.accept(reply instanceof MasterReply.Granted it ? it.reply() : reply));
+  }
+
+  /** Identifies the callers of this master, also for its admin HTTP. */
+  public Authenticator authenticator() {
+    return network.authenticator();
+  }
+
+  private void closeSecurity() {
+    if (secure != null) {
+      secure.close();
+    }
   }
 
   public LogStatus log() {
@@ -224,6 +269,7 @@ public final class MasterServer implements AutoCloseable {
   public void close() {
     server.close();
     handovers.close();
+    closeSecurity();
     node.close();
     log.close();
     end();
@@ -232,6 +278,7 @@ public final class MasterServer implements AutoCloseable {
   /** Ends at once: no goodbye to the other masters, nothing flushed that is not durable yet. */
   public void kill() {
     handovers.close();
+    closeSecurity();
     node.close();
     server.kill();
     log.kill();

@@ -7,6 +7,7 @@ import io.oncefs.client.flow.ByteBudget;
 import io.oncefs.client.session.common.SessionSettings;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.common.config.Validated;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -26,6 +27,20 @@ record ClientConfig(
   /** From system properties over application.conf over reference.conf. */
   static ClientConfig load() {
     return of(ConfigFactory.load(ClientConfig.class.getClassLoader()), LOG::warn);
+  }
+
+  /** Reads {@code oncefs.tls} and {@code oncefs.token} from the same sources. */
+  static TlsSettings loadTls() {
+    ClassLoader loader = ClientConfig.class.getClassLoader();
+    Validated checked =
+        Validated.of(
+            ConfigFactory.load(loader), ConfigFactory.defaultReference(loader), TlsSettings.RULES);
+    for (Finding each : checked.findings()) {
+      if (each.error()) {
+        throw new IllegalArgumentException(each.message());
+      }
+    }
+    return TlsSettings.of(checked.config());
   }
 
   /**

@@ -43,6 +43,7 @@ final class ExceptionMapper {
       case ROLLED_BACK -> new RolledBack(message);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message);
       case FINISHED -> new FileFinished(message);
+      case PERMISSION_DENIED -> new PermissionDenied(message);
       case READ_ONLY -> new ReadOnly(message);
       case QUOTA_EXCEEDED -> new QuotaExceeded(message, detail);
       case TRUNCATED -> new Truncated(message, detail);

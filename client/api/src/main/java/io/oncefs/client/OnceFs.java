@@ -2,6 +2,8 @@ package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.SetAttributes;
 import io.oncefs.protocol.FileChange.SetModified;
 import io.oncefs.protocol.FileChange.SetQuota;
@@ -10,6 +12,7 @@ import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.SecurityChange;
 import io.oncefs.runtime.Host;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -48,6 +51,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link NotADirectory} if an ancestor in a path is a file;
  *   <li>{@link ReadOnly} if it would change a snapshot, and {@link QuotaExceeded} if it would
  *       exceed a quota;
+ *   <li>{@link PermissionDenied} if a secure cluster does not permit it;
  *   <li>{@link Unavailable} if the operation timed out and had no effect;
  *   <li>{@link DeadlineExceeded} if a namespace change timed out and may have taken effect;
  *   <li>{@link Interrupted} if the thread is interrupted;
@@ -68,6 +72,7 @@ public final class OnceFs implements AutoCloseable {
   private final SharedAppenderCache shared;
   private final FileEditor editor;
   private final PropertyClient properties;
+  private final SecurityClient security;
   private final SnapshotClient snapshots;
   private final Transactions transactions;
   private final List<AutoCloseable> parts;
@@ -90,6 +95,7 @@ public final class OnceFs implements AutoCloseable {
     this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
     this.editor = new FileEditor(session, namespace, appenders, shared, host.entropy());
     this.properties = new PropertyClient(session, namespace);
+    this.security = new SecurityClient(session, namespace, host.entropy());
     this.snapshots = new SnapshotClient(session, namespace);
     this.transactions = new Transactions(session, namespace, appenders);
     this.parts = parts;
@@ -602,6 +608,76 @@ public final class OnceFs implements AutoCloseable {
    */
   public Optional<QuotaInfo> quota(String directory) throws OnceFsException {
     return properties.quota(directory);
+  }
+
+  /** Returns who the cluster takes this client for. */
+  public Identity whoami() throws OnceFsException {
+    return security.whoami();
+  }
+
+  /**
+   * Returns the owner, group and mode of a file or directory.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public FilePermissions permissions(String path) throws OnceFsException {
+    return security.permissions(path);
+  }
+
+  /**
+   * Sets the mode of a file or directory, which only its owner and administrators may do.
+   *
+   * @param mode the POSIX permission bits and the sticky bit, such as {@code 0640}
+   */
+  public void chmod(String path, int mode) throws OnceFsException {
+    security.setMode(path, mode);
+  }
+
+  /**
+   * Sets the owner and the group of a file or directory. Only administrators may change the owner.
+   * The owner may change the group to one of its own.
+   *
+   * @param owner empty to keep it
+   * @param group empty to keep it
+   */
+  public void chown(String path, String owner, String group) throws OnceFsException {
+    security.set(path, owner, group, FileChange.SetPermission.SAME_MODE);
+  }
+
+  /**
+   * Issues a bearer token and returns it. It cannot be retrieved later. An administrator may issue
+   * any token. Another user needs a certificate, and may issue tokens only for itself.
+   */
+  public String issueToken(TokenRequest request) throws OnceFsException {
+    return security.issue(request);
+  }
+
+  /** Lists this user's bearer tokens, or all of them for an administrator. */
+  public List<TokenInfo> tokens() throws OnceFsException {
+    return security.tokens();
+  }
+
+  /**
+   * Starts the lifetime of a bearer token again, up to its maximum lifetime.
+   *
+   * @throws NotFound if there is no such token, or it has expired
+   */
+  public void renewToken(String id) throws OnceFsException {
+    security.change(request -> new SecurityChange.RenewToken(request, id));
+  }
+
+  /**
+   * Ends a bearer token. The masters close its connections within a few seconds.
+   *
+   * @throws NotFound if there is no such token
+   */
+  public void revokeToken(String id) throws OnceFsException {
+    security.change(request -> new SecurityChange.RevokeToken(request, id));
+  }
+
+  /** Has the masters create a new key for chunk tokens. Only administrators may do this. */
+  public void rotateTokenKey() throws OnceFsException {
+    security.change(request -> new SecurityChange.RotateKey(request, Slice.EMPTY));
   }
 
   /**

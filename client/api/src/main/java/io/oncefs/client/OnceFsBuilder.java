@@ -2,11 +2,17 @@ package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.SessionEvents;
+import io.oncefs.client.session.context.ChunkTokens;
 import io.oncefs.common.config.MasterList;
+import io.oncefs.common.config.TlsSettings;
+import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.client.GrpcMasterCalls;
+import io.oncefs.wire.security.Credentials;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +25,7 @@ import java.util.Objects;
 public final class OnceFsBuilder {
   private final List<String> masters;
   private ClientConfig config = ClientConfig.load();
+  private TlsSettings tls = ClientConfig.loadTls();
   private ClientEvents events = ClientEvents.NONE;
 
   OnceFsBuilder(String masters) {
@@ -66,6 +73,25 @@ public final class OnceFsBuilder {
     return this;
   }
 
+  /**
+   * Connects with TLS. The directory holds the cluster's {@code ca.crt}, and either {@code tls.crt}
+   * and {@code tls.key} or a file named {@code token}. Changed files are reloaded. The default is
+   * {@code oncefs.tls.dir}.
+   */
+  public OnceFsBuilder tls(Path directory) {
+    tls = tls.withDirectory(Objects.requireNonNull(directory, "directory"));
+    return this;
+  }
+
+  /**
+   * Presents a bearer token instead of a certificate: one from {@link OnceFs#issueToken}, or a JWT.
+   * It needs {@link #tls}. The default is {@code oncefs.token}.
+   */
+  public OnceFsBuilder token(String token) {
+    tls = tls.withToken(Objects.requireNonNull(token, "token"));
+    return this;
+  }
+
   /** Sets the listener for client events. The default is {@link ClientEvents#NONE}. */
   public OnceFsBuilder events(ClientEvents listener) {
     this.events = Objects.requireNonNull(listener, "listener");
@@ -75,19 +101,36 @@ public final class OnceFsBuilder {
   /**
    * Creates the client, which the caller must close. No server is contacted yet, so an unreachable
    * cluster is reported by the first operation.
+   *
+   * @throws IllegalArgumentException if the certificates or the token cannot be used
    */
   public OnceFs connect() {
     ClientFaultHandler broken = new ClientFaultHandler();
     RealHost host = RealHost.suspendProof(broken);
-    Network network = Network.open(host);
-    GrpcChunkCalls chunkCalls = new GrpcChunkCalls(network);
-    GrpcMasterCalls masterCalls = new GrpcMasterCalls(network);
+    Network network = Network.open(host, credentials());
+    boolean secure = network.credentials().connectsWithTls();
+    ChunkTokens tokens = new ChunkTokens(host.clock());
+    GrpcChunkCalls chunkCalls =
+        secure ? new GrpcChunkCalls(network, tokens::tokenFor) : new GrpcChunkCalls(network);
+    GrpcMasterCalls masterCalls = new GrpcMasterCalls(network, tokens::onGrant);
+    ChunkCalls calls = secure ? tokens.renewingOnRejection(chunkCalls) : chunkCalls;
     SessionEvents heard = new SessionEventAdapter(events);
     ClusterSession session =
-        new ClusterSession(host, chunkCalls, masterCalls, masters, config.session(), heard);
+        new ClusterSession(host, calls, masterCalls, masters, config.session(), heard);
+    session.use(tokens);
     broken.closes(session);
     SpinWait waits =
         config.polls() ? new SpinWait.Awake(host.clock(), network::alert) : SpinWait.ASLEEP;
     return new OnceFs(host, session, waits, config, List.of(chunkCalls, masterCalls, network));
+  }
+
+  private Credentials credentials() {
+    try {
+      return tls.directory() == null && tls.token().isEmpty()
+          ? Credentials.processDefault()
+          : Credentials.forClient(tls);
+    } catch (IOException unusable) {
+      throw new IllegalArgumentException(Credentials.explain(unusable), unusable);
+    }
   }
 }

@@ -1,15 +1,28 @@
 package io.oncefs.protocol;
 
+import io.oncefs.common.Slice;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who sent a request. The transport gives it to the service with every request.
  *
  * @param principal the caller's name, for messages and logs
  * @param roles what the caller may act as
+ * @param groups the caller's groups, for file permissions
+ * @param method how the caller proved who it is
+ * @param address where the connection comes from, for the audit log
+ * @param chunkToken the {@link ChunkToken} that came with a request to a chunkserver, or no bytes
  */
-public record CallContext(String principal, Set<Role> roles) {
+public record CallContext(
+    String principal,
+    Set<Role> roles,
+    List<String> groups,
+    Method method,
+    String address,
+    Slice chunkToken) {
   /** A caller on a connection without authentication, who is trusted in every role. */
   public static final CallContext UNAUTHENTICATED =
       new CallContext("anonymous", Set.of(Role.values()));
@@ -28,11 +41,55 @@ public record CallContext(String principal, Set<Role> roles) {
     CLIENT,
     ADMIN,
     CHUNKSERVER,
-    MASTER
+    MASTER,
+    GATEWAY
+  }
+
+  /** The ways in which a caller is identified. */
+  public enum Method {
+    /** Not at all: the server admits plaintext, and no file permissions apply. */
+    NONE,
+    CERTIFICATE,
+    /** By a bearer token, which the masters or an identity provider issued. */
+    TOKEN,
+    /** By the chunk token of each request. */
+    CHUNK_TOKEN
   }
 
   public CallContext {
     roles = Set.copyOf(roles);
+    groups = List.copyOf(groups);
+  }
+
+  /** A caller that has these roles without proof. */
+  public CallContext(String principal, Set<Role> roles) {
+    this(principal, roles, List.of(), Method.NONE, "", Slice.EMPTY);
+  }
+
+  /** A caller that has proved to have a role. Administrators and gateways are clients too. */
+  public static CallContext of(String principal, Role role, List<String> groups, Method method) {
+    boolean alsoClient = role == Role.ADMIN || role == Role.GATEWAY;
+    Set<Role> roles = alsoClient ? Set.of(role, Role.CLIENT) : Set.of(role);
+    return new CallContext(principal, roles, groups, method, "", Slice.EMPTY);
+  }
+
+  public CallContext from(String peer) {
+    return new CallContext(principal, roles, groups, method, peer, chunkToken);
+  }
+
+  public CallContext withChunkToken(Slice token) {
+    return new CallContext(principal, roles, groups, method, address, token);
+  }
+
+  public boolean isServer() {
+    return roles.contains(Role.MASTER) || roles.contains(Role.CHUNKSERVER);
+  }
+
+  /** Returns the user whose file permissions apply; null for servers and plaintext callers. */
+  public @Nullable User user() {
+    return method == Method.NONE || isServer()
+        ? null
+        : new User(principal, groups, roles.contains(Role.ADMIN), method == Method.TOKEN);
   }
 
   /** Whether the request's {@link SentBy} names one of the caller's roles. */
@@ -42,6 +99,10 @@ public record CallContext(String principal, Set<Role> roles) {
 
   /** The same for a request to a master. A witnessed read needs what the read itself needs. */
   public boolean maySend(MasterRequest request) {
+    if (request instanceof MasterRequest.SealChunk seal && seal.clean() != null) {
+      // Only a primary can vouch for the position of all replicas.
+      return roles.contains(Role.CHUNKSERVER);
+    }
     return maySend(
         (request instanceof MasterRequest.Witnessed read ? read.look() : request).getClass());
   }
@@ -52,6 +113,9 @@ public record CallContext(String principal, Set<Role> roles) {
 
   /** The message for a request that the caller may not send. */
   public String refusal(Object request) {
-    return principal + " may not send " + request.getClass().getSimpleName();
+    return "permission denied: "
+        + principal
+        + " may not send "
+        + request.getClass().getSimpleName();
   }
 }

@@ -17,5 +17,7 @@ public enum CallFailure {
   /** What came back was no valid message. */
   MALFORMED,
   /** Who listens there is no server of this kind, so nothing was done. */
-  STRANGER
+  STRANGER,
+  /** The server did not accept this process's identity, or the reverse, so nothing was done. */
+  UNAUTHENTICATED
 }

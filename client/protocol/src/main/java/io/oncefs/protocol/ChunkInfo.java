@@ -2,6 +2,8 @@ package io.oncefs.protocol;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Position;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,27 @@ public record ChunkInfo(
    * offsetInChunk}.
    */
   public record Extent(long start, long offsetInChunk, long length) {}
+
+  /** Returns the chunks that a master's reply names. */
+  public static List<ChunkInfo> allIn(MasterReply reply) {
+    List<ChunkInfo> chunks = new ArrayList<>();
+    ChunkInfo further = null;
+    if (reply instanceof MasterReply.Claimed claimed) {
+      return allIn(claimed.reply());
+    } else if (reply instanceof MasterReply.Chunks page) {
+      chunks.addAll(page.chunks());
+      FileLayout layout = page.layout();
+      further = layout == null ? null : layout.lastChunk();
+    } else if (reply instanceof MasterReply.Chunk one) {
+      further = one.chunk();
+    } else if (reply instanceof MasterReply.SealDecided decided) {
+      further = decided.nextTail();
+    }
+    if (further != null) {
+      chunks.add(further);
+    }
+    return chunks;
+  }
 
   public boolean isOpen() {
     return sealedAt == null;

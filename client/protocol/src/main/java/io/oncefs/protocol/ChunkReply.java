@@ -243,7 +243,11 @@ public sealed interface ChunkReply {
       /** Bytes of an append were damaged on the way: send them again; detail: the seq. */
       DAMAGED,
       /** What was asked for takes longer than anybody waits, and is being made: ask again here. */
-      IN_HAND
+      IN_HAND,
+      /** The caller lacks a role, or its chunk token does not permit the request. */
+      PERMISSION_DENIED,
+      /** The chunk token is missing, expired or not verifiable: get another from the masters. */
+      TOKEN_REJECTED
     }
   }
 }

@@ -110,6 +110,19 @@ public sealed interface FileChange extends MasterRequest.Change {
   @SentBy(CLIENT)
   record SetQuota(RequestId request, String path, @Nullable Quota quota) implements FileChange {}
 
+  /**
+   * Changes the owner, the group or the mode.
+   *
+   * @param owner empty to keep it
+   * @param group empty to keep it
+   * @param mode {@link #SAME_MODE} to keep it
+   */
+  @SentBy(CLIENT)
+  record SetPermission(RequestId request, String path, String owner, String group, int mode)
+      implements FileChange {
+    public static final int SAME_MODE = -1;
+  }
+
   /** Like {@link MasterRequest.Delete}, if the path meets the condition. */
   @SentBy(CLIENT)
   record DeleteIf(RequestId request, String path, boolean recursive, Condition condition)

@@ -196,6 +196,27 @@ public sealed interface MasterReply {
   record TrashEntry(
       TrashMark mark, boolean directory, long length, long deletedMillis, long leftMillis) {}
 
+  /** To GetPermission. */
+  record Permissions(Permission permission) implements MasterReply {}
+
+  /** To ListTokens. A page that is not full is the last one. */
+  record Tokens(List<BearerToken> tokens) implements MasterReply {
+    public Tokens {
+      tokens = List.copyOf(tokens);
+    }
+  }
+
+  /** To WhoAmI. The role and the method are in lower case. */
+  record Caller(String principal, String role, List<String> groups, String method)
+      implements MasterReply {
+    public Caller {
+      groups = List.copyOf(groups);
+    }
+  }
+
+  /** Any reply to an authenticated caller. The transport hands on only the reply inside. */
+  record Granted(MasterReply reply, Grant grant) implements MasterReply {}
+
   /** To ListServers. */
   record Servers(List<ServerInfo> servers) implements MasterReply {
     public Servers {
@@ -262,7 +283,9 @@ public sealed interface MasterReply {
       /** The detail is the quota. */
       QUOTA_EXCEEDED,
       /** The detail is the length of the file at the path, or -1 if it is another file or none. */
-      PRECONDITION_FAILED
+      PRECONDITION_FAILED,
+      /** The caller lacks a role or a file permission. */
+      PERMISSION_DENIED
     }
   }
 }

@@ -30,7 +30,8 @@ public sealed interface MasterRequest {
           Expunge,
           Touch,
           FileChange,
-          TransactionChange {
+          TransactionChange,
+          SecurityChange {
     RequestId request();
   }
 
@@ -335,6 +336,18 @@ public sealed interface MasterRequest {
    * @param order counts deletions: never used twice
    */
   record TrashMark(String path, long order) {}
+
+  /** Reads the owner, group and mode of what is at a path. */
+  @SentBy(CLIENT)
+  record GetPermission(String path) implements Look {}
+
+  /** Lists the caller's bearer tokens, or all of them for an administrator, by ascending id. */
+  @SentBy(CLIENT)
+  record ListTokens(String startAfter, int max) implements Look {}
+
+  /** Asks who the master takes the caller for. */
+  @SentBy({CLIENT, CHUNKSERVER, MASTER})
+  record WhoAmI() implements MasterRequest {}
 
   /** The registry as the node that answers sees it. */
   @SentBy(ADMIN)

@@ -8,6 +8,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.oncefs.common.HostPort;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.CallFailure;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +37,21 @@ public final class Endpoint {
 
   private final Network network;
   private final String address;
+  private final CallContext.Role role;
   private final int answerBytesMax;
 
   private @Nullable ManagedChannel channel;
   private long backoffNanos;
   private long failedAtNanos;
   private String lastFailure = "";
+  private CallFailure lastFailureKind = CallFailure.UNREACHABLE;
   private boolean closed;
 
-  public Endpoint(Network network, String address, int answerBytesMax) {
+  /**
+   * @param role what the server's certificate must say
+   */
+  public Endpoint(Network network, String address, CallContext.Role role, int answerBytesMax) {
+    this.role = role;
     this.network = network;
     this.address = address;
     this.answerBytesMax = answerBytesMax;
@@ -62,7 +70,7 @@ public final class Endpoint {
     if (current == null) {
       long waited = network.host().clock().nanos() - failedAtNanos;
       if (backoffNanos > waited) {
-        throw new Unreachable(lastFailure);
+        throw new Unreachable(lastFailure, lastFailureKind);
       }
       current = connect();
       channel = current;
@@ -96,8 +104,17 @@ public final class Endpoint {
       failedAtNanos = network.host().clock().nanos();
       backoffNanos = connected ? 0 : nextBackoffNanos(cause);
       lastFailure = detail;
+      lastFailureKind = CallFailure.UNREACHABLE;
       // What is still under way on it may finish.
       broken.shutdown();
+    }
+  }
+
+  /** Reports that one end of this channel did not accept the other's identity. */
+  public synchronized void rejected(ManagedChannel broken, String detail) {
+    if (channel == broken) {
+      broke(broken, false, null, detail);
+      lastFailureKind = CallFailure.UNAUTHENTICATED;
     }
   }
 
@@ -125,8 +142,13 @@ public final class Endpoint {
   private ManagedChannel connect() throws Unreachable {
     try {
       HostPort server = HostPort.parse(address);
-      return NettyChannelBuilder.forAddress(server.host(), server.port())
-          .usePlaintext()
+      NettyChannelBuilder builder = NettyChannelBuilder.forAddress(server.host(), server.port());
+      if (network.credentials().connectsWithTls()) {
+        builder.sslContext(network.tls().client(role));
+      } else {
+        builder.usePlaintext();
+      }
+      return builder
           .eventLoopGroup(network.threads())
           .channelType(network.socketType())
           .directExecutor()

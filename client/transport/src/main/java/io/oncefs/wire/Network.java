@@ -22,6 +22,9 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.DaemonPool;
 import io.oncefs.runtime.real.Polling;
+import io.oncefs.wire.security.Authenticator;
+import io.oncefs.wire.security.Credentials;
+import io.oncefs.wire.security.TlsContexts;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -40,6 +43,7 @@ public final class Network implements AutoCloseable {
 
   private static final int LOOKUP_THREADS_MAX = 4;
   private static final long CLOSE_MILLIS_MAX = 1_000;
+  private static final long RELOAD_NANOS = 1_000_000_000L;
 
   /** For so long after {@link #alert} the next message is expected at once. */
   private static final long ALERT_NANOS = 1_000_000L;
@@ -48,6 +52,9 @@ public final class Network implements AutoCloseable {
 
   private final Host host;
   private final boolean server;
+  private final Credentials credentials;
+  private final TlsContexts tls;
+  private final Authenticator authenticator;
   private final EventLoopGroup threads;
   private final ExecutorService lookups;
   private final EventLoop loop;
@@ -55,7 +62,10 @@ public final class Network implements AutoCloseable {
 
   private volatile long alertUntilNanos;
 
-  private Network(Host host, boolean server) {
+  private Network(Host host, boolean server, Credentials credentials) {
+    this.credentials = credentials;
+    this.tls = new TlsContexts(credentials);
+    this.authenticator = new Authenticator(credentials);
     this.host = host;
     this.server = server;
     this.alertUntilNanos = host.clock().nanos();
@@ -68,16 +78,59 @@ public final class Network implements AutoCloseable {
     this.lookups = DaemonPool.of("oncefs-lookup", LOOKUP_THREADS_MAX);
     this.loop = host.newLoop("oncefs-net-deadlines");
     this.deadlines = new DeadlineTracker(host.clock(), loop);
+    if (credentials.isEnabled()) {
+      loop.execute(this::reloadLater);
+    }
   }
 
-  /** Starts the threads. */
+  /** The files are read on a thread that may block. */
+  private void reloadLater() {
+    loop.after(
+        RELOAD_NANOS,
+        () -> {
+          try {
+            lookups.execute(
+                () -> {
+                  credentials.reload();
+                  loop.execute(this::reloadLater);
+                });
+          } catch (RejectedExecutionException busyOrClosed) {
+            reloadLater();
+          }
+        });
+  }
+
+  /** Starts the threads. Connections use the process's default credentials. */
   public static Network open(Host host) {
-    return new Network(host, false);
+    return open(host, Credentials.processDefault());
+  }
+
+  /** The same with these credentials. */
+  public static Network open(Host host, Credentials credentials) {
+    return new Network(host, false, credentials);
   }
 
   /** As {@link #open}, for a master or a chunkserver: others do not count it as a client. */
   public static Network openForServer(Host host) {
-    return new Network(host, true);
+    return openForServer(host, Credentials.PLAINTEXT);
+  }
+
+  /** The same with these credentials. */
+  public static Network openForServer(Host host, Credentials credentials) {
+    return new Network(host, true, credentials);
+  }
+
+  public Credentials credentials() {
+    return credentials;
+  }
+
+  public TlsContexts tls() {
+    return tls;
+  }
+
+  /** Identifies the callers of all servers on this network. */
+  public Authenticator authenticator() {
+    return authenticator;
   }
 
   /** Sets the number of threads of each network that {@link #openForServer} opens afterwards. */

@@ -187,6 +187,7 @@ public final class SampleMessages {
     all.add(new MasterRequest.CreateFile(REQUEST, LONGEST_PATH, OPTIONS, true, false));
     all.addAll(SampleFileMessages.requests());
     all.addAll(SampleTransactionMessages.requests());
+    all.addAll(SampleSecurityMessages.requests());
     all.add(new MasterRequest.CreateFile(zero, "", FileOptions.DEFAULT, false, true));
     all.add(new MasterRequest.MakeDirectory(REQUEST, "/a/b", true));
     all.add(new MasterRequest.Rename(REQUEST, "/a", LONGEST_PATH, false));
@@ -258,6 +259,7 @@ public final class SampleMessages {
     List<MasterReply> all = new ArrayList<>();
     all.addAll(SampleFileMessages.replies());
     all.addAll(SampleTransactionMessages.replies());
+    all.addAll(SampleSecurityMessages.replies());
     all.add(new MasterReply.Status(ROOT));
     all.add(new MasterReply.Status(STATUS));
     all.add(new MasterReply.Deleted(MAX_LONG));

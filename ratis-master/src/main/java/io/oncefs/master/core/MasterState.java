@@ -143,8 +143,8 @@ public final class MasterState {
     public Result change(Command.Change command) {
       Stamp now = new Stamp(nowMillis, ledMillis);
       return command.change() instanceof TransactionChange step
-          ? transactions.apply(step, now)
-          : NamespaceOperations.apply(command.change(), operations, now);
+          ? transactions.apply(step, command.user(), now)
+          : NamespaceOperations.apply(command.change(), command.user(), operations, now);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
+import io.oncefs.protocol.User;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,12 @@ public sealed interface Command {
    * A namespace change that a client asked for, validated and with defaults filled in. It is
    * applied once, however often it is logged, for as long as its request id is remembered.
    */
-  record Change(MasterRequest.Change change) implements Command {
+  record Change(MasterRequest.Change change, @Nullable User user) implements Command {
+    /** A change without a user, to which no permissions apply. */
+    public Change(MasterRequest.Change change) {
+      this(change, null);
+    }
+
     @Override
     public <R> R choose(Cases<R> cases) {
       return cases.change(this);

@@ -157,7 +157,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setProperties(RatisProperties.of(config, storage.raft()))
             .setParameters(
                 GuardedGrpcFactory.parameters(
-                    transportParts(provenReads, ballots, connections, host.clock())))
+                    transportParts(provenReads, ballots, connections, host.clock()), config.tls()))
             .build();
     this.division = server.getDivision(group);
     this.vote =

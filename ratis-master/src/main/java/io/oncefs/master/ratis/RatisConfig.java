@@ -7,6 +7,8 @@ import io.oncefs.master.ratis.membership.Member;
 import io.oncefs.master.ratis.membership.RaftTiming;
 import io.oncefs.master.ratis.snapshot.SnapshotPolicy;
 import io.oncefs.master.ratis.storage.RaftSizes;
+import io.oncefs.master.ratis.workaround.RaftTls;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a master's log is run.
@@ -19,7 +21,19 @@ public record RatisConfig(
     String bindHost,
     RaftTiming timing,
     SnapshotPolicy snapshots,
-    RaftSizes sizes) {
+    RaftSizes sizes,
+    @Nullable RaftTls tls) {
+  /** For a log in plaintext. */
+  public RatisConfig(
+      MasterQuorum quorum,
+      Member self,
+      String bindHost,
+      RaftTiming timing,
+      SnapshotPolicy snapshots,
+      RaftSizes sizes) {
+    this(quorum, self, bindHost, timing, snapshots, sizes, null);
+  }
+
   public RatisConfig {
     Checks.argument(
         quorum.at(self.address()).isPresent(), "%s is not among %s", self, quorum.members());
@@ -38,18 +52,22 @@ public record RatisConfig(
   }
 
   public RatisConfig withTiming(RaftTiming changed) {
-    return new RatisConfig(quorum, self, bindHost, changed, snapshots, sizes);
+    return new RatisConfig(quorum, self, bindHost, changed, snapshots, sizes, tls);
   }
 
   public RatisConfig withSnapshots(SnapshotPolicy changed) {
-    return new RatisConfig(quorum, self, bindHost, timing, changed, sizes);
+    return new RatisConfig(quorum, self, bindHost, timing, changed, sizes, tls);
   }
 
   public RatisConfig withSizes(RaftSizes changed) {
-    return new RatisConfig(quorum, self, bindHost, timing, snapshots, changed);
+    return new RatisConfig(quorum, self, bindHost, timing, snapshots, changed, tls);
   }
 
   public RatisConfig withBindHost(String changed) {
-    return new RatisConfig(quorum, self, changed, timing, snapshots, sizes);
+    return new RatisConfig(quorum, self, changed, timing, snapshots, sizes, tls);
+  }
+
+  public RatisConfig withTls(@Nullable RaftTls changed) {
+    return new RatisConfig(quorum, self, bindHost, timing, snapshots, sizes, changed);
   }
 }

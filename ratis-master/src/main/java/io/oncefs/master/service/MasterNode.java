@@ -29,12 +29,16 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterService;
 import io.oncefs.protocol.ServerInfo;
+import io.oncefs.protocol.User;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One master of a cluster: answers requests, and leads when the log says so. It has one loop for
@@ -141,22 +145,43 @@ public final class MasterNode implements MasterService, AutoCloseable {
   @Override
   public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
     if (!caller.maySend(request)) {
-      answer.accept(new Failed(Code.INVALID, caller.refusal(request)));
+      answer.accept(new Failed(Code.PERMISSION_DENIED, caller.refusal(request)));
     } else if (request instanceof MasterRequest.Look look) {
-      reads.read(look, answer);
+      reads.read(look, caller.user(), answer);
     } else if (request instanceof MasterRequest.Witnessed witnessed) {
-      reads.readWitnessed(witnessed.look(), answer);
+      reads.readWitnessed(witnessed.look(), caller.user(), answer);
     } else if (request instanceof MasterRequest.Identify) {
       // On the network's thread: every linearizable read waits for one of these.
       answer.accept(identity());
+    } else if (request instanceof MasterRequest.WhoAmI) {
+      answer.accept(whoIs(caller));
     } else {
-      loop.execute(() -> change(request, answer));
+      loop.execute(() -> change(request, caller.user(), answer));
     }
   }
 
-  private void change(MasterRequest request, Consumer<MasterReply> answer) {
-    if (request instanceof MasterRequest.Change change) {
-      changes.handle(change, answer);
+  private static MasterReply whoIs(CallContext caller) {
+    CallContext.Role role =
+        caller.roles().contains(CallContext.Role.ADMIN)
+            ? CallContext.Role.ADMIN
+            : Collections.max(caller.roles());
+    return new MasterReply.Caller(
+        caller.principal(),
+        role.name().toLowerCase(Locale.ROOT),
+        caller.groups(),
+        caller.method().name().toLowerCase(Locale.ROOT));
+  }
+
+  private void change(MasterRequest request, @Nullable User user, Consumer<MasterReply> answer) {
+    // Only a leader's tables are current, and only a leader acts on these requests.
+    Failed denied =
+        user == null || !proposer.leads() || request instanceof MasterRequest.Change
+            ? null
+            : views.look(rows -> new QueryAccess(rows, user).refusal(request));
+    if (denied != null) {
+      answer.accept(denied);
+    } else if (request instanceof MasterRequest.Change change) {
+      changes.handle(change, user, answer);
     } else if (request instanceof MasterRequest.OpenTail open) {
       leader.openTail(open, applied -> answer.accept(replies.to(applied)));
     } else if (request instanceof MasterRequest.SealChunk seal) {

@@ -20,6 +20,8 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.runtime.EventLoop;
+import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -68,10 +70,16 @@ final class NamespaceChangeHandler {
       change = NamespaceOperations.withDefaults(request, defaults);
       problem = NamespaceOperations.problemWith(change);
     }
+  void handle(MasterRequest.Change request, @Nullable User user, Consumer<MasterReply> answer) {
+    MasterRequest.Change change = NamespaceOperations.withDefaults(request, defaults);
+    String problem =
+        change instanceof SecurityChange && user == null
+            ? "tokens can be managed only over TLS; see oncefs.tls.dir"
+            : NamespaceOperations.problemWith(change);
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
     } else {
-      new PendingChange(new Command.Change(change), answer).propose();
+      new PendingChange(new Command.Change(change, user), answer).propose();
     }
   }
 

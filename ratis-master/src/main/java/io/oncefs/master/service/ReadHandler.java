@@ -9,11 +9,13 @@ import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.User;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.InlineReadPolicy;
 import io.oncefs.runtime.LoopGroup;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves linearizable reads. Thread-safe. A read of a few rows runs on the thread that delivers the
@@ -50,13 +52,13 @@ final class ReadHandler implements AutoCloseable {
   }
 
   /** Reads once the tables hold all that was committed before this call. */
-  void read(Look look, Consumer<MasterReply> answer) {
+  void read(Look look, @Nullable User user, Consumer<MasterReply> answer) {
     var unused =
         log.linearize()
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
-                    readNow(look, answer);
+                    readNow(look, user, answer);
                   } else {
                     readers.execute(
                         () -> answer.accept(replies.failed(Proposer.logFailure(failure))));
@@ -65,10 +67,10 @@ final class ReadHandler implements AutoCloseable {
   }
 
   /** The same, but a leader leaves it to who asks to prove that it is one. */
-  void readWitnessed(Look look, Consumer<MasterReply> answer) {
+  void readWitnessed(Look look, @Nullable User user, Consumer<MasterReply> answer) {
     LeaderInfo reigning = log.reigning();
     if (reigning == null) {
-      read(look, answer);
+      read(look, user, answer);
       return;
     }
     LeaderClaim claim =
@@ -76,11 +78,11 @@ final class ReadHandler implements AutoCloseable {
             settings.cluster(),
             reigning.term(),
             reigning.others().stream().map(NodeId::value).toList());
-    readNow(look, reply -> answer.accept(new MasterReply.Claimed(reply, claim)));
+    readNow(look, user, reply -> answer.accept(new MasterReply.Claimed(reply, claim)));
   }
 
-  private void readNow(Look look, Consumer<MasterReply> answer) {
-    Runnable reading = () -> answer.accept(views.look(rows -> reads.of(rows, look)));
+  private void readNow(Look look, @Nullable User user, Consumer<MasterReply> answer) {
+    Runnable reading = () -> answer.accept(views.look(rows -> reads.of(rows, look, user)));
     if (!isShort(look) || !pace.runs(SHORT_BYTES, () -> ran(reading))) {
       readers.execute(reading);
     }

@@ -4,6 +4,8 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
+import io.oncefs.master.core.access.PermissionIndex;
+import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
@@ -26,6 +28,7 @@ import io.oncefs.master.model.SnapshotRow;
 import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Rows;
+import io.oncefs.protocol.BearerToken;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
@@ -34,10 +37,12 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterReply.TrashEntry;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.TrashMark;
+import io.oncefs.protocol.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers read requests from the tables. Thread-safe. */
@@ -50,6 +55,26 @@ final class TableQueries {
    */
   TableQueries(long keptMillis) {
     this.keptMillis = keptMillis;
+  }
+
+  /** Answers with what the user may see; with everything if there is no user. */
+  MasterReply of(RowSource rows, MasterRequest.Look look, @Nullable User user) {
+    if (user == null) {
+      return of(rows, look);
+    }
+    return look instanceof MasterRequest.ListTokens list
+        ? listTokens(rows, list, each -> user.superuser() || each.user().equals(user.name()))
+        : new QueryAccess(rows, user).answer(look, each -> of(rows, each));
+  }
+
+  private static MasterReply listTokens(
+      RowSource rows, MasterRequest.ListTokens request, Predicate<BearerToken> visible) {
+    return new MasterReply.Tokens(
+        TokenTables.tokens(rows).stream()
+            .filter(each -> each.id().compareTo(request.startAfter()) > 0)
+            .filter(visible)
+            .limit(page(request.max()))
+            .toList());
   }
 
   MasterReply of(RowSource rows, MasterRequest.Look look) {
@@ -73,6 +98,11 @@ final class TableQueries {
           row ->
               new MasterReply.Properties(
                   FileTree.status(get.path(), row), new PropertyIndex(rows).of(row)));
+    } else if (look instanceof MasterRequest.GetPermission get) {
+      return atPath(
+          rows, get.path(), row -> new MasterReply.Permissions(new PermissionIndex(rows).of(row)));
+    } else if (look instanceof MasterRequest.ListTokens list) {
+      return listTokens(rows, list, each -> true);
     } else if (look instanceof MasterRequest.ListSnapshots list) {
       return listSnapshots(rows, list);
     } else if (look instanceof MasterRequest.GetTransaction get) {

@@ -69,6 +69,8 @@ public record Failure(
      * the sequence.
      */
     RECORD_TRIMMED,
+    /** The caller was not authenticated, or lacks a role or a permission. */
+    PERMISSION_DENIED,
     /** This client or appender was closed. */
     CLOSED
   }

@@ -93,6 +93,7 @@ public final class Failures {
           case TOO_MANY_WRITERS, TOO_LARGE -> Kind.LIMIT_EXCEEDED;
           case INVALID -> Kind.INVALID_ARGUMENT;
           case CORRUPT -> Kind.CORRUPT;
+          case PERMISSION_DENIED -> Kind.PERMISSION_DENIED;
           default -> Kind.UNAVAILABLE;
         };
     return Failure.of(kind, refused.message(), refused.detail());
@@ -112,6 +113,7 @@ public final class Failures {
           case STALE -> Kind.STALE;
           case FINISHED -> Kind.FINISHED;
           case READ_ONLY -> Kind.READ_ONLY;
+          case PERMISSION_DENIED -> Kind.PERMISSION_DENIED;
           case QUOTA_EXCEEDED -> Kind.QUOTA_EXCEEDED;
           case PRECONDITION_FAILED -> Kind.PRECONDITION_FAILED;
           case UNAVAILABLE, OUTCOME_UNKNOWN -> Kind.UNAVAILABLE;

@@ -22,17 +22,18 @@ public enum RetryCause {
 
   public static RetryCause of(Refused.Code code) {
     return switch (code) {
-      case WRITER_FENCED, WRITER_EXPIRED, OUT_OF_SEQUENCE, TOO_MANY_WRITERS -> NEGATIVE;
+      case WRITER_FENCED, WRITER_EXPIRED, OUT_OF_SEQUENCE, TOO_MANY_WRITERS, PERMISSION_DENIED ->
+          NEGATIVE;
       case SEQUENCE_REUSED, TOO_LARGE, INVALID -> FINAL;
       case NOT_TAIL, NOT_HERE, FENCED, UNAVAILABLE, DISK_FULL, CORRUPT -> MOVED;
       case WRONG_STORE, NOT_REGISTERED -> RESTARTED;
-      case OVERLOADED, UNEXPECTED_LSN, DIVERGED, DAMAGED, IN_HAND -> BUSY;
+      case OVERLOADED, UNEXPECTED_LSN, DIVERGED, DAMAGED, IN_HAND, TOKEN_REJECTED -> BUSY;
     };
   }
 
   public static RetryCause of(CallFailure failure) {
     return switch (failure) {
-      case UNREACHABLE, BROKEN, STRANGER -> BROKEN;
+      case UNREACHABLE, BROKEN, STRANGER, UNAUTHENTICATED -> BROKEN;
       case TIMEOUT -> SILENT;
       case MALFORMED -> BUSY;
     };

@@ -9,6 +9,7 @@ import io.oncefs.client.session.common.PendingOperations;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.common.SessionSettings;
 import io.oncefs.client.session.common.StallReporter;
+import io.oncefs.client.session.context.ChunkTokens;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.master.MasterClient;
 import io.oncefs.client.session.read.ChunkLocationCache;
@@ -25,6 +26,7 @@ import io.oncefs.client.session.write.FinishedFileWriters;
 import io.oncefs.client.session.write.WriterAdmin;
 import io.oncefs.client.session.write.WriterOpener;
 import io.oncefs.common.FileId;
+import io.oncefs.common.Id128;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkCalls;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,8 @@ public final class ClusterSession implements AutoCloseable {
   private final List<CompletableFuture<Void>> goodbyes = new ArrayList<>();
   private final PendingOperations work = new PendingOperations();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  private volatile UnaryOperator<Id128> writerIds = UnaryOperator.identity();
 
   /**
    * @param masters host:port of each master
@@ -135,12 +140,29 @@ public final class ClusterSession implements AutoCloseable {
     return ask(request.apply(masters.nextRequest()), expected);
   }
 
+  /** Lets the tokens of a secure cluster renew themselves, and ties new writers to their user. */
+  public void use(ChunkTokens tokens) {
+    tokens.renewWith(this::askRenewal);
+    writerIds = tokens::ownWriterId;
+  }
+
+  private CompletableFuture<? extends MasterReply> askRenewal(MasterRequest request) {
+    return request instanceof MasterRequest.ListChunks
+        ? askAside(request, MasterReply.Chunks.class)
+        : askAside(request, MasterReply.Chunk.class);
+  }
+
   /** A new random-id writer. */
   public CompletableFuture<AppendSession> appender(FileId file, WriterSettings terms) {
     return context.onLoop(
         () ->
             CompletableFuture.completedFuture(
-                keep(AppendSession.random(context, tails.get(file), terms))));
+                keep(
+                    AppendSession.random(
+                        context,
+                        tails.get(file),
+                        writerIds.apply(context.host().entropy().nextId()),
+                        terms))));
   }
 
   /** Takes a named writer over, from an earlier incarnation if there is one. */

@@ -3,9 +3,11 @@ package io.oncefs.wire.codec;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.CloseWriter;
@@ -48,6 +50,18 @@ import io.oncefs.wire.proto.VerifyRequest;
 /** Converts chunkserver requests to and from Protobuf. The most frequent kinds are tested first. */
 public final class ChunkRequestCodec {
   private ChunkRequestCodec() {}
+
+  /** Returns the call with a chunk token attached. */
+  public static ChunkCall withToken(ChunkCall call, Slice token) {
+    return call.toBuilder().setChunkToken(ByteStrings.write(token)).build();
+  }
+
+  /** Returns the caller with the call's chunk token, if it has one. */
+  public static CallContext readToken(ChunkCall call, CallContext caller) {
+    return call.getChunkToken().isEmpty()
+        ? caller
+        : caller.withChunkToken(ByteStrings.read(call.getChunkToken()));
+  }
 
   public static ChunkCall write(long id, StoreId target, ChunkRequest request) {
     ChunkCall.Builder call =

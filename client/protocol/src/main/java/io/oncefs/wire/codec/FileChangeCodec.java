@@ -22,6 +22,7 @@ import io.oncefs.protocol.FileChange.Truncate;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.wire.proto.ConcatProto;
 import io.oncefs.wire.proto.ConditionProto;
@@ -165,6 +166,18 @@ final class FileChangeCodec {
               ChangeCase.SET_QUOTA,
               (change, to) -> to.setSetQuota(write(change.quota())),
               (request, path, from) -> new SetQuota(request, path, read(from.getSetQuota()))),
+          new Codec<>(
+              FileChange.SetPermission.class,
+              ChangeCase.SET_PERMISSION,
+              (change, to) ->
+                  to.setSetPermission(
+                      SecurityCodec.write(
+                          new Permission(change.owner(), change.group(), change.mode()))),
+              (request, path, from) -> {
+                Permission wanted = SecurityCodec.read(from.getSetPermission());
+                return new FileChange.SetPermission(
+                    request, path, wanted.owner(), wanted.group(), wanted.mode());
+              }),
           new Codec<>(
               DeleteIf.class,
               ChangeCase.DELETE_IF,

@@ -49,16 +49,16 @@ public final class MasterReplyCodec {
 
   static MasterAnswer write(long id, MasterReply reply) {
     MasterAnswer.Builder answer = MasterAnswer.newBuilder().setId(id);
-    if (reply instanceof Claimed claimed) {
-      write(claimed.reply(), answer.setClaim(IdentityCodec.write(claimed.claim())));
-    } else {
-      write(reply, answer);
-    }
+    write(reply, answer);
     return answer.build();
   }
 
   private static void write(MasterReply reply, MasterAnswer.Builder answer) {
-    if (reply instanceof Status status) {
+    if (reply instanceof MasterReply.Granted granted) {
+      write(granted.reply(), answer.setGrant(SecurityCodec.write(granted.grant())));
+    } else if (reply instanceof Claimed claimed) {
+      write(claimed.reply(), answer.setClaim(IdentityCodec.write(claimed.claim())));
+    } else if (reply instanceof Status status) {
       answer.setStatus(StatusReply.newBuilder().setStatus(FileCodec.write(status.status())));
     } else if (reply instanceof Deleted deleted) {
       answer.setDeleted(DeletedReply.newBuilder().setEntries(deleted.entries()));
@@ -91,6 +91,12 @@ public final class MasterReplyCodec {
       answer.setTransaction(TransactionCodec.write(transaction));
     } else if (reply instanceof MasterReply.Transactions page) {
       answer.setTransactions(TransactionCodec.write(page));
+    } else if (reply instanceof MasterReply.Permissions permissions) {
+      answer.setPermissions(SecurityCodec.write(permissions.permission()));
+    } else if (reply instanceof MasterReply.Tokens tokens) {
+      answer.setTokens(SecurityCodec.write(tokens));
+    } else if (reply instanceof MasterReply.Caller caller) {
+      answer.setCaller(SecurityCodec.write(caller));
     } else if (reply instanceof Servers servers) {
       answer.setServers(write(servers));
     } else if (reply instanceof Identity identity) {
@@ -110,7 +116,12 @@ public final class MasterReplyCodec {
 
   private static MasterReply readUnguarded(MasterAnswer answer) {
     MasterReply reply = readReply(answer);
-    return answer.hasClaim() ? new Claimed(reply, IdentityCodec.read(answer.getClaim())) : reply;
+    if (answer.hasClaim()) {
+      reply = new Claimed(reply, IdentityCodec.read(answer.getClaim()));
+    }
+    return answer.hasGrant()
+        ? new MasterReply.Granted(reply, SecurityCodec.read(answer.getGrant()))
+        : reply;
   }
 
   private static MasterReply readReply(MasterAnswer answer) {
@@ -132,6 +143,9 @@ public final class MasterReplyCodec {
       case SNAPSHOTS -> PropertiesCodec.read(answer.getSnapshots());
       case TRANSACTION -> TransactionCodec.read(answer.getTransaction());
       case TRANSACTIONS -> TransactionCodec.read(answer.getTransactions());
+      case PERMISSIONS -> new MasterReply.Permissions(SecurityCodec.read(answer.getPermissions()));
+      case TOKENS -> SecurityCodec.read(answer.getTokens());
+      case CALLER -> SecurityCodec.read(answer.getCaller());
       case SERVERS -> read(answer.getServers());
       case IDENTITY -> IdentityCodec.read(answer.getIdentity());
       case NOT_LEADER -> read(answer.getNotLeader());
@@ -256,6 +270,7 @@ public final class MasterReplyCodec {
         switch (failed.code()) {
           case FINISHED, READ_ONLY, PRECONDITION_FAILED -> Failed.Code.INVALID;
           case QUOTA_EXCEEDED -> Failed.Code.LIMIT;
+          case PERMISSION_DENIED -> Failed.Code.INVALID;
           default -> failed.code();
         };
     FailedReply.Builder message =

@@ -41,6 +41,7 @@ import io.oncefs.wire.proto.ListChunksRequest;
 import io.oncefs.wire.proto.ListDirectoryRequest;
 import io.oncefs.wire.proto.ListServersRequest;
 import io.oncefs.wire.proto.ListSnapshotsRequest;
+import io.oncefs.wire.proto.ListTokensRequest;
 import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.OpenTailRequest;
 import io.oncefs.wire.proto.PlanTailRequest;
@@ -51,6 +52,7 @@ import io.oncefs.wire.proto.SealReasonProto;
 import io.oncefs.wire.proto.StatFileRequest;
 import io.oncefs.wire.proto.StatRequest;
 import io.oncefs.wire.proto.SwitchBalancingRequest;
+import io.oncefs.wire.proto.WhoAmIRequest;
 
 /**
  * Converts master requests to and from Protobuf. {@link NamespaceChangeCodec} handles namespace
@@ -126,6 +128,13 @@ public final class MasterRequestCodec {
       call.setListTransactionsAfter(list.startAfter());
     } else if (request instanceof ListTrash list) {
       call.setListTrash(TrashCodec.write(list));
+    } else if (request instanceof MasterRequest.GetPermission get) {
+      call.setGetPermission(StatRequest.newBuilder().setPath(get.path()));
+    } else if (request instanceof MasterRequest.ListTokens list) {
+      call.setListTokens(
+          ListTokensRequest.newBuilder().setStartAfter(list.startAfter()).setMax(list.max()));
+    } else if (request instanceof MasterRequest.WhoAmI) {
+      call.setWhoAmI(WhoAmIRequest.getDefaultInstance());
     } else if (request instanceof ListServers) {
       call.setListServers(ListServersRequest.getDefaultInstance());
     } else if (request instanceof Identify) {
@@ -190,6 +199,16 @@ public final class MasterRequestCodec {
                   Long.MAX_VALUE - 1,
                   "list_transactions_after",
                   call.getListTransactionsAfter()));
+      case GET_PERMISSION ->
+          new MasterRequest.GetPermission(FieldChecks.path(call.getGetPermission().getPath()));
+      case LIST_TOKENS ->
+          new MasterRequest.ListTokens(
+              call.getListTokens().getStartAfter().isEmpty()
+                  ? ""
+                  : SecurityCodec.tokenId(call.getListTokens().getStartAfter()),
+              FieldChecks.within(
+                  1, Limits.PAGE_MAX, "list_tokens.max", call.getListTokens().getMax()));
+      case WHO_AM_I -> new MasterRequest.WhoAmI();
       case LIST_SERVERS -> new ListServers();
       case IDENTIFY -> new Identify();
       default -> NamespaceChangeCodec.read(call);

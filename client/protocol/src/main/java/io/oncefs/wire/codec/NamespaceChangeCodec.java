@@ -15,6 +15,7 @@ import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.SecurityChange;
 import io.oncefs.wire.proto.CreateFileRequest;
 import io.oncefs.wire.proto.DeleteRequest;
 import io.oncefs.wire.proto.ExpungeRequest;
@@ -24,6 +25,7 @@ import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.proto.MasterCall.RequestCase;
 import io.oncefs.wire.proto.RenameRequest;
 import io.oncefs.wire.proto.RequestIdProto;
+import io.oncefs.wire.proto.SecurityChangeRequest;
 import io.oncefs.wire.proto.TouchRequest;
 import io.oncefs.wire.proto.TransactionChangeRequest;
 import io.oncefs.wire.proto.UndeleteRequest;
@@ -125,6 +127,10 @@ public final class NamespaceChangeCodec {
   private NamespaceChangeCodec() {}
 
   static void write(Change change, MasterCall.Builder call) {
+    if (change instanceof SecurityChange security) {
+      call.setSecurityChange(SecurityCodec.write(write(security.request()), security));
+      return;
+    }
     if (change instanceof FileChange fileChange) {
       call.setFileChange(FileChangeCodec.write(write(change.request()), fileChange));
     } else if (change instanceof TransactionChange step) {
@@ -136,6 +142,10 @@ public final class NamespaceChangeCodec {
 
   /** Reads the change in a call, or throws {@link IllegalArgumentException} if it has none. */
   static Change read(MasterCall call) {
+    if (call.hasSecurityChange()) {
+      SecurityChangeRequest change = call.getSecurityChange();
+      return SecurityCodec.read(read(change.hasRequest(), change.getRequest()), change);
+    }
     if (call.hasFileChange()) {
       FileChangeRequest change = call.getFileChange();
       return FileChangeCodec.read(read(change.hasRequest(), change.getRequest()), change);

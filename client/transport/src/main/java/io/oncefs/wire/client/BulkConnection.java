@@ -3,12 +3,16 @@ package io.oncefs.wire.client;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
@@ -86,7 +90,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
               .option(
                   ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(RECEIVED_BYTES))
-              .handler(this);
+              .handler(network.credentials().connectsWithTls() ? withTls(server) : this);
       ChannelFuture connecting =
           bootstrap.connect(new InetSocketAddress(server.host(), server.port()));
       // A channel that could not even be made, for want of a file descriptor, is never closed.
@@ -100,6 +104,19 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
     } catch (RuntimeException noAddress) {
       end(String.valueOf(noAddress.getMessage()));
     }
+  }
+
+  private ChannelHandler withTls(HostPort server) {
+    SslContext tls = network.tls().client(CallContext.Role.CHUNKSERVER);
+    return new ChannelInitializer<Channel>() {
+      @Override
+      protected void initChannel(Channel opened) {
+        opened
+            .pipeline()
+            .addLast(tls.newHandler(opened.alloc(), server.host(), server.port()))
+            .addLast(BulkConnection.this);
+      }
+    };
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.wire.DeadlineTracker;
 import io.oncefs.wire.Endpoint;
@@ -14,6 +15,7 @@ import io.oncefs.wire.MessageBatcher;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.Unreachable;
 import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.server.CallerAuthentication;
 import io.oncefs.wire.server.ClientAdmission;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -103,6 +105,9 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     Metadata headers = MessageBatcher.headers();
     if (network.isServer()) {
       ClientAdmission.markAsServer(headers);
+    }
+    if (dialect.serverRole() == CallContext.Role.MASTER) {
+      CallerAuthentication.present(network.credentials().bearerToken(), headers);
     }
     stream.call.start(stream, headers);
     // Twice: while one half is told, the other is asked for already.
@@ -249,7 +254,9 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
       wasConnected = connected && !ClientAdmission.wasRefused(trailers);
     }
     GrpcFailures.Ending why = dialect.ended(address, status, wasConnected);
-    if (status.getCode() == Status.Code.UNAVAILABLE) {
+    if (why.failure() == CallFailure.UNAUTHENTICATED) {
+      endpoint.rejected(channel, why.detail());
+    } else if (status.getCode() == Status.Code.UNAVAILABLE) {
       endpoint.broke(channel, wasConnected, status.getCause(), why.detail());
     }
     end(why.failure(), why.detail());

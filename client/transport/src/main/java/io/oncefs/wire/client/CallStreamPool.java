@@ -1,6 +1,5 @@
 package io.oncefs.wire.client;
 
-import io.oncefs.protocol.CallFailure;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.Unreachable;
 import java.util.Map;
@@ -22,7 +21,7 @@ final class CallStreamPool<K, E, M, A, R> {
   CallStreamPool(Network network, ClientCodec<M, A, R> dialect, int answerBytesMax) {
     this.network = network;
     this.dialect = dialect;
-    this.endpoints = new EndpointPool<>(network, answerBytesMax);
+    this.endpoints = new EndpointPool<>(network, dialect.serverRole(), answerBytesMax);
   }
 
   /** Sends a call, or fails it on the network's loop: nothing was sent then. */
@@ -37,7 +36,7 @@ final class CallStreamPool<K, E, M, A, R> {
         throw new Unreachable(String.valueOf(opened.ending()));
       }
     } catch (Unreachable unreachable) {
-      network.loop().execute(() -> call.fail(CallFailure.UNREACHABLE, unreachable.detail()));
+      network.loop().execute(() -> call.fail(unreachable.failure(), unreachable.detail()));
     }
   }
 

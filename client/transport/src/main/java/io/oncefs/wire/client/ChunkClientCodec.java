@@ -3,6 +3,7 @@ package io.oncefs.wire.client;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.wire.GrpcMethods;
 import io.oncefs.wire.RawMarshaller;
@@ -18,6 +19,11 @@ public final class ChunkClientCodec implements ClientCodec<ChunkCall, ChunkAnswe
   @Override
   public MethodDescriptor<ChunkCall, byte[]> method() {
     return GrpcMethods.ASK_CHUNKSERVER;
+  }
+
+  @Override
+  public CallContext.Role serverRole() {
+    return CallContext.Role.CHUNKSERVER;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.oncefs.wire.client;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.wire.codec.MalformedMessage;
 import java.util.List;
 
@@ -36,4 +37,7 @@ interface ClientCodec<M, A, R> {
 
   /** What became of the calls of a stream that ended. */
   GrpcFailures.Ending ended(String address, Status status, boolean connected);
+
+  /** The role that the server must have. */
+  CallContext.Role serverRole();
 }

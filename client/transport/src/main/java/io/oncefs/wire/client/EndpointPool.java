@@ -1,5 +1,6 @@
 package io.oncefs.wire.client;
 
+import io.oncefs.protocol.CallContext;
 import io.oncefs.wire.Endpoint;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.Unreachable;
@@ -16,11 +17,13 @@ final class EndpointPool<K> {
   private static final int KEPT_MAX = 1_000;
 
   private final Network network;
+  private final CallContext.Role role;
   private final int answerBytesMax;
   private final Map<K, Endpoint> byKey = new ConcurrentHashMap<>();
   private boolean closed;
 
-  EndpointPool(Network network, int answerBytesMax) {
+  EndpointPool(Network network, CallContext.Role role, int answerBytesMax) {
+    this.role = role;
     this.network = network;
     this.answerBytesMax = answerBytesMax;
   }
@@ -37,7 +40,7 @@ final class EndpointPool<K> {
     if (byKey.size() >= KEPT_MAX) {
       byKey.values().removeIf(Endpoint::isIdle);
     }
-    return byKey.computeIfAbsent(key, k -> new Endpoint(network, address, answerBytesMax));
+    return byKey.computeIfAbsent(key, k -> new Endpoint(network, address, role, answerBytesMax));
   }
 
   /** Breaks all connections. */

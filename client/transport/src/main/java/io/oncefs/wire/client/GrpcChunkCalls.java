@@ -1,6 +1,8 @@
 package io.oncefs.wire.client;
 
+import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
+import io.oncefs.common.Slice;
 import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkReply;
@@ -15,6 +17,7 @@ import io.oncefs.wire.proto.ChunkCall;
 import io.oncefs.wire.proto.PrepareRequest;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,7 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
   private final Network network;
   private final CallStreamPool<LaneKey, EndpointKey, ChunkCall, ChunkAnswer, ChunkReply> streams;
   private final BulkConnectionPool bulk;
+  private final Function<ChunkId, @Nullable Slice> tokens;
   private final AtomicLong lastId = new AtomicLong();
 
   /** The same prepare goes to several replicas, one right after the other. */
@@ -53,6 +57,16 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
 
   /** Close it before the network. */
   public GrpcChunkCalls(Network network) {
+    this(network, chunk -> null);
+  }
+
+  /**
+   * The same for a client of a secure cluster.
+   *
+   * @param tokens returns the token to send with a request about a chunk, or null; must not block
+   */
+  public GrpcChunkCalls(Network network, Function<ChunkId, @Nullable Slice> tokens) {
+    this.tokens = tokens;
     this.network = network;
     this.streams = new CallStreamPool<>(network, new ChunkClientCodec(), Limits.MESSAGE_BYTES_MAX);
     this.bulk = new BulkConnectionPool(network);
@@ -62,6 +76,10 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
   public void call(
       Destination to, ChunkRequest request, long timeoutNanos, CallListener<ChunkReply> listener) {
     ChunkCall message = message(to, request);
+    Slice token = tokens.apply(request.chunk());
+    if (token != null) {
+      message = ChunkRequestCodec.withToken(message, token);
+    }
     int bytes = message.getSerializedSize();
     if (bytes > Limits.MESSAGE_BYTES_MAX) {
       ChunkReply refused = ChunkErrorReplies.tooLarge("the request", bytes);

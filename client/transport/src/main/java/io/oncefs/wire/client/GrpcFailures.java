@@ -1,7 +1,10 @@
 package io.oncefs.wire.client;
 
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.oncefs.protocol.CallFailure;
+import io.oncefs.wire.security.AuthenticationFailed;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the status of a failed gRPC call to a call failure. */
 final class GrpcFailures {
@@ -14,7 +17,27 @@ final class GrpcFailures {
    * @param connected whether the call had reached a connection
    */
   static Ending of(String address, Status status, boolean connected) {
-    return new Ending(kind(status, connected), detail(address, status));
+    String rejection = rejection(status);
+    return rejection != null
+        ? new Ending(CallFailure.UNAUTHENTICATED, address + ": " + rejection)
+        : new Ending(kind(status, connected), detail(address, status));
+  }
+
+  /** Says why one end did not accept the other; null if the call ended for another reason. */
+  private static @Nullable String rejection(Status status) {
+    if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+      return String.valueOf(status.getDescription());
+    }
+    for (Throwable each = status.getCause(); each != null; each = each.getCause()) {
+      if (each instanceof AuthenticationFailed refused) {
+        return refused.reason();
+      }
+      if (each instanceof NotSslRecordException
+          || String.valueOf(each.getMessage()).contains("WRONG_VERSION_NUMBER")) {
+        return "this port does not speak TLS; unset oncefs.tls.dir for a plaintext cluster";
+      }
+    }
+    return null;
   }
 
   private static CallFailure kind(Status status, boolean connected) {

@@ -12,6 +12,7 @@ import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.MasterCall;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /**
  * Asks masters over gRPC: one stream for each, as a call of its own costs gRPC several times what a
@@ -24,10 +25,21 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
 
   private final Network network;
   private final CallStreamPool<String, String, MasterCall, MasterAnswer, MasterReply> streams;
+  private final BiConsumer<MasterRequest, MasterReply.Granted> grants;
   private final AtomicLong lastId = new AtomicLong();
 
   /** Close it before the network. */
   public GrpcMasterCalls(Network network) {
+    this(network, (request, granted) -> {});
+  }
+
+  /**
+   * The same for a caller that needs what a secure cluster grants it.
+   *
+   * @param grants gets each reply that has a grant before its listener does; must not block
+   */
+  public GrpcMasterCalls(Network network, BiConsumer<MasterRequest, MasterReply.Granted> grants) {
+    this.grants = grants;
     this.network = network;
     this.streams = new CallStreamPool<>(network, new MasterClientCodec(), Limits.MESSAGE_BYTES_MAX);
   }
@@ -47,8 +59,23 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
       return;
     }
     long deadline = network.host().clock().nanos() + Math.min(timeoutNanos, TIMEOUT_NANOS_MAX);
-    streams.send(
-        address, address, address, new PendingCall<>(id, message, bytes, deadline, listener));
+    CallListener<MasterReply> told =
+        network.credentials().connectsWithTls() ? unwrapping(request, listener) : listener;
+    streams.send(address, address, address, new PendingCall<>(id, message, bytes, deadline, told));
+  }
+
+  private CallListener<MasterReply> unwrapping(
+      MasterRequest request, CallListener<MasterReply> listener) {
+    return CallListener.of(
+        reply -> {
+          if (reply instanceof MasterReply.Granted granted) {
+            grants.accept(request, granted);
+            listener.onReply(granted.reply());
+          } else {
+            listener.onReply(reply);
+          }
+        },
+        listener::onFailure);
   }
 
   /** Breaks every connection at once: unanswered calls fail, and later ones find nothing. */

@@ -3,6 +3,7 @@ package io.oncefs.wire.client;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.wire.GrpcMethods;
@@ -18,6 +19,11 @@ final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, M
   @Override
   public MethodDescriptor<MasterCall, byte[]> method() {
     return GrpcMethods.ASK_MASTER;
+  }
+
+  @Override
+  public CallContext.Role serverRole() {
+    return CallContext.Role.MASTER;
   }
 
   @Override

@@ -64,10 +64,12 @@ public final class BulkServer implements AutoCloseable {
     MemoryLimiter untaken =
         new MemoryLimiter(PlatformDependent.maxDirectMemory() / UNTAKEN_SHARE, connections);
     Semaphore files = new Semaphore(filesMax);
+    PeerConnection.Port port =
+        new PeerConnection.Port("bulk", network, network.authenticator(), true);
     ChannelFuture listening =
         new ServerBootstrap()
             .group(network.threads())
-            .channelFactory(LimitedAcceptor.listeners(network, limit))
+            .channelFactory(LimitedAcceptor.listeners(network, limit, channel -> {}))
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childHandler(
@@ -81,6 +83,11 @@ public final class BulkServer implements AutoCloseable {
                         new BulkServerHandler(channel, service, handlers, untaken, files);
                     connections.add(connection);
                     channel.closeFuture().addListener(closed -> connections.remove(connection));
+                    if (network.credentials().isEnabled()) {
+                      PeerConnection peer = new PeerConnection(port, channel);
+                      connection.secureWith(peer);
+                      channel.pipeline().addLast(peer);
+                    }
                     channel.pipeline().addLast(connection);
                   }
                 })

@@ -22,12 +22,15 @@ import io.oncefs.wire.codec.ChunkErrorReplies;
 import io.oncefs.wire.codec.ChunkRequestCodec;
 import io.oncefs.wire.codec.MalformedMessage;
 import io.oncefs.wire.proto.ChunkCall;
+import io.oncefs.wire.security.AuthenticationFailed;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves one large-read connection. It stops reading calls while too many reply bytes are unsent.
@@ -59,6 +62,12 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
 
   private long answeringBytes;
 
+  /** Null on a server without TLS. */
+  private @Nullable PeerConnection peer;
+
+  /** Null until the peer is authenticated. */
+  private @Nullable CallContext caller = CallContext.UNAUTHENTICATED;
+
   BulkServerHandler(
       Channel connection,
       ChunkService service,
@@ -71,6 +80,14 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
     this.handlers = handlers;
     this.untaken = untaken;
     this.files = files;
+  }
+
+  /**
+   * Serves only a peer that this connection authenticates. Call it before the channel is active.
+   */
+  void secureWith(PeerConnection connected) {
+    peer = connected;
+    caller = null;
   }
 
   @Override
@@ -99,13 +116,24 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
   }
 
   @Override
-  protected void greeted(ChannelHandlerContext context) {}
+  protected void greeted(ChannelHandlerContext context) {
+    try {
+      if (peer != null) {
+        caller = peer.authenticate("");
+      }
+    } catch (AuthenticationFailed refused) {
+      // The client falls back to gRPC, where it is told why.
+      close(context);
+    }
+  }
 
   @Override
   protected void received(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage {
-    waiting.add(RawMarshaller.read(ChunkCall.parser(), message));
-    handOver(context);
+    if (caller != null) {
+      waiting.add(RawMarshaller.read(ChunkCall.parser(), message));
+      handOver(context);
+    }
   }
 
   private void handOver(ChannelHandlerContext context) {
@@ -128,11 +156,13 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
     try {
       StoreId target = ChunkRequestCodec.readTarget(call);
       Read read = MalformedMessage.guard(ChunkRequestCodec.read(call), BulkServerHandler::onlyRead);
-      answer.mayUseFile = files.tryAcquire();
+      CallContext reader = ChunkRequestCodec.readToken(call, Objects.requireNonNull(caller));
+      // The kernel cannot encrypt what it sends from a file.
+      answer.mayUseFile = peer == null && files.tryAcquire();
       Runnable reading =
           answer.mayUseFile
-              ? () -> service.read(CallContext.UNAUTHENTICATED, target, read, answer)
-              : () -> service.handle(CallContext.UNAUTHENTICATED, target, read, answer);
+              ? () -> service.read(reader, target, read, answer)
+              : () -> service.handle(reader, target, read, answer);
       if (!handlers.run(reading)) {
         answer.giveIfDue(ChunkErrorReplies.failed(), Unpooled.EMPTY_BUFFER, 0);
       }

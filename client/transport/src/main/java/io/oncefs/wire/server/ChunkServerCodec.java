@@ -17,10 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes calls to a chunkserver and encodes its replies. */
-public record ChunkServerCodec(ChunkService service)
+public record ChunkServerCodec(ChunkService service, CallContext caller)
     implements ServerCodec<ChunkCall, ChunkAnswer, ChunkReply> {
   private static final DecodedSizeEstimator FOOTPRINT =
       DecodedSizeEstimator.of(ChunkCall.getDescriptor());
+
+  /** For a plaintext connection. */
+  public ChunkServerCodec(ChunkService service) {
+    this(service, CallContext.UNAUTHENTICATED);
+  }
 
   @Override
   public ChunkCall parse(byte[] bytes) throws MalformedMessage {
@@ -47,7 +52,7 @@ public record ChunkServerCodec(ChunkService service)
   public Runnable taken(ChunkCall call, Consumer<ChunkReply> answer) throws MalformedMessage {
     StoreId target = ChunkRequestCodec.readTarget(call);
     ChunkRequest request = ChunkRequestCodec.read(call);
-    return () -> service.handle(CallContext.UNAUTHENTICATED, target, request, answer);
+    return () -> service.handle(ChunkRequestCodec.readToken(call, caller), target, request, answer);
   }
 
   @Override

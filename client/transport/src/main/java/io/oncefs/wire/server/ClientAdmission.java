@@ -60,13 +60,18 @@ public final class ClientAdmission extends ServerTransportFilter implements Serv
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     AtomicBoolean counted = call.getAttributes().get(COUNTED);
-    if (counted != null && !counted.get() && !headers.containsKey(SERVER)) {
+    if (counted != null && !counted.get() && !isServer(headers)) {
       if (!clients.tryAcquire()) {
         return refuse(call);
       }
       counted.set(true);
     }
     return next.startCall(call, headers);
+  }
+
+  /** The header counts only if the caller's identity permits it. */
+  private static boolean isServer(Metadata headers) {
+    return headers.containsKey(SERVER) && CallerAuthentication.CALLER.get().isServer();
   }
 
   private <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call) {

@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.oncefs.common.Limits;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkService;
 import io.oncefs.protocol.MasterService;
 import io.oncefs.wire.BufferAllocator;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Offers a service to the network. Requests are handed over on network threads, so the service must
@@ -82,7 +84,8 @@ public final class GrpcServer implements AutoCloseable {
         bind,
         limits,
         GrpcMethods.ANSWER_FOR_CHUNKSERVER,
-        new ChunkServerCodec(service),
+        new PeerConnection.Port("grpc", network, network.authenticator(), true),
+        caller -> new ChunkServerCodec(service, caller),
         Limits.MESSAGE_BYTES_MAX);
   }
 
@@ -109,7 +112,8 @@ public final class GrpcServer implements AutoCloseable {
         bind,
         limits,
         GrpcMethods.ANSWER_FOR_MASTER,
-        new MasterServerCodec(service),
+        new PeerConnection.Port("grpc", network, network.authenticator(), false),
+        caller -> new MasterServerCodec(service, caller),
         Limits.MASTER_REQUEST_BYTES_MAX);
   }
 
@@ -118,7 +122,8 @@ public final class GrpcServer implements AutoCloseable {
       BindAddress bind,
       GrpcLimits limits,
       MethodDescriptor<byte[], A> method,
-      ServerCodec<C, A, R> answering,
+      PeerConnection.Port port,
+      Function<CallContext, ServerCodec<C, A, R>> answering,
       int requestBytesMax)
       throws CannotListen {
     HandlerRunner handlers = new HandlerRunner(network.host().faults());
@@ -130,7 +135,7 @@ public final class GrpcServer implements AutoCloseable {
           ServiceStream<C, A, R> stream =
               new ServiceStream<>(
                   call,
-                  answering,
+                  answering.apply(CallerAuthentication.CALLER.get()),
                   handlers,
                   held,
                   streams::remove,
@@ -142,11 +147,15 @@ public final class GrpcServer implements AutoCloseable {
           return stream;
         };
     ClientAdmission admission = new ClientAdmission(limits.clients());
+    CallerAuthentication callers = new CallerAuthentication(port);
     Server server =
         builder(network, bind)
-            .channelFactory(LimitedAcceptor.listeners(network, limits.all()))
+            .channelFactory(LimitedAcceptor.listeners(network, limits.all(), callers::accepted))
             .addTransportFilter(admission)
             .intercept(admission)
+            // The interceptor that is added last runs first.
+            .addTransportFilter(callers)
+            .intercept(callers)
             .maxInboundMessageSize(requestBytesMax)
             .addService(
                 ServerServiceDefinition.builder(method.getServiceName())

@@ -8,22 +8,29 @@ import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.wire.Network;
+import java.util.function.Consumer;
 
 /** Closes connections beyond a limit as soon as a listening socket has accepted them. */
 final class LimitedAcceptor extends ChannelInboundHandlerAdapter {
   private final ConnectionLimit limit;
 
-  private LimitedAcceptor(ConnectionLimit limit) {
+  private final Consumer<Channel> prepare;
+
+  private LimitedAcceptor(ConnectionLimit limit, Consumer<Channel> prepare) {
+    this.prepare = prepare;
     this.limit = limit;
   }
 
-  /** Makes listening sockets that keep to the limit. */
-  static ChannelFactory<ServerChannel> listeners(Network network, ConnectionLimit limit) {
+  /**
+   * Makes listening sockets that keep to the limit, and prepare each connection that they admit.
+   */
+  static ChannelFactory<ServerChannel> listeners(
+      Network network, ConnectionLimit limit, Consumer<Channel> prepare) {
     ChannelFactory<ServerChannel> plain =
         new ReflectiveChannelFactory<>(network.serverSocketType());
     return () -> {
       ServerChannel listener = plain.newChannel();
-      listener.pipeline().addLast(new LimitedAcceptor(limit));
+      listener.pipeline().addLast(new LimitedAcceptor(limit, prepare));
       return listener;
     };
   }
@@ -34,6 +41,7 @@ final class LimitedAcceptor extends ChannelInboundHandlerAdapter {
     Channel connection = (Channel) accepted;
     if (limit.tryAcquire()) {
       connection.closeFuture().addListener(closed -> limit.release());
+      prepare.accept(connection);
       context.fireChannelRead(connection);
     } else {
       // The ordinary close needs an event loop, which the connection does not have yet.

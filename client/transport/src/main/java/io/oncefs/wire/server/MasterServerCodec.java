@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes calls to a master and encodes its replies. */
-record MasterServerCodec(MasterService service)
+record MasterServerCodec(MasterService service, CallContext caller)
     implements ServerCodec<MasterCall, MasterAnswer, MasterReply> {
   private static final DecodedSizeEstimator FOOTPRINT =
       DecodedSizeEstimator.of(MasterCall.getDescriptor());
@@ -45,7 +45,7 @@ record MasterServerCodec(MasterService service)
   @Override
   public Runnable taken(MasterCall call, Consumer<MasterReply> answer) throws MalformedMessage {
     MasterRequest request = MasterRequestCodec.read(call);
-    return () -> service.handle(CallContext.UNAUTHENTICATED, request, answer);
+    return () -> service.handle(caller, request, answer);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli;
 import io.oncefs.ops.cli.admin.BalanceCommand;
 import io.oncefs.ops.cli.admin.ClusterCommand;
 import io.oncefs.ops.cli.admin.FreeSpaceCommand;
+import io.oncefs.ops.cli.admin.LogLevelCommand;
 import io.oncefs.ops.cli.admin.RaftCommand;
 import io.oncefs.ops.cli.admin.ServerCommand;
 import io.oncefs.ops.cli.admin.WriterCommand;
@@ -19,6 +20,7 @@ import io.oncefs.ops.cli.config.ConfigCommand;
 import io.oncefs.ops.cli.daemon.ChunkserverCommand;
 import io.oncefs.ops.cli.daemon.FormatCommand;
 import io.oncefs.ops.cli.daemon.MasterCommand;
+import io.oncefs.ops.cli.doctor.DoctorCommand;
 import io.oncefs.ops.cli.file.AppendCommand;
 import io.oncefs.ops.cli.file.CatCommand;
 import io.oncefs.ops.cli.file.ChecksumCommand;
@@ -50,6 +52,11 @@ import io.oncefs.ops.cli.file.edit.TrimCommand;
 import io.oncefs.ops.cli.file.edit.TruncateCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
 import io.oncefs.ops.cli.transaction.TransactionCommand;
+import io.oncefs.ops.cli.security.ChmodCommand;
+import io.oncefs.ops.cli.security.ChownCommand;
+import io.oncefs.ops.cli.security.PkiCommand;
+import io.oncefs.ops.cli.security.TokenCommand;
+import io.oncefs.ops.cli.security.WhoamiCommand;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,6 +107,14 @@ final class Commands {
           QuotaCommand.class,
           SetReplicationCommand.class);
 
+  private static final List<Class<?>> SECURITY =
+      List.of(
+          ChmodCommand.class,
+          ChownCommand.class,
+          WhoamiCommand.class,
+          TokenCommand.class,
+          PkiCommand.class);
+
   private static final List<Class<?>> SETUP =
       List.of(
           QuickstartCommand.class,
@@ -122,13 +137,17 @@ final class Commands {
           FsckCommand.class,
           WriterCommand.class,
           MetadataCommand.class,
-          ConfigCommand.class);
+          ConfigCommand.class,
+          DoctorCommand.class,
+          LogLevelCommand.class);
 
   private static final List<Class<?>> OTHER =
       List.of(CdsTraining.class, Completion.class, Version.class, HelpCommand.class);
 
   private static final List<Class<?>> BUILT_IN =
-      Stream.of(FILES, FILE_CHANGES, SETUP, ADMINISTRATION, OTHER).flatMap(List::stream).toList();
+      Stream.of(FILES, FILE_CHANGES, SECURITY, SETUP, ADMINISTRATION, OTHER)
+          .flatMap(List::stream)
+          .toList();
 
   /** These tell about the others. */
   private static final Set<Class<?>> NEED_ALL = Set.of(Completion.class, HelpCommand.class);
@@ -166,6 +185,7 @@ final class Commands {
     Map<String, List<Class<?>>> groups = new LinkedHashMap<>();
     groups.put("Files", FILES);
     groups.put("Changing files", FILE_CHANGES);
+    groups.put("Security", SECURITY);
     groups.put("Cluster set-up", SETUP);
     groups.put("Administration", ADMINISTRATION);
     // Sorted, so that the help does not depend on the order of the class path.

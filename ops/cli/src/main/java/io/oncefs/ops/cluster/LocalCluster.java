@@ -1,6 +1,7 @@
 package io.oncefs.ops.cluster;
 
 import io.oncefs.common.ClusterId;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.ops.cluster.Await.TookTooLong;
@@ -21,8 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +47,11 @@ public final class LocalCluster implements AutoCloseable {
   private LocalCluster(DeploymentHome home, Quorum quorum, Map<String, String> changed) {
     this.home = home;
     this.quorum = quorum;
-    this.settings = new ServerSettings(quorum, changed);
+    Map<String, String> all = new HashMap<>(changed);
+    if (DeploymentTls.exists(home)) {
+      all.putIfAbsent(TlsSettings.DIRECTORY, DeploymentTls.directory(home).toString());
+    }
+    this.settings = new ServerSettings(quorum, all);
   }
 
   /** A server and where it is reached. */
@@ -166,6 +173,14 @@ public final class LocalCluster implements AutoCloseable {
           return found[0] >= 0;
         });
     return found[0];
+  }
+
+  /** Returns the servers that run, masters first. */
+  public List<NodeView> servers() {
+    List<NodeView> all = new ArrayList<>();
+    masters.stream().filter(Objects::nonNull).forEach(all::add);
+    all.addAll(chunkservers);
+    return all;
   }
 
   /** host:port of the masters, as clients take it. */

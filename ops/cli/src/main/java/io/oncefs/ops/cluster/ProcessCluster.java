@@ -56,6 +56,7 @@ public final class ProcessCluster implements AutoCloseable {
     home.prepare();
     Quorum quorum = new Quorum(new ClusterId(host.entropy().nextId()), premises.masters());
     ClusterFile.write(home.configuration(), quorum);
+    DeploymentTls.useAsDefault(home);
     ProcessCluster cluster = new ProcessCluster(quorum, premises, home);
     try {
       for (String each : premises.masters()) {

@@ -100,6 +100,7 @@ enum Layer {
 
   OPS_TEXT("common"),
   OPS_CONFIG("*"),
+  OPS_PKI("*"),
   OPS_DAEMON("*"),
   OPS_HISTORY("*"),
   OPS_CHECK("*"),

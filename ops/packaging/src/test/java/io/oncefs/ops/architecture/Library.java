@@ -20,6 +20,8 @@ enum Library {
   RATIS("org.apache.ratis", "master.ratis"),
   ROCKSDB("org.rocksdb", "storage.rocksdb", "master.tables.rocksdb"),
   CAFFEINE("com.github.benmanes.caffeine", "master.tables", "master.service", "storage.rocksdb"),
+  NIMBUS("com.nimbusds", "master.security"),
+  BOUNCY_CASTLE("org.bouncycastle", "ops.pki"),
   HADOOP("org.apache.hadoop", "client.hadoop"),
   PICOCLI("picocli", "ops.cli"),
   PROGRESSBAR("me.tongfei.progressbar", "ops.cli"),

@@ -2,6 +2,8 @@ package io.oncefs.ops.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.typesafe.config.ConfigUtil;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.tables.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +15,11 @@ import java.util.Optional;
 public final class ClusterFile {
   private ClusterFile() {}
 
+  /** Returns the directory of certificates that {@link #write} refers to if it exists. */
+  public static Path tlsBeside(Path file) {
+    return file.toAbsolutePath().resolveSibling("tls");
+  }
+
   public static void write(Path file, Quorum quorum) throws IOException {
     String text =
         "# Written by bootstrap-quorum. To list every key: oncefs config print\n"
@@ -22,6 +29,10 @@ public final class ClusterFile {
             + "oncefs.masters = \""
             + quorum.line()
             + "\"\n";
+    Path tls = tlsBeside(file);
+    if (Files.exists(tls)) {
+      text += TlsSettings.DIRECTORY + " = " + ConfigUtil.quoteString(tls.toString()) + "\n";
+    }
     DurableFiles.write(file, text.getBytes(UTF_8));
   }
 

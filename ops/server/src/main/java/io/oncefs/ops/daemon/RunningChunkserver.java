@@ -9,9 +9,11 @@ import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.ChunkserverView;
 import io.oncefs.ops.http.DiskRow;
 import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.ops.http.SecurityStatus;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Authenticator;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +43,9 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
             Quorum.port(httpAddress()),
             AdminPages.of(this),
             AdminPages.actions(this),
-            guard);
+            guard,
+            authenticator());
+    SecurityStatus.publish(this, clock);
   }
 
   /** Starts a chunkserver with one disk, which takes changes only from its own host. */
@@ -128,6 +132,11 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
   @Override
   public List<DiskRow> disks() {
     return disks.all().stream().map(Disk::row).toList();
+  }
+
+  @Override
+  public Authenticator authenticator() {
+    return disks.first().authenticator();
   }
 
   @Override

@@ -9,15 +9,16 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminPages;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.ChunksSummary;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.MasterView;
-import io.oncefs.ops.http.RaftActions;
 import io.oncefs.ops.http.RaftChecks;
 import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.ops.http.SecurityStatus;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -25,6 +26,7 @@ import io.oncefs.protocol.ServerInfo;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Authenticator;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -49,8 +51,10 @@ public final class RunningMaster implements MasterView, AutoCloseable {
             server.config().bindHost(),
             Quorum.port(httpAddress()),
             AdminPages.of(this),
-            RaftActions.of(this),
-            guard);
+            AdminPages.actions(this),
+            guard,
+            server.authenticator());
+    SecurityStatus.publish(this, clock);
   }
 
   /**
@@ -195,6 +199,16 @@ public final class RunningMaster implements MasterView, AutoCloseable {
         .findFirst()
         .map(each -> MasterPorts.httpOfRaft(each.address()))
         .orElse("");
+  }
+
+  @Override
+  public Authenticator authenticator() {
+    return server.authenticator();
+  }
+
+  @Override
+  public AdminClient adminClient() {
+    return new AdminClient(server.authenticator().credentials());
   }
 
   @Override

@@ -2,9 +2,11 @@ package io.oncefs.ops.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,10 +15,14 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the admin HTTP of servers. */
 public final class AdminClient {
@@ -24,9 +30,58 @@ public final class AdminClient {
 
   private static final Duration PATIENCE_FOR_CHANGES = Duration.ofSeconds(15);
 
-  private final HttpClient client =
-      HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(PATIENCE).build();
+  private final Supplier<Credentials> credentials;
+  private @Nullable Credentials builtFor;
+  private @Nullable HttpClient client;
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
+
+  /** Uses the process's default credentials, as they are at each request. */
+  public AdminClient() {
+    this.credentials = Credentials::processDefault;
+  }
+
+  public AdminClient(Credentials credentials) {
+    this.credentials = () -> credentials;
+  }
+
+  /** Returns the URL of an admin port under the process's default credentials, without a slash. */
+  public static String url(String server) {
+    return (Credentials.processDefault().connectsWithTls() ? "https://" : "http://") + server;
+  }
+
+  private synchronized HttpClient client(Credentials current) {
+    if (client == null || !current.equals(builtFor)) {
+      HttpClient.Builder builder =
+          HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(PATIENCE);
+      if (current.isEnabled()) {
+        builder
+            .sslContext(current.jdkContext(Set.of(Role.MASTER, Role.CHUNKSERVER)))
+            .sslParameters(new SSLParameters(null, new String[] {Credentials.PROTOCOL}));
+      }
+      client = builder.build();
+      builtFor = current;
+    }
+    return client;
+  }
+
+  /** While a cluster moves to TLS, its admin ports speak either HTTP or HTTPS. */
+  private CompletableFuture<HttpResponse<String>> send(
+      String server, String path, @Nullable String postToken) {
+    Credentials current = credentials.get();
+    current.reload();
+    HttpClient http = client(current);
+    Supplier<CompletableFuture<HttpResponse<String>>> secure =
+        () ->
+            http.sendAsync(
+                request("https://" + server + path, current.bearerToken(), postToken),
+                BodyHandlers.ofString());
+    if (current.requiresTls()) {
+      return secure.get();
+    }
+    CompletableFuture<HttpResponse<String>> plain =
+        http.sendAsync(request("http://" + server + path, "", postToken), BodyHandlers.ofString());
+    return current.isEnabled() ? plain.exceptionallyCompose(unanswered -> secure.get()) : plain;
+  }
 
   /**
    * What a page said.
@@ -59,21 +114,23 @@ public final class AdminClient {
    */
   public Reply post(String server, String path, String token)
       throws IOException, InterruptedException {
-    HttpRequest request =
-        request(server, path)
-            .header(AdminGuard.HEADER, AdminGuard.SCHEME + (token.isEmpty() ? "none" : token))
-            .POST(HttpRequest.BodyPublishers.noBody())
-            .build();
-    return new Asked(request, PATIENCE_FOR_CHANGES).reply();
+    return new Asked(send(server, path, token.isEmpty() ? "none" : token), PATIENCE_FOR_CHANGES)
+        .reply();
   }
 
   /** Asks for one page and does not wait. */
   Asked ask(String server, String path, Duration patience) {
-    return new Asked(request(server, path).build(), patience);
+    return new Asked(send(server, path, null), patience);
   }
 
-  private static HttpRequest.Builder request(String server, String path) {
-    return HttpRequest.newBuilder(URI.create("http://" + server + path));
+  private static HttpRequest request(String url, String bearer, @Nullable String postToken) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
+    String token = bearer.isEmpty() ? postToken : bearer;
+    if (token != null) {
+      request.header(AdminGuard.HEADER, AdminGuard.SCHEME + token);
+    }
+    return (postToken == null ? request : request.POST(HttpRequest.BodyPublishers.noBody()))
+        .build();
   }
 
   /** A request under way. Its own timeout would end with the headers, and spare the body. */
@@ -81,8 +138,8 @@ public final class AdminClient {
     private final long deadlineNanos;
     private final CompletableFuture<HttpResponse<String>> exchange;
 
-    private Asked(HttpRequest request, Duration patience) {
-      this.exchange = client.sendAsync(request, BodyHandlers.ofString());
+    private Asked(CompletableFuture<HttpResponse<String>> exchange, Duration patience) {
+      this.exchange = exchange;
       this.deadlineNanos = clock.nanos() + patience.toNanos();
     }
 

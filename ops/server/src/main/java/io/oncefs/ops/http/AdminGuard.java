@@ -39,9 +39,9 @@ public final class AdminGuard {
    * @param shown what it sent as {@link #HEADER}
    */
   public @Nullable HttpResponse refusal(List<String> shown, InetAddress caller) {
-    if (shown.size() != 1 || !shown.get(0).startsWith(SCHEME)) {
-      return HttpResponse.failure(
-          401, "NO_TOKEN", "a change requires the header '" + HEADER + ": Bearer'");
+    HttpResponse missing = refusalWithoutHeader(shown);
+    if (missing != null) {
+      return missing;
     }
     if (token.isEmpty()) {
       return isHere(caller) || masters.test(caller)
@@ -60,6 +60,14 @@ public final class AdminGuard {
         ? null
         : HttpResponse.failure(
             403, "WRONG_TOKEN", "the token does not match this master's oncefs.admin-token");
+  }
+
+  /** A browser sends its certificate for any page's request, but never this header. */
+  static @Nullable HttpResponse refusalWithoutHeader(List<String> shown) {
+    return shown.size() == 1 && shown.get(0).startsWith(SCHEME)
+        ? null
+        : HttpResponse.failure(
+            401, "NO_TOKEN", "a change requires the header '" + HEADER + ": Bearer'");
   }
 
   private static boolean isHere(InetAddress caller) {

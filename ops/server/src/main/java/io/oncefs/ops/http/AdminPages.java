@@ -75,6 +75,8 @@ public final class AdminPages {
             HttpResponse.json(
                 200,
                 Map.of(
+                    "securityWarning",
+                    SecurityStatus.warning(node).orElse(""),
                     "version",
                     BuildVersion.current(),
                     "kind",

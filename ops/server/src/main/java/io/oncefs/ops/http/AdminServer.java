@@ -1,12 +1,13 @@
 package io.oncefs.ops.http;
 
-import io.oncefs.protocol.CallContext;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Authenticator;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -54,9 +55,15 @@ public final class AdminServer implements AutoCloseable {
   private final Map<String, Page> pages;
   private final Map<String, Action> actions;
   private final AdminGuard guard;
+  private final HttpAccess access;
 
   private AdminServer(
-      HttpServer server, Map<String, Page> pages, Map<String, Action> actions, AdminGuard guard) {
+      HttpServer server,
+      Map<String, Page> pages,
+      Map<String, Action> actions,
+      AdminGuard guard,
+      HttpAccess access) {
+    this.access = access;
     this.server = server;
     this.threads = Threads.perTask("admin-http-" + server.getAddress().getPort(), CONNECTIONS_MAX);
     this.pages = new TreeMap<>(pages);
@@ -87,9 +94,22 @@ public final class AdminServer implements AutoCloseable {
   public static AdminServer start(
       String host, int port, Map<String, Page> pages, Map<String, Action> actions, AdminGuard guard)
       throws IOException {
+    return start(host, port, pages, actions, guard, Authenticator.NONE);
+  }
+
+  /** The same for a server that may have certificates. The guard applies to anonymous callers. */
+  public static AdminServer start(
+      String host,
+      int port,
+      Map<String, Page> pages,
+      Map<String, Action> actions,
+      AdminGuard guard,
+      Authenticator authenticator)
+      throws IOException {
+    HttpAccess access = new HttpAccess(authenticator);
     HttpServer http;
     try {
-      http = HttpServer.create(new InetSocketAddress(host, port), BACKLOG);
+      http = access.listen(new InetSocketAddress(host, port), BACKLOG);
     } catch (BindException taken) {
       BindException named =
           new BindException(
@@ -105,7 +125,7 @@ public final class AdminServer implements AutoCloseable {
       named.initCause(taken);
       throw named;
     }
-    AdminServer server = new AdminServer(http, pages, actions, guard);
+    AdminServer server = new AdminServer(http, pages, actions, guard, access);
     http.setExecutor(server.threads);
     http.createContext("/", server::answer);
     http.start();
@@ -135,18 +155,27 @@ public final class AdminServer implements AutoCloseable {
   private HttpResponse answer(HttpExchange exchange, String method) {
     String path = exchange.getRequestURI().getPath();
     String query = exchange.getRequestURI().getRawQuery();
+    HttpAccess.Decision decision = access.decide(exchange, String.valueOf(path));
+    HttpResponse denial = decision.refusal();
+    if (denial != null) {
+      return denial;
+    }
+    CallContext caller = decision.caller();
     if (method.equals("GET") || method.equals("HEAD")) {
-      return page(path, query);
+      return page(path, query, caller);
     }
     Action action = method.equals("POST") ? actions.get(path) : null;
     if (action == null) {
       return refused(exchange, method);
     }
+    List<String> shown = exchange.getRequestHeaders().getOrDefault(AdminGuard.HEADER, List.of());
     HttpResponse refusal =
-        guard.refusal(
-            exchange.getRequestHeaders().getOrDefault(AdminGuard.HEADER, List.of()),
-            exchange.getRemoteAddress().getAddress());
-    return refusal == null ? act(action, path, query) : refusal;
+        caller.method() == CallContext.Method.NONE
+            ? guard.refusal(shown, exchange.getRemoteAddress().getAddress())
+            : AdminGuard.refusalWithoutHeader(shown);
+    HttpResponse response = refusal == null ? act(action, path, query) : refusal;
+    access.audit(caller, query == null ? path : path + "?" + query, response);
+    return response;
   }
 
   private static HttpResponse act(Action action, String path, @Nullable String query) {
@@ -170,14 +199,14 @@ public final class AdminServer implements AutoCloseable {
         405, "METHOD_NOT_ALLOWED", method + " is not allowed here; use GET");
   }
 
-  private HttpResponse page(@Nullable String path, @Nullable String query) {
+  private HttpResponse page(@Nullable String path, @Nullable String query, CallContext caller) {
     Page page = pages.get(path);
     if (page == null) {
       return HttpResponse.failure(
           404, "NOT_FOUND", "no such page; the pages are " + pages.keySet());
     }
     try {
-      return page.get(parameters(query), CallContext.UNAUTHENTICATED);
+      return page.get(parameters(query), caller);
     } catch (RuntimeException defect) {
       LOG.warn("page {} failed", path, defect);
       return HttpResponse.failure(500, "INTERNAL", "the page failed: " + defect);

@@ -23,6 +23,7 @@ public record ClusterHealth(
     if (log.voters() < master.mastersConfigured()) {
       problems.add(RaftProblems.tooFewVoters(log, master.mastersConfigured(), fixes));
     }
+    problems.addAll(SecurityStatus.problems(master));
     ServerCapacity room = new ServerCapacity(master.chunkBytes());
     List<ServerInfo> servers = master.servers();
     DiskProblems disks = new DiskProblems(servers, room, lookup);

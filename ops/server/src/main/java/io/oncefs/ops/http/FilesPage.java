@@ -76,6 +76,7 @@ final class FilesPage implements Page {
       int status =
           switch (failed.code()) {
             case NOT_FOUND -> 404;
+            case PERMISSION_DENIED -> 403;
             case UNAVAILABLE -> 503;
             default -> 400;
           };

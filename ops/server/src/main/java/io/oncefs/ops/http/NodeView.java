@@ -1,6 +1,7 @@
 package io.oncefs.ops.http;
 
 import com.codahale.metrics.MetricRegistry;
+import io.oncefs.wire.security.Authenticator;
 import java.util.List;
 
 /** What any server shows of itself. Every method answers at once from what the server knows. */
@@ -28,4 +29,9 @@ public interface NodeView {
 
   /** The effective configuration, secrets left out. */
   String configuration();
+
+  /** Identifies the server's callers, and holds its certificates. */
+  default Authenticator authenticator() {
+    return Authenticator.NONE;
+  }
 }

@@ -25,11 +25,12 @@ final class RaftStatusPage implements Page {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final MasterView master;
-  private final AdminClient peers = new AdminClient();
+  private final AdminClient peers;
   private final Semaphore asking = new Semaphore(AT_ONCE_MAX);
 
   RaftStatusPage(MasterView master) {
     this.master = master;
+    this.peers = master.adminClient();
   }
 
   @Override

@@ -83,6 +83,11 @@ public final class Namespace {
     return properties;
   }
 
+  /** Returns the tables as the entry that is being applied sees them. */
+  public TableSource tables() {
+    return tables;
+  }
+
   /** Sets a row of a table of properties, or removes it if the value is null. */
   public <V> void set(TableSpec<FileId, V> table, FileId id, @Nullable V value) {
     if (value == null) {
@@ -224,6 +229,9 @@ public final class Namespace {
   }
 
   public void discard(FileRow row, FilePath path, Stamp now) {
+    if (counters.isFormat3()) {
+      set(NamespaceTables.DELETED_FROM, row.id(), parentOf(row));
+    }
     cutOff(row, now.wallMillis());
     put(row.moved(null, row.name()));
     trash.add(new TrashRow(row.id(), path.text(), now.wallMillis(), now.ledMillis()));
@@ -291,6 +299,8 @@ public final class Namespace {
       for (TableSpec<FileId, ?> each :
           List.of(
               NamespaceTables.ATTRIBUTES,
+              NamespaceTables.PERMISSIONS,
+              NamespaceTables.DELETED_FROM,
               NamespaceTables.RETENTION,
               NamespaceTables.QUOTAS,
               NamespaceTables.USAGE,

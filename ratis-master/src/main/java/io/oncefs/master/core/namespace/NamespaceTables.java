@@ -5,6 +5,7 @@ import io.oncefs.master.core.rows.Keys;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.log.codec.FileRowCodecs;
 import io.oncefs.master.log.codec.RowCodecs;
+import io.oncefs.master.log.codec.SecurityRowCodecs;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.SnapshotRow;
@@ -15,6 +16,7 @@ import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.Permission;
 import java.util.List;
 
 /** The tables of the namespace. */
@@ -90,6 +92,15 @@ public final class NamespaceTables {
   /** Files without a path that hold the parts of undecided transactions, with the transaction. */
   public static final TableSpec<FileId, Long> STAGED =
       new TableSpec<>("staged", Keys.FILE, Keys.NUMBER);
+  /** The owner, group and mode of files and directories that have any. */
+  public static final TableSpec<FileId, Permission> PERMISSIONS =
+      new TableSpec<>("permissions", Keys.FILE, SecurityRowCodecs.PERMISSION);
+
+  /**
+   * The directory that a file or tree was last deleted from, which still guards it in the trash.
+   */
+  public static final TableSpec<FileId, FileId> DELETED_FROM =
+      new TableSpec<>("deleted-from", Keys.FILE, FILE_VALUE);
 
   private NamespaceTables() {}
 

@@ -1,5 +1,6 @@
 package io.oncefs.master.core.operations;
 
+import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
@@ -30,6 +31,9 @@ import io.oncefs.protocol.MasterRequest.MakeDirectory;
 import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
+import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.User;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -58,6 +62,11 @@ public final class NamespaceOperations {
           row(SetReplication.class, new SetReplicationOperation()),
           row(SetRetention.class, new SetRetentionOperation()),
           row(SetQuota.class, new SetQuotaOperation()),
+          row(FileChange.SetPermission.class, new SetPermissionOperation()),
+          row(SecurityChange.IssueToken.class, new TokenOperations.Issue()),
+          row(SecurityChange.RenewToken.class, new TokenOperations.Renew()),
+          row(SecurityChange.RevokeToken.class, new TokenOperations.Revoke()),
+          row(SecurityChange.RotateKey.class, new TokenOperations.Rotate()),
           row(DeleteIf.class, new DeleteIfOperation()),
           row(ReplaceIf.class, new ReplaceIfOperation()));
 
@@ -89,7 +98,30 @@ public final class NamespaceOperations {
     return operation.problemWith(change);
   }
 
-  /** Applies a logged change. */
+  /** Returns the paths that a change names. */
+  public static List<String> paths(Change change) {
+    return of(change).paths(change);
+  }
+
+  /** Applies a logged change if its user, where it has one, has the permissions for it. */
+  public static Result apply(
+      Change change, @Nullable User user, OperationContext context, Stamp now) {
+    if (user != null) {
+      context.counters().useFormat3();
+      Refused denied = ChangeAccess.refusal(change, user, context.namespace());
+      if (denied != null) {
+        return denied;
+      }
+    } else if (!context.counters().isFormat3()) {
+      return apply(change, context, now);
+    }
+    long firstId = context.counters().get(Counter.NEXT_FILE);
+    Result result = apply(change, context, now);
+    NewFileOwners.assign(change, user, firstId, context);
+    return result;
+  }
+
+  /** Applies a logged change without checking permissions. */
   public static Result apply(Change change, OperationContext context, Stamp now) {
     NamespaceOperation<Change> operation = of(change);
     if (change instanceof FileChange) {

@@ -18,6 +18,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SnapshotRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.FileStatus.Access;
+import io.oncefs.protocol.Permission;
 import java.util.List;
 import java.util.Objects;
 
@@ -168,6 +169,10 @@ public final class SnapshotBuilder {
             .with(FileEdits.NONE.with(Access.SNAPSHOT));
     namespace.settle(copy, parent, parentModifiedMillis);
     namespace.setAttributes(copy.id(), namespace.properties().attributes(source.id()));
+    Permission permission = namespace.tables().table(NamespaceTables.PERMISSIONS).get(source.id());
+    if (permission != null) {
+      namespace.set(NamespaceTables.PERMISSIONS, copy.id(), permission);
+    }
     if (source.directory()) {
       pending.put(source.id(), new DirectoryCopy(copy.id(), ""));
       return copy;

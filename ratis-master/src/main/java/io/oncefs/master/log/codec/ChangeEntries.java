@@ -1,5 +1,6 @@
 package io.oncefs.master.log.codec;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Command;
 import io.oncefs.protocol.MasterRequest.Change;
@@ -10,6 +11,7 @@ import io.oncefs.protocol.MasterRequest.MakeDirectory;
 import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
+import io.oncefs.protocol.User;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 
 /**
@@ -64,6 +66,22 @@ final class ChangeEntries {
           Entries.Touch.newBuilder().setRequest(Part.write(from.request())).setPath(from.path()));
     }
     return entry.setChange(NamespaceChangeCodec.encode(change));
+  }
+
+  static Entries.UserChange write(Change change, User user) {
+    return Entries.UserChange.newBuilder()
+        .setChange(NamespaceChangeCodec.encode(change))
+        .setUser(user.name())
+        .addAllGroups(user.groups())
+        .setSuperuser(user.superuser())
+        .setByToken(user.byToken())
+        .build();
+  }
+
+  static Command read(Entries.UserChange from) throws InvalidProtocolBufferException {
+    return new Command.Change(
+        NamespaceChangeCodec.decode(from.getChange()),
+        new User(from.getUser(), from.getGroupsList(), from.getSuperuser(), from.getByToken()));
   }
 
   static Command read(Entries.CreateFile from) {

@@ -5,6 +5,7 @@ import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.PlannedChunk;
+import io.oncefs.protocol.User;
 import java.util.List;
 
 /** Puts a command into an entry. */
@@ -17,7 +18,10 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
 
   @Override
   public Entries.Entry.Builder change(Command.Change from) {
-    return ChangeEntries.write(from.change(), entry);
+    User user = from.user();
+    return user == null
+        ? ChangeEntries.write(from.change(), entry)
+        : entry.setUserChange(ChangeEntries.write(from.change(), user));
   }
 
   @Override

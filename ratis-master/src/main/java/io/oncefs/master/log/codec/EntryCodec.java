@@ -65,6 +65,7 @@ public final class EntryCodec {
       case UNDELETE -> ChangeEntries.read(entry.getUndelete());
       case EXPUNGE -> ChangeEntries.read(entry.getExpunge());
       case CHANGE -> new Command.Change(NamespaceChangeCodec.decode(entry.getChange()));
+      case USER_CHANGE -> ChangeEntries.read(entry.getUserChange());
       case EMPTY_TRASH ->
           new Command.EmptyTrash(
               entry.getEmptyTrash().getKeptMillis(), entry.getEmptyTrash().getRows());

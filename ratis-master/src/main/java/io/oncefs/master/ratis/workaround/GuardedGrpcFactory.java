@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
@@ -20,6 +21,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Installs the guards in Ratis' gRPC transport. It is wiring, not a workaround itself.
@@ -72,7 +74,8 @@ public final class GuardedGrpcFactory extends GrpcFactory {
     this.parts = parameters.getNonNull(PARTS, Parts.class);
   }
 
-  public static Parameters parameters(Parts parts) {
+  /** Returns the parameters of a Ratis server, which uses plaintext if {@code tls} is null. */
+  public static Parameters parameters(Parts parts, @Nullable RaftTls tls) {
     ServerTransportFilter watch =
         new ServerTransportFilter() {
           @Override
@@ -84,7 +87,11 @@ public final class GuardedGrpcFactory extends GrpcFactory {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, types) ->
-            RaftListener.configure(server, parts.connections()).addTransportFilter(watch));
+            RaftListener.configure(server, parts.connections(), tls).addTransportFilter(watch));
+    if (tls != null && tls.connectsWithTls()) {
+      GrpcConfigKeys.TLS.setConf(
+          parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
+    }
     parameters.put(PARTS, parts, Parts.class);
     return parameters;
   }

@@ -15,6 +15,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollServerSocketChann
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.DefaultThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the connections to the Raft port and closes those whose peer has vanished. It cannot share
@@ -35,7 +36,10 @@ final class RaftListener extends ChannelInboundHandlerAdapter {
 
   private final ConnectionLimit limit;
 
-  private RaftListener(ConnectionLimit limit) {
+  private final @Nullable RaftTls tls;
+
+  private RaftListener(ConnectionLimit limit, @Nullable RaftTls tls) {
+    this.tls = tls;
     this.limit = limit;
   }
 
@@ -46,19 +50,22 @@ final class RaftListener extends ChannelInboundHandlerAdapter {
         : new NioEventLoopGroup(1, daemons);
   }
 
-  static NettyServerBuilder configure(NettyServerBuilder server, ConnectionLimit limit) {
+  static NettyServerBuilder configure(
+      NettyServerBuilder server, ConnectionLimit limit, @Nullable RaftTls tls) {
+    // TLS ends in a RaftPeerGate beneath gRPC.
     return server
+        .sslContext(null)
         .bossEventLoopGroup(THREADS)
         .workerEventLoopGroup(THREADS)
-        .channelFactory(() -> newListener(limit))
+        .channelFactory(() -> newListener(limit, tls))
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  private static ServerChannel newListener(ConnectionLimit limit) {
+  private static ServerChannel newListener(ConnectionLimit limit, @Nullable RaftTls tls) {
     ServerChannel listener =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    listener.pipeline().addLast(new RaftListener(limit));
+    listener.pipeline().addLast(new RaftListener(limit, tls));
     return listener;
   }
 
@@ -68,6 +75,9 @@ final class RaftListener extends ChannelInboundHandlerAdapter {
     Channel connection = (Channel) accepted;
     if (limit.tryAcquire()) {
       connection.closeFuture().addListener(closed -> limit.release());
+      if (tls != null) {
+        connection.pipeline().addLast(new RaftPeerGate(tls));
+      }
       context.fireChannelRead(connection);
     } else {
       // The ordinary close needs an event loop, which the connection does not have yet.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.SecurityChange;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -12,10 +13,15 @@ class NamespaceOperationsTest {
   @Test
   void everyChangeHasAnOperation() {
     assertEquals(
-        Stream.of(MasterRequest.Change.class, FileChange.class)
+        Stream.of(MasterRequest.Change.class, FileChange.class, SecurityChange.class)
             .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
             .filter(Class::isRecord)
             .collect(Collectors.toSet()),
         NamespaceOperations.types());
+  }
+
+  @Test
+  void everyOperationHasAnAccessRule() {
+    assertEquals(NamespaceOperations.types(), ChangeAccess.types());
   }
 }

@@ -2,6 +2,7 @@ package io.oncefs.client.session.context;
 
 import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.core.RetryCause;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.common.ChunkId;
@@ -92,6 +93,8 @@ public final class OpenChunkCall<R extends ChunkReply> {
   private void onReply(ChunkReply reply) {
     if (expected.isInstance(reply)) {
       answer.complete(new OpenChunkResult<>(expected.cast(reply), chunk));
+    } else if (reply instanceof Refused no && no.code() == Refused.Code.PERMISSION_DENIED) {
+      fail(Failures.ofRefusal(no));
     } else if (reply instanceof Refused no) {
       onTrouble(RetryCause.of(no.code()), no.code() + ": " + no.message());
     } else {

@@ -132,6 +132,7 @@ public final class MasterClient {
     private @Nullable Backoff backoff;
     private int attempts;
     private int strangers;
+    private int rejections;
     private boolean mayHaveHappened;
     private boolean aside;
 
@@ -195,6 +196,7 @@ public final class MasterClient {
     }
 
     private void onReply(String address, MasterReply reply) {
+      rejections = 0;
       if (reply instanceof MasterReply.NotLeader notLeader) {
         follow(address, notLeader.leaderAddress());
         return;
@@ -255,7 +257,16 @@ public final class MasterClient {
             new OperationFailed(Failure.of(Failure.Kind.INVALID_ARGUMENT, detail)));
         return;
       }
-      mayHaveHappened |= failure != CallFailure.UNREACHABLE && failure != CallFailure.STRANGER;
+      // One master may lag behind a new token or certificate, so each of them gets its turn.
+      boolean rejected = failure == CallFailure.UNAUTHENTICATED;
+      if (rejected && ++rejections > masters.size() && !isInDoubt()) {
+        answer.completeExceptionally(
+            new OperationFailed(
+                Failure.of(Failure.Kind.PERMISSION_DENIED, "authentication failed: " + detail)));
+        return;
+      }
+      mayHaveHappened |=
+          failure != CallFailure.UNREACHABLE && failure != CallFailure.STRANGER && !rejected;
       boolean outOfTime = failure == CallFailure.TIMEOUT && host.clock().nanos() >= deadlineNanos;
       if (!outOfTime || attempts == 1) {
         // Else what was said before tells more than that the deadline came during the last call.
@@ -317,8 +328,12 @@ public final class MasterClient {
       return pauses;
     }
 
+    private boolean isInDoubt() {
+      return mayHaveHappened && request instanceof MasterRequest.Change;
+    }
+
     private void giveUp() {
-      boolean inDoubt = mayHaveHappened && request instanceof MasterRequest.Change;
+      boolean inDoubt = isInDoubt();
       Failure.Kind kind = inDoubt ? Failure.Kind.DEADLINE_EXCEEDED : Failure.Kind.UNAVAILABLE;
       String message =
           (inDoubt ? "it may or may not have happened" : "not done")

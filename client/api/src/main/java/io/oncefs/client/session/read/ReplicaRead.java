@@ -51,6 +51,11 @@ final class ReplicaRead {
   private @Nullable Backoff backoff;
   private int corruptRounds;
 
+  /** Why a replica of this round refused the chunk token's rights. */
+  private @Nullable String denial;
+
+  private boolean deniedBefore;
+
   /** One round: each replica is asked at most once. */
   private @Nullable Place place;
 
@@ -237,6 +242,11 @@ final class ReplicaRead {
         hope = true;
         next("no data at offset " + offset);
       } else if (reply instanceof Refused refused) {
+        if (refused.code() == Refused.Code.PERMISSION_DENIED) {
+          denial = refused.message();
+          next(denial);
+          return;
+        }
         boolean bad = refused.code() == Refused.Code.CORRUPT;
         corrupt |= bad;
         hope |= !bad;
@@ -266,6 +276,13 @@ final class ReplicaRead {
   /** A replica that is away for a moment may have what another one has lost. */
   private void startOver(Runnable then) {
     place = null;
+    if (denial != null && deniedBefore) {
+      // The second round had a token that the masters issued for this read.
+      fail(Failure.of(Failure.Kind.PERMISSION_DENIED, denial));
+      return;
+    }
+    deniedBefore = denial != null;
+    denial = null;
     boolean hopeless = corrupt && !hope;
     corruptRounds += hopeless ? 1 : 0;
     Backoff pauses =

@@ -2,6 +2,7 @@ package io.oncefs.client.session.read;
 
 import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.core.RetryCause;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.LastTailSealer;
@@ -359,6 +360,8 @@ public final class TailSession {
       } else {
         advance(next);
       }
+    } else if (reply instanceof Refused no && no.code() == Refused.Code.PERMISSION_DENIED) {
+      context.fail(next, Failures.ofRefusal(no));
     } else if (reply instanceof Refused no && RetryCause.of(no.code()) == RetryCause.BUSY) {
       pause(next);
     } else {

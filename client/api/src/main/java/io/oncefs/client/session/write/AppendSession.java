@@ -9,6 +9,7 @@ import io.oncefs.client.core.WriterSession;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.common.Id128;
 import io.oncefs.common.Slice;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
@@ -84,8 +85,9 @@ public final class AppendSession {
   }
 
   /** A writer that begins with its first append. */
-  public static AppendSession random(ClientContext context, FileTail tails, WriterSettings terms) {
-    WriterId writer = WriterId.random(context.host().entropy().nextId());
+  public static AppendSession random(
+      ClientContext context, FileTail tails, Id128 id, WriterSettings terms) {
+    WriterId writer = WriterId.random(id);
     WriterSession<AppendTicket> session =
         new WriterSession<>(writer, new WriterEpoch(0), 0, terms, context.seed());
     return new AppendSession(context, tails, writer, session, List.of());

@@ -2,6 +2,7 @@ package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.client.session.context.OpenChunkCall;
@@ -130,6 +131,9 @@ final class ChunkRecordLookup {
   private void onFound(ChunkInfo chunk, int tried, ChunkReply reply) {
     if (reply instanceof FoundRecords found && found.sealed()) {
       answer.complete(new OpenChunkResult<>(found, chunk));
+    } else if (reply instanceof ChunkReply.Refused no
+        && no.code() == ChunkReply.Refused.Code.PERMISSION_DENIED) {
+      fail(Failures.ofRefusal(no));
     } else {
       // One that has not heard of the seal may not know of all that is committed.
       lastProblem = "a replica that should be sealed answered " + reply;

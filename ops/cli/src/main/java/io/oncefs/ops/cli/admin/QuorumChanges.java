@@ -246,9 +246,12 @@ public final class QuorumChanges {
 
   private static String message(String http, AdminClient.Reply reply) {
     try {
-      return "the master at http://" + http + ": " + reply.json().at("/error/message").asText();
+      return "the master at "
+          + AdminClient.url(http)
+          + ": "
+          + reply.json().at("/error/message").asText();
     } catch (IOException notOurs) {
-      return "http://" + http + " answers " + reply.status() + ": " + reply.body();
+      return AdminClient.url(http) + " answers " + reply.status() + ": " + reply.body();
     }
   }
 

@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -187,9 +188,7 @@ final class Bootstrap {
     options.say("  oncefs add-chunkserver --dir " + ShellQuote.of(home.directory()) + " --count 3");
     options.say("  oncefs raft status --config " + ShellQuote.of(home.configuration()));
     options.say(
-        "  curl "
-            + ShellQuote.of(
-                "http://" + MasterPorts.http(invitation.here().get(0)) + "/raft/status"));
+        "  " + DeploymentTls.curl(MasterPorts.http(invitation.here().get(0)), "/raft/status"));
     options.say("  oncefs stop --dir " + ShellQuote.of(home.directory()));
   }
 

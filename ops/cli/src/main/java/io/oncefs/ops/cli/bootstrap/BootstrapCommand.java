@@ -6,9 +6,15 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
+import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.SecurityStatus;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +36,7 @@ import picocli.CommandLine.Parameters;
             + " Running it again only starts the masters that are stopped.",
     footer = {
       "oncefs bootstrap-quorum --local 3",
+      "oncefs bootstrap-quorum --local 3 --secure",
       "oncefs bootstrap-quorum --cluster prod host1:9640 host2:9640 host3:9640"
     })
 public final class BootstrapCommand implements Callable<Integer> {
@@ -78,6 +85,19 @@ public final class BootstrapCommand implements Callable<Integer> {
       description = "How long to wait for the other hosts. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
+  @Option(
+      names = "--secure",
+      description =
+          "Use TLS, identities and permissions. With --local, a CA and all certificates are"
+              + " created. On several hosts, give --tls-dir.")
+  private boolean secure;
+
+  @Option(
+      names = "--tls-dir",
+      paramLabel = "DIR",
+      description = "This host's directory from oncefs pki init. Implies --secure.")
+  private @Nullable Path certificates;
+
   @Parameters(
       paramLabel = "HOST:PORT",
       arity = "0..*",
@@ -96,8 +116,44 @@ public final class BootstrapCommand implements Callable<Integer> {
     if (invitation.masters().size() == 2) {
       options.say("warning: two masters tolerate no failure; use three to tolerate one");
     }
+    prepareTls(home, invitation);
     new Bootstrap(home, invitation, options, Duration.ofSeconds(seconds)).run();
     return 0;
+  }
+
+  private void prepareTls(DeploymentHome home, BootstrapRequest invitation)
+      throws IOException, CommandFailure {
+    boolean created = ClusterFile.find(home.configuration()).isPresent();
+    if (created) {
+      ConfigOptions.of(home.configuration(), Section.SHARED);
+    } else {
+      Credentials.setProcessDefault(Credentials.PLAINTEXT);
+    }
+    if (created && (secure || certificates != null) && !Credentials.processDefault().isEnabled()) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          home.directory() + " holds a plaintext cluster",
+          "choose another --dir, or see \"Move a cluster to TLS\" in the manual's security page");
+    }
+    if (!created) {
+      if (certificates != null) {
+        DeploymentTls.link(home, certificates);
+      } else if (secure && local != null) {
+        DeploymentTls.create(home, invitation.name(), List.of());
+      } else if (secure && !DeploymentTls.exists(home)) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "--secure on several hosts needs this host's certificates: give --tls-dir DIR",
+            "oncefs pki init --help");
+      }
+      DeploymentTls.useAsDefault(home);
+    }
+    if (!Credentials.processDefault().requiresTls()) {
+      invitation.here().stream()
+          .flatMap(each -> SecurityStatus.plaintextWarning(each).stream())
+          .findFirst()
+          .ifPresent(warning -> options.say("warning: " + warning));
+    }
   }
 
   private List<String> masters(DeploymentHome home) throws IOException, CommandFailure {

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.bootstrap;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -26,9 +27,12 @@ final class HomeOptions {
   private @Nullable Path directory;
 
   DeploymentHome home() {
-    return directory == null
-        ? DeploymentHome.usual(name, System.getenv())
-        : new DeploymentHome(directory);
+    DeploymentHome home =
+        directory == null
+            ? DeploymentHome.usual(name, System.getenv())
+            : new DeploymentHome(directory);
+    ConfigOptions.tryCredentialsOf(home.configuration());
+    return home;
   }
 
   /** The masters its servers belong to. */

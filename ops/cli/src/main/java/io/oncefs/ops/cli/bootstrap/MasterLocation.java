@@ -7,6 +7,7 @@ import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -47,6 +48,7 @@ record MasterLocation(
           configuration + " does not exist",
           "name the cluster's file with --config");
     }
+    ConfigOptions.tryCredentialsOf(configuration);
     Quorum quorum = ClusterFile.read(configuration);
     String master = self == null ? address(data, quorum) : self;
     if (!quorum.masters().contains(master)) {

@@ -6,11 +6,15 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.Page;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply.Identity;
+import io.oncefs.wire.security.Authenticator;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,9 +55,20 @@ final class Rendezvous implements AutoCloseable {
     Rendezvous rendezvous = new Rendezvous(invitation, cluster, masters);
     String text = invitation.digest() + " " + cluster;
     Map<String, Page> pages = Map.of(PATH, query -> HttpResponse.text(200, text));
+    Authenticator authenticator =
+        new Authenticator(
+            Credentials.forServer(
+                Credentials.processDefault().settings(), CallContext.Role.MASTER));
     for (String each : ours) {
       int port = Quorum.port(MasterPorts.http(each));
-      rendezvous.servers.add(AdminServer.start(Quorum.host(each), port, pages));
+      rendezvous.servers.add(
+          AdminServer.start(
+              Quorum.host(each),
+              port,
+              pages,
+              Map.of(),
+              new AdminGuard("", caller -> false),
+              authenticator));
     }
     return rendezvous;
   }

@@ -81,7 +81,7 @@ final class Replacement {
   private CommandFailure silent() {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
-        "the new master does not answer on http://" + MasterPorts.http(place.master()),
+        "the new master does not answer on " + AdminClient.url(MasterPorts.http(place.master())),
         "tail " + ShellQuote.of(place.log()));
   }
 

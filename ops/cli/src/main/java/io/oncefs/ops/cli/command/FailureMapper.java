@@ -14,6 +14,7 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.OutOfSequence;
 import io.oncefs.client.OutcomeUnknown;
+import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.ReadOnly;
@@ -85,6 +86,7 @@ public final class FailureMapper {
     CODES.put(Trimmed.class, ExitCode.EXISTS);
     CODES.put(Truncated.class, ExitCode.EXISTS);
     CODES.put(RecordTrimmed.class, ExitCode.EXISTS);
+    CODES.put(PermissionDenied.class, ExitCode.DENIED);
     CODES.put(ReadOnly.class, ExitCode.DENIED);
     CODES.put(QuotaExceeded.class, ExitCode.QUOTA_EXCEEDED);
     CODES.put(InvalidArgument.class, ExitCode.USAGE);

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.config;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cluster.UserHome;
+import io.oncefs.wire.security.Credentials;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,9 @@ public final class ConfigOptions {
     Settings settings =
         SettingsLoader.load(file == null ? usual(System.getenv()) : file, all, System.getenv());
     settings.check(used, this::warn);
+    if (used == Section.CLIENT || used == Section.SHARED) {
+      settings.useCredentials();
+    }
     return settings;
   }
 
@@ -69,13 +73,24 @@ public final class ConfigOptions {
   public static Settings of(Path file, Section used) throws CommandFailure {
     Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
     settings.check(used, warning -> {});
+    settings.useCredentials();
     return settings;
+  }
+
+  /** Uses the credentials that a file names, for a command that must also work without them. */
+  public static void tryCredentialsOf(Path file) {
+    try {
+      SettingsLoader.load(file, Map.of(), System.getenv()).useCredentials();
+    } catch (CommandFailure unusable) {
+      Credentials.setProcessDefault(Credentials.PLAINTEXT);
+    }
   }
 
   /** Validates the file of servers that are about to start, and tells of doubtful values. */
   public static void check(Path file, Section used, Consumer<String> say) throws CommandFailure {
-    SettingsLoader.load(file, Map.of(), System.getenv())
-        .check(used, warning -> say.accept("warning: " + warning));
+    Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
+    settings.check(used, warning -> say.accept("warning: " + warning));
+    settings.useCredentials();
   }
 
   private static @Nullable Path usual(Map<String, String> environment) {

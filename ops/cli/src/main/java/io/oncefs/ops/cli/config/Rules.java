@@ -6,7 +6,9 @@ import io.oncefs.common.Limits;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.Rule;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.common.config.Validated;
+import io.oncefs.master.security.SecuritySettings;
 import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
 import java.nio.file.Path;
@@ -33,6 +35,8 @@ final class Rules {
   private static Map<String, Rule> all() {
     Map<String, Rule> rules = new HashMap<>(ClientRules.ALL);
     rules.putAll(FileConfig.RULES);
+    rules.putAll(TlsSettings.RULES);
+    rules.putAll(SecuritySettings.RULES);
     rules.putAll(DaemonSettings.RULES);
     Rule path = Rule.text(text -> Path.of(text).getNameCount());
     Rule count = Rule.number(1, Integer.MAX_VALUE);

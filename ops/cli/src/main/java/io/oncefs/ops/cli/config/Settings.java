@@ -11,6 +11,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.common.config.Validated;
 import io.oncefs.master.MasterConfig;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -19,6 +20,8 @@ import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
 import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.http.BuildVersion;
+import io.oncefs.wire.security.Credentials;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,6 +132,19 @@ public final class Settings {
    */
   public String javaOptions(String kind) throws CommandFailure {
     return text("oncefs." + kind + ".java-options");
+  }
+
+  /** Makes the configured certificate or token the identity of this process's clients. */
+  void useCredentials() throws CommandFailure {
+    try {
+      Credentials.setProcessDefault(Credentials.forClient(read(() -> TlsSettings.of(config))));
+    } catch (IOException unusable) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "configuration: " + Credentials.explain(unusable),
+          "oncefs config explain " + TlsSettings.DIRECTORY,
+          unusable);
+    }
   }
 
   /** What a master is started with. */

@@ -76,7 +76,9 @@ public final class ChunkserverCommand implements Callable<Integer> {
               + server.clusterId()
               + " on "
               + server.address()
-              + ", http://"
+              + (server.authenticator().credentials().connectsWithTls()
+                  ? ", https://"
+                  : ", http://")
               + server.httpAddress()
               + "/");
       Optional<String> refused = ShutdownSignal.or(rejection, ended);

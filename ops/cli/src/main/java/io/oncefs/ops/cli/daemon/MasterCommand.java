@@ -57,7 +57,9 @@ public final class MasterCommand implements Callable<Integer> {
               + master.clusterId()
               + " on "
               + master.address()
-              + ", http://"
+              + (master.authenticator().credentials().connectsWithTls()
+                  ? ", https://"
+                  : ", http://")
               + master.httpAddress()
               + "/");
       ShutdownSignal.or(new CompletableFuture<>(), ended);

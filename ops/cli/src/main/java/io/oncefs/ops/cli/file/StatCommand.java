@@ -1,16 +1,20 @@
 package io.oncefs.ops.cli.file;
 
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.command.SizeOptions;
+import io.oncefs.wire.security.Credentials;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -49,15 +53,15 @@ public final class StatCommand implements Callable<Integer> {
     }
     try (OnceFs fs = cluster.connect()) {
       if (id != null) {
-        print(fs.stat(id));
+        print(fs, fs.stat(id));
       }
-      PathFailures.forEach(Globs.expand(fs, paths), path -> print(fs.stat(path)));
+      PathFailures.forEach(Globs.expand(fs, paths), path -> print(fs, fs.stat(path)));
     }
     return 0;
   }
 
-  private void print(FileInfo info) {
-    Map<String, Object> parts = new LinkedHashMap<>();
+  private void print(OnceFs fs, FileInfo info) throws OnceFsException {
+    Map<String, @Nullable Object> parts = new LinkedHashMap<>();
     parts.put("path", info.path());
     parts.put("type", info.directory() ? "dir" : "file");
     if (!info.directory()) {
@@ -74,6 +78,12 @@ public final class StatCommand implements Callable<Integer> {
       parts.put("finished", info.finished());
     }
     parts.put("inSnapshot", info.inSnapshot());
+    if (Credentials.processDefault().connectsWithTls()) {
+      FilePermissions permissions = fs.permissions(info.path());
+      parts.put("owner", permissions.owner().isEmpty() ? null : permissions.owner());
+      parts.put("group", permissions.group().isEmpty() ? null : permissions.group());
+      parts.put("mode", String.format(Locale.ROOT, "%04o", permissions.mode()));
+    }
     options.output().print(parts);
   }
 }

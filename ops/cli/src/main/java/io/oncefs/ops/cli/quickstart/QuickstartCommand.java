@@ -11,8 +11,10 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.ShutdownSignal;
 import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.daemon.DaemonLogging;
+import io.oncefs.ops.http.AdminClient;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -57,6 +59,11 @@ public final class QuickstartCommand implements Callable<Integer> {
   @Option(names = "--exit", description = "Exit after the checks, with 0 only if all passed.")
   private boolean exit;
 
+  @Option(
+      names = "--secure",
+      description = "Use TLS, identities and permissions, with a CA that is created for it.")
+  private boolean secure;
+
   @Override
   public Integer call() throws Exception {
     DeploymentHome home =
@@ -97,6 +104,16 @@ public final class QuickstartCommand implements Callable<Integer> {
   }
 
   private int run(DeploymentHome home, boolean before) throws Exception {
+    if (secure && Files.exists(home.configuration()) && !DeploymentTls.exists(home)) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          home.directory() + " holds a plaintext cluster",
+          "choose an empty or new directory: oncefs quickstart --secure --dir DIR");
+    }
+    if (secure) {
+      DeploymentTls.create(home, NAME, List.of());
+    }
+    DeploymentTls.useAsDefault(home);
     Path log = home.log(NAME);
     DaemonLogging.toFile(log);
     options.say(
@@ -136,7 +153,9 @@ public final class QuickstartCommand implements Callable<Integer> {
     cluster
         .endpoints()
         .forEach(
-            each -> grid.row(each.name(), each.grpc(), "http://" + each.http() + "/", each.data()));
+            each ->
+                grid.row(
+                    each.name(), each.grpc(), AdminClient.url(each.http()) + "/", each.data()));
     options.say("");
     options.output().print(grid);
     options.say("");
@@ -153,6 +172,6 @@ public final class QuickstartCommand implements Callable<Integer> {
     options.say("  oncefs ls " + Demonstration.DIRECTORY);
     options.say("  date | oncefs append /mine.log --writer me --sequence 1");
     options.say("  oncefs cat /mine.log");
-    options.say("  curl http://" + cluster.endpoints().get(0).http() + "/raft/status");
+    options.say("  " + DeploymentTls.curl(cluster.endpoints().get(0).http(), "/raft/status"));
   }
 }

@@ -11,6 +11,9 @@ import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
+import io.oncefs.ops.config.Quorum;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.nio.file.Files;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,6 +96,9 @@ public final class ChaosCommand implements Callable<Integer> {
               + " data.")
   private boolean withoutSync;
 
+  @Option(names = "--secure", description = "Run the cluster with TLS, identities and permissions.")
+  private boolean secure;
+
   @Override
   public Integer call() throws Exception {
     if (list) {
@@ -116,6 +123,13 @@ public final class ChaosCommand implements Callable<Integer> {
               CHUNKSERVERS,
               plan.syncing(),
               undo);
+      if (secure) {
+        List<String> hosts =
+            Stream.concat(ground.masters().stream(), ground.chunkservers().stream())
+                .map(Quorum::host)
+                .toList();
+        DeploymentTls.create(new DeploymentHome(plan.work()), "chaos", hosts);
+      }
       findings = new ChaosRun(plan, host.clock(), options::say).run(ground);
     }
     ChaosReport.write(plan.report(), findings);

@@ -1,0 +1,104 @@
+package io.oncefs.client;
+
+import io.oncefs.client.session.ClusterSession;
+import io.oncefs.common.Limits;
+import io.oncefs.protocol.BearerToken;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.SecurityChange;
+import io.oncefs.runtime.Entropy;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Reads and sets permissions, and manages bearer tokens. */
+final class SecurityClient {
+  private static final int SECRET_BYTES = 32;
+
+  private final ClusterSession session;
+  private final NamespaceClient namespace;
+  private final Entropy entropy;
+
+  SecurityClient(ClusterSession session, NamespaceClient namespace, Entropy entropy) {
+    this.session = session;
+    this.namespace = namespace;
+    this.entropy = entropy;
+  }
+
+  Identity whoami() throws OnceFsException {
+    MasterReply.Caller caller =
+        ExceptionMapper.await(session.ask(new MasterRequest.WhoAmI(), MasterReply.Caller.class));
+    return new Identity(caller.principal(), caller.role(), caller.groups(), caller.method());
+  }
+
+  FilePermissions permissions(String path) throws OnceFsException {
+    MasterRequest request = new MasterRequest.GetPermission(TextChecks.path(path));
+    Permission found =
+        ExceptionMapper.await(session.ask(request, MasterReply.Permissions.class)).permission();
+    return new FilePermissions(found.owner(), found.group(), found.mode());
+  }
+
+  void setMode(String path, int mode) throws OnceFsException {
+    if (mode < 0 || mode > Permission.MODE_MAX) {
+      throw new InvalidArgument("a mode is between 0 and 01777 (octal)");
+    }
+    set(path, "", "", mode);
+  }
+
+  void set(String path, String owner, String group, int mode) throws OnceFsException {
+    String checked = TextChecks.path(path);
+    namespace.change(id -> new FileChange.SetPermission(id, checked, owner, group, mode));
+  }
+
+  String issue(TokenRequest wanted) throws OnceFsException {
+    ByteBuffer secret = ByteBuffer.allocate(SECRET_BYTES);
+    while (secret.hasRemaining()) {
+      secret.putLong(entropy.nextLong());
+    }
+    String token =
+        BearerToken.PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(secret.array());
+    change(
+        id ->
+            new SecurityChange.IssueToken(
+                id,
+                BearerToken.hashOf(token),
+                wanted.user(),
+                wanted.groups(),
+                wanted.admin(),
+                TimeUnit.MILLISECONDS.convert(wanted.lifetime()),
+                TimeUnit.MILLISECONDS.convert(wanted.maxLifetime())));
+    return token;
+  }
+
+  void change(Function<RequestId, MasterRequest.Change> change) throws OnceFsException {
+    ExceptionMapper.await(session.change(change, MasterReply.Deleted.class));
+  }
+
+  List<TokenInfo> tokens() throws OnceFsException {
+    List<TokenInfo> all = new ArrayList<>();
+    List<BearerToken> page;
+    do {
+      String after = all.isEmpty() ? "" : all.get(all.size() - 1).id();
+      MasterRequest request = new MasterRequest.ListTokens(after, Limits.PAGE_MAX);
+      page = ExceptionMapper.await(session.ask(request, MasterReply.Tokens.class)).tokens();
+      for (BearerToken each : page) {
+        all.add(
+            new TokenInfo(
+                each.id(),
+                each.user(),
+                each.groups(),
+                each.admin(),
+                Instant.ofEpochMilli(each.expiresMillis()),
+                Instant.ofEpochMilli(each.renewableUntilMillis())));
+      }
+    } while (page.size() == Limits.PAGE_MAX);
+    return all;
+  }
+}

@@ -1,0 +1,149 @@
+package io.oncefs.ops.cli.security;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.TokenInfo;
+import io.oncefs.client.TokenRequest;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.config.Quantities;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.protocol.User;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code token}. */
+@Command(
+    name = "token",
+    mixinStandardHelpOptions = true,
+    description = "Manages bearer tokens, which clients present instead of certificates.")
+public final class TokenCommand {
+  @Spec private CommandSpec command = CommandSpec.create();
+
+  @Command(
+      name = "issue",
+      mixinStandardHelpOptions = true,
+      description =
+          "Issues a token and prints it. It cannot be shown again. A client takes it from"
+              + " ONCEFS_TOKEN, or from the file named token in oncefs.tls.dir.",
+      footer = "oncefs token issue --user alice --group dev --lifetime 12h")
+  int issue(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Option(names = "--user", paramLabel = "NAME", description = "The user. Default: yourself.")
+          @Nullable String user,
+      @Option(
+              names = "--group",
+              paramLabel = "NAME",
+              split = ",",
+              description = "The user's groups.")
+          @Nullable List<String> groups,
+      @Option(names = "--admin", description = "Give the token the admin role.") boolean admin,
+      @Option(
+              names = "--lifetime",
+              paramLabel = "DURATION",
+              defaultValue = "1d",
+              converter = Quantities.Age.class,
+              description = "How long it lasts without a renewal. Default: ${DEFAULT-VALUE}.")
+          Duration lifetime,
+      @Option(
+              names = "--max-lifetime",
+              paramLabel = "DURATION",
+              converter = Quantities.Age.class,
+              description = "How long renewals can keep it valid. Default: 7d, or its lifetime.")
+          @Nullable Duration maxLifetime)
+      throws CommandFailure, OnceFsException {
+    TokenRequest request =
+        new TokenRequest(
+            user == null ? "" : User.checkName("user", user),
+            groups == null ? List.of() : groups,
+            admin,
+            lifetime,
+            maxLifetime != null
+                ? maxLifetime
+                : Collections.max(List.of(lifetime, Duration.ofDays(7))));
+    try (OnceFs fs = cluster.connect()) {
+      String token = fs.issueToken(request);
+      if (options.wantsJson()) {
+        options.output().json(new TreeMap<>(Map.of("id", TokenInfo.idOf(token), "token", token)));
+      } else {
+        command.commandLine().getOut().println(token);
+        options.say("issued token " + TokenInfo.idOf(token));
+      }
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "ls",
+      mixinStandardHelpOptions = true,
+      description = "Lists your tokens, or all of them for an administrator.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
+      throws CommandFailure, OnceFsException {
+    Grid grid = Grid.of("id", "user", "groups", "admin", "expires", "renewableUntil");
+    try (OnceFs fs = cluster.connect()) {
+      for (TokenInfo each : fs.tokens()) {
+        grid.row(
+            each.id(),
+            each.user(),
+            String.join(",", each.groups()),
+            each.admin(),
+            each.expires().toString(),
+            each.renewableUntil().toString());
+      }
+    }
+    options.output().print(grid);
+    return 0;
+  }
+
+  @Command(
+      name = "renew",
+      mixinStandardHelpOptions = true,
+      description = "Starts the lifetime of a token again, up to its maximum lifetime.")
+  int renew(
+      @Mixin ClusterOptions cluster,
+      @Parameters(index = "0", paramLabel = "ID", description = "The id that token ls shows.")
+          String id)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      fs.renewToken(id);
+    }
+    return 0;
+  }
+
+  @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Ends a token.")
+  int revoke(
+      @Mixin ClusterOptions cluster,
+      @Parameters(index = "0", paramLabel = "ID", description = "The id that token ls shows.")
+          String id)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      fs.revokeToken(id);
+    }
+    return 0;
+  }
+
+  @Command(
+      name = "rotate-key",
+      mixinStandardHelpOptions = true,
+      description =
+          "Replaces the key that signs chunk tokens. The masters also do this daily. The last three"
+              + " keys stay valid.")
+  int rotateKey(@Mixin ClusterOptions cluster) throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      fs.rotateTokenKey();
+    }
+    return 0;
+  }
+}

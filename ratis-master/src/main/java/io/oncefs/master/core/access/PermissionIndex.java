@@ -1,0 +1,83 @@
+package io.oncefs.master.core.access;
+
+import io.oncefs.common.FileId;
+import io.oncefs.master.core.namespace.FileTree;
+import io.oncefs.master.core.namespace.NamespaceTables;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.TrashRow;
+import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.User;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the permissions of files, and says who can reach them. It changes nothing. */
+public final class PermissionIndex {
+  private final RowSource rows;
+  private final FileTree tree;
+
+  public PermissionIndex(RowSource rows) {
+    this.rows = rows;
+    this.tree = new FileTree(rows);
+  }
+
+  public FileTree tree() {
+    return tree;
+  }
+
+  /** Returns the stored permission, or null for something that was created without an identity. */
+  public @Nullable Permission stored(FileId id) {
+    return rows.rows(NamespaceTables.PERMISSIONS).get(id);
+  }
+
+  public Permission of(FileRow row) {
+    Permission stored = stored(row.id());
+    return stored != null ? stored : Permission.ofNew("", "", row.directory());
+  }
+
+  /**
+   * Whether the user may traverse every directory above the row. In the trash, those are the
+   * directories that it was deleted from. If they are gone, only the owner of the deleted tree may.
+   */
+  public boolean canReach(User user, FileRow row) {
+    FileRow at = row;
+    while (!user.superuser() && !at.id().equals(FileRow.ROOT)) {
+      FileRow above = above(at);
+      if (above == null) {
+        return of(at).isOwnedBy(user);
+      }
+      if (!of(above).allows(user, Permission.TRAVERSE)) {
+        return false;
+      }
+      at = above;
+    }
+    return true;
+  }
+
+  /** Whether the user may see, restore and expunge something in the trash. */
+  public boolean controlsDeleted(User user, FileRow top) {
+    FileRow from = above(top);
+    return canReach(user, top)
+        && (of(top).isOwnedBy(user) || (from != null && canRemove(user, from, top)));
+  }
+
+  /** Whether the directory's mode lets the user remove this entry from it. */
+  boolean canRemove(User user, FileRow directory, FileRow entry) {
+    Permission permission = of(directory);
+    return permission.allows(user, Permission.WRITE | Permission.TRAVERSE)
+        && (!permission.isSticky() || permission.isOwnedBy(user) || of(entry).isOwnedBy(user));
+  }
+
+  /** Returns what a deletion put into the trash, or null if it is not there any more. */
+  public @Nullable FileRow deleted(long number) {
+    TrashRow deletion = rows.rows(NamespaceTables.TRASH).get(number);
+    return deletion == null ? null : tree.row(deletion.file());
+  }
+
+  private @Nullable FileRow above(FileRow row) {
+    FileId parent = row.parent();
+    if (parent == null) {
+      parent = rows.rows(NamespaceTables.DELETED_FROM).get(row.id());
+    }
+    return parent == null ? null : tree.row(parent);
+  }
+}

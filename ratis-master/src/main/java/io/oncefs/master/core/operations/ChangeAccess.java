@@ -1,0 +1,186 @@
+package io.oncefs.master.core.operations;
+
+import static io.oncefs.protocol.Permission.READ;
+import static io.oncefs.protocol.Permission.WRITE;
+
+import io.oncefs.master.core.access.AccessCheck;
+import io.oncefs.master.core.access.TokenTables;
+import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.Trash;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.master.model.TokenRow;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.Concat;
+import io.oncefs.protocol.FileChange.CreateSnapshot;
+import io.oncefs.protocol.FileChange.CreateWithAttributes;
+import io.oncefs.protocol.FileChange.DeleteIf;
+import io.oncefs.protocol.FileChange.DeleteSnapshot;
+import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.FileChange.SetAttributes;
+import io.oncefs.protocol.FileChange.SetModified;
+import io.oncefs.protocol.FileChange.SetQuota;
+import io.oncefs.protocol.FileChange.SetReplication;
+import io.oncefs.protocol.FileChange.SetRetention;
+import io.oncefs.protocol.FileChange.Trim;
+import io.oncefs.protocol.FileChange.Truncate;
+import io.oncefs.protocol.MasterRequest.Change;
+import io.oncefs.protocol.MasterRequest.CreateFile;
+import io.oncefs.protocol.MasterRequest.Delete;
+import io.oncefs.protocol.MasterRequest.Expunge;
+import io.oncefs.protocol.MasterRequest.MakeDirectory;
+import io.oncefs.protocol.MasterRequest.Rename;
+import io.oncefs.protocol.MasterRequest.Touch;
+import io.oncefs.protocol.MasterRequest.Undelete;
+import io.oncefs.protocol.SecurityChange.IssueToken;
+import io.oncefs.protocol.SecurityChange.RenewToken;
+import io.oncefs.protocol.SecurityChange.RevokeToken;
+import io.oncefs.protocol.SecurityChange.RotateKey;
+import io.oncefs.protocol.User;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permissions that each kind of change needs. They are checked when the change is applied, so
+ * no other change can come between. A change without a rule is refused.
+ */
+final class ChangeAccess {
+  /** The longest that a user who is not an administrator can keep a token valid. */
+  private static final long OWN_TOKEN_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
+
+  private interface Rule<C> {
+    void check(C change, AccessCheck check, Namespace namespace);
+  }
+
+  private static final Map<Class<?>, Rule<Change>> RULES = new HashMap<>();
+
+  static {
+    simple(CreateFile.class, (c, check) -> check.create(c.path()));
+    simple(CreateWithAttributes.class, (c, check) -> check.create(c.path()));
+    simple(MakeDirectory.class, (c, check) -> check.create(c.path()));
+    simple(Rename.class, ChangeAccess::rename);
+    simple(ReplaceIf.class, (c, check) -> check.remove(c.source()).remove(c.path()));
+    simple(Delete.class, (c, check) -> check.delete(c.path(), c.recursive()));
+    simple(DeleteIf.class, (c, check) -> check.delete(c.path(), c.recursive()));
+    rule(Undelete.class, ChangeAccess::undelete);
+    simple(Expunge.class, (c, check) -> c.deletions().forEach(each -> controls(each, check)));
+    simple(Touch.class, (c, check) -> check.access(c.path(), WRITE));
+    simple(Truncate.class, (c, check) -> check.access(c.path(), WRITE));
+    simple(Trim.class, (c, check) -> check.access(c.path(), WRITE));
+    simple(SetModified.class, (c, check) -> check.access(c.path(), WRITE));
+    simple(SetReplication.class, (c, check) -> check.access(c.path(), WRITE));
+    simple(SetAttributes.class, ChangeAccess::setAttributes);
+    simple(Concat.class, ChangeAccess::concat);
+    simple(Clone.class, (c, check) -> check.access(c.source(), READ).create(c.path()));
+    simple(CreateSnapshot.class, (c, check) -> check.own(c.source()).create(c.path()));
+    simple(DeleteSnapshot.class, (c, check) -> check.own(c.path()).remove(c.path()));
+    simple(SetRetention.class, (c, check) -> check.own(c.path()));
+    simple(SetQuota.class, (c, check) -> check.require(false, "is not an administrator"));
+    simple(FileChange.SetPermission.class, ChangeAccess::setPermission);
+    simple(IssueToken.class, ChangeAccess::issueToken);
+    rule(RenewToken.class, (c, check, namespace) -> ownsToken(c.id(), check, namespace));
+    rule(RevokeToken.class, (c, check, namespace) -> ownsToken(c.id(), check, namespace));
+    simple(RotateKey.class, (c, check) -> check.require(false, "is not an administrator"));
+  }
+
+  private ChangeAccess() {}
+
+  private static <C extends Change> void rule(Class<C> type, Rule<C> rule) {
+    RULES.put(type, (change, check, namespace) -> rule.check(type.cast(change), check, namespace));
+  }
+
+  private static <C extends Change> void simple(Class<C> type, BiConsumer<C, AccessCheck> rule) {
+    rule(type, (change, check, namespace) -> rule.accept(change, check));
+  }
+
+  static Set<Class<?>> types() {
+    return RULES.keySet();
+  }
+
+  /** Says why the user may not make a valid change; null if it may. */
+  static @Nullable Refused refusal(Change change, User user, Namespace namespace) {
+    if (user.superuser()) {
+      return null;
+    }
+    AccessCheck check = new AccessCheck(namespace.tables()::table, user);
+    Rule<Change> rule = RULES.get(change.getClass());
+    if (rule == null) {
+      check.require(false, "is not an administrator");
+    } else {
+      rule.check(change, check, namespace);
+    }
+    return check.refusal();
+  }
+
+  private static void rename(Rename change, AccessCheck check) {
+    check.remove(change.from()).create(change.to());
+    if (change.replace()) {
+      check.remove(change.to());
+    }
+  }
+
+  private static void concat(Concat change, AccessCheck check) {
+    check.access(change.path(), WRITE);
+    change.sources().forEach(source -> check.access(source, READ).remove(source));
+  }
+
+  private static void setAttributes(SetAttributes change, AccessCheck check) {
+    FileRow found = check.access(change.path(), WRITE).traverse(change.path());
+    if (found != null && check.index().of(found).isSticky()) {
+      check.own(change.path());
+    }
+  }
+
+  private static void undelete(Undelete change, AccessCheck check, Namespace namespace) {
+    check.create(change.to());
+    Trash.Deletion latest = namespace.trash().latest(change.path());
+    if (latest != null) {
+      controls(latest.key().number(), check);
+    }
+  }
+
+  private static void controls(long deletion, AccessCheck check) {
+    FileRow top = check.index().deleted(deletion);
+    check.require(
+        top == null || check.index().controlsDeleted(check.user(), top),
+        "neither owns this entry of the trash nor could have deleted it");
+  }
+
+  private static void setPermission(FileChange.SetPermission change, AccessCheck check) {
+    User user = check.user();
+    check
+        .own(change.path())
+        .require(
+            change.owner().isEmpty() || change.owner().equals(user.name()),
+            "is not an administrator, who alone can change an owner")
+        .require(
+            change.group().isEmpty() || user.groups().contains(change.group()),
+            "is not in the group " + change.group());
+  }
+
+  private static void issueToken(IssueToken change, AccessCheck check) {
+    User user = check.user();
+    check
+        .require(!user.byToken(), "needs a certificate to issue a token")
+        .require(
+            change.user().equals(user.name())
+                && user.groups().containsAll(change.groups())
+                && !change.admin(),
+            "can issue tokens only for itself and its own groups")
+        .require(
+            change.maxLifetimeMillis() <= OWN_TOKEN_MILLIS_MAX,
+            "can issue tokens for at most 30 days");
+  }
+
+  private static void ownsToken(String id, AccessCheck check, Namespace namespace) {
+    TokenRow row = namespace.tables().table(TokenTables.TOKENS).get(id);
+    check.require(
+        row == null || (row.token().user().equals(check.user().name()) && !row.token().admin()),
+        "does not own token " + id);
+  }
+}

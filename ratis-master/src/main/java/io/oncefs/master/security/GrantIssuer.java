@@ -1,0 +1,96 @@
+package io.oncefs.master.security;
+
+import io.oncefs.common.FileId;
+import io.oncefs.common.Position;
+import io.oncefs.common.Slice;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.access.AccessCheck;
+import io.oncefs.master.core.access.TokenTables;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.ChunkToken;
+import io.oncefs.protocol.Grant;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.TokenKey;
+import io.oncefs.protocol.User;
+import io.oncefs.runtime.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Works out what goes with a reply: chunk tokens for a user, and their keys for a chunkserver. */
+final class GrantIssuer {
+  /** A new key signs only after the heartbeats have brought it to the chunkservers. */
+  private static final long KEY_DISTRIBUTION_MILLIS = 5_000;
+
+  private final TableViews views;
+  private final Clock clock;
+  private final long lifetimeMillis;
+
+  GrantIssuer(TableViews views, Clock clock, Duration lifetime) {
+    this.views = views;
+    this.clock = clock;
+    this.lifetimeMillis = lifetime.toMillis();
+  }
+
+  MasterReply attach(CallContext caller, MasterRequest request, MasterReply reply) {
+    User user = caller.user();
+    List<Slice> tokens = List.of();
+    List<TokenKey> keys = List.of();
+    if (user != null) {
+      List<ChunkInfo> chunks = ChunkInfo.allIn(reply);
+      if (!chunks.isEmpty()) {
+        FileId file =
+            request instanceof MasterRequest.ListChunks list
+                ? list.file()
+                : chunks.get(0).description().file();
+        tokens = views.look(rows -> sign(rows, user, file, chunks));
+      }
+    } else if (caller.method() == CallContext.Method.CERTIFICATE
+        && reply instanceof MasterReply.HeartbeatAnswer) {
+      keys = views.look(TokenTables::keys);
+    } else {
+      return reply;
+    }
+    return new MasterReply.Granted(
+        reply, new Grant(caller.principal(), tokens, lifetimeMillis, keys));
+  }
+
+  private List<Slice> sign(RowSource rows, User user, FileId file, List<ChunkInfo> chunks) {
+    long now = clock.wallMillis();
+    TokenKey key = null;
+    for (TokenKey each : TokenTables.keys(rows)) {
+      if (key == null || each.id() + KEY_DISTRIBUTION_MILLIS <= now) {
+        key = each;
+      }
+    }
+    AccessCheck check = new AccessCheck(rows, user);
+    Permission permission = check.reach(file);
+    if (key == null || permission == null || check.refusal() != null) {
+      return List.of();
+    }
+    int read = permission.allows(user, Permission.READ) ? ChunkToken.READ : 0;
+    int write = permission.allows(user, Permission.WRITE) ? ChunkToken.WRITE : 0;
+    int owner = permission.isOwnedBy(user) ? ChunkToken.OWNER : 0;
+    List<Slice> tokens = new ArrayList<>();
+    for (ChunkInfo chunk : chunks) {
+      // A file that only borrows a chunk has no say over the chunk's writers.
+      int rights = chunk.description().file().equals(file) ? read | write | owner : read;
+      ChunkToken token =
+          new ChunkToken(
+              key.id(),
+              chunk.description().chunk(),
+              file,
+              now + lifetimeMillis,
+              rights,
+              Objects.requireNonNullElse(chunk.sealedAt(), Position.ZERO),
+              user.name());
+      tokens.add(token.sign(key.secret()));
+    }
+    return tokens;
+  }
+}

@@ -1,0 +1,188 @@
+package io.oncefs.master.security;
+
+import io.oncefs.common.Slice;
+import io.oncefs.common.config.TlsSettings;
+import io.oncefs.master.context.TableViews;
+import io.oncefs.master.core.access.TokenTables;
+import io.oncefs.master.core.operations.NamespaceOperations;
+import io.oncefs.master.tables.TableStore;
+import io.oncefs.protocol.BearerToken;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.CallContext.Role;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.RequestId;
+import io.oncefs.protocol.SecurityChange.IssueToken;
+import io.oncefs.protocol.SecurityChange.RotateKey;
+import io.oncefs.protocol.TokenKey;
+import io.oncefs.runtime.EventLoop;
+import io.oncefs.runtime.Host;
+import io.oncefs.wire.security.Audit;
+import io.oncefs.wire.security.Authenticator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Surrounds the service of a master that has certificates. It audits mutations and denials,
+ * attaches grants to replies, and has the leader rotate the key of the chunk tokens.
+ */
+public final class SecureMasterService implements MasterService, AutoCloseable {
+  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final int TICKS_PER_RELOAD = 5;
+  private static final long ROTATION_MILLIS = TimeUnit.DAYS.toMillis(1);
+  private static final CallContext LEADER =
+      CallContext.of("master", Role.ADMIN, List.of(), CallContext.Method.CERTIFICATE);
+
+  private final MasterService service;
+  private final SecuritySettings settings;
+  private final Host host;
+  private final BooleanSupplier leads;
+  private final TableViews views;
+  private final Audit audit;
+  private final GrantIssuer grants;
+  private final @Nullable JwtVerifier jwts;
+  private final EventLoop loop;
+  private final AtomicBoolean rotating = new AtomicBoolean();
+  private long ticks;
+
+  /**
+   * Makes the authenticator accept bearer tokens.
+   *
+   * @param leads whether this master is a ready leader
+   */
+  public SecureMasterService(
+      MasterService service,
+      SecuritySettings settings,
+      Authenticator authenticator,
+      TableStore tables,
+      BooleanSupplier leads,
+      Host host)
+      throws IOException {
+    this.service = service;
+    this.settings = settings;
+    this.host = host;
+    this.leads = leads;
+    this.views = new TableViews(tables);
+    this.audit = authenticator.audit();
+    this.grants = new GrantIssuer(views, host.clock(), settings.chunkAccess());
+    SecuritySettings.Jwt jwt = settings.jwt();
+    this.jwts = jwt == null ? null : new JwtVerifier(jwt, host.clock());
+    authenticator.acceptTokens(new BearerTokenVerifier(views, host.clock(), jwts));
+    this.loop = host.newLoop("security");
+  }
+
+  public void start() {
+    loop.execute(this::tick);
+  }
+
+  private void tick() {
+    if (jwts != null && ++ticks % TICKS_PER_RELOAD == 0) {
+      jwts.reload();
+    }
+    if (isRotationDue() && rotating.compareAndSet(false, true)) {
+      RequestId request = new RequestId(host.entropy().nextId(), 1);
+      handle(LEADER, new RotateKey(request, Slice.EMPTY), reply -> rotating.set(false));
+    }
+    loop.after(TICK_NANOS, this::tick);
+  }
+
+  private boolean isRotationDue() {
+    if (settings.tls().mode() == TlsSettings.Mode.ALLOW || !leads.getAsBoolean()) {
+      return false;
+    }
+    List<TokenKey> keys = views.look(TokenTables::keys);
+    long period = Math.max(ROTATION_MILLIS, settings.chunkAccess().toMillis());
+    return keys.isEmpty() || keys.get(keys.size() - 1).id() + period < host.clock().wallMillis();
+  }
+
+  @Override
+  public void handle(CallContext caller, MasterRequest sent, Consumer<MasterReply> answer) {
+    MasterRequest request = complete(caller, sent);
+    MasterRequest asked = request instanceof MasterRequest.Witnessed read ? read.look() : request;
+    service.handle(
+        caller,
+        request,
+        reply -> {
+          record(caller, asked, reply instanceof MasterReply.Claimed it ? it.reply() : reply);
+          answer.accept(grants.attach(caller, asked, reply));
+        });
+  }
+
+  /** Fills in what the sender leaves to the master. */
+  private MasterRequest complete(CallContext caller, MasterRequest request) {
+    if (request instanceof RotateKey rotate) {
+      ByteBuffer secret = ByteBuffer.allocate(TokenKey.SECRET_BYTES);
+      while (secret.hasRemaining()) {
+        secret.putLong(host.entropy().nextLong());
+      }
+      return new RotateKey(rotate.request(), Slice.of(secret.array()));
+    }
+    if (request instanceof IssueToken issue && issue.user().isEmpty()) {
+      return new IssueToken(
+          issue.request(),
+          issue.hash(),
+          caller.principal(),
+          issue.groups().isEmpty() ? caller.groups() : issue.groups(),
+          issue.admin(),
+          issue.lifetimeMillis(),
+          issue.maxLifetimeMillis());
+    }
+    return request;
+  }
+
+  private void record(CallContext caller, MasterRequest request, MasterReply reply) {
+    Failed failed = reply instanceof Failed it ? it : null;
+    if (failed != null && failed.code() == Code.PERMISSION_DENIED) {
+      audit.denial(caller, request.getClass().getSimpleName(), target(request), failed.message());
+    } else if (isMutation(caller, request) && !(reply instanceof MasterReply.NotLeader)) {
+      String error = failed == null ? "" : failed.code() + ": " + failed.message();
+      audit.mutation(caller, request.getClass().getSimpleName(), target(request), error);
+    }
+  }
+
+  /** The servers' own seals, heartbeats and repairs are in the ordinary log and the metrics. */
+  private static boolean isMutation(CallContext caller, MasterRequest request) {
+    return request instanceof MasterRequest.Change
+        || request instanceof MasterRequest.AssignDuty
+        || request instanceof MasterRequest.SwitchBalancing
+        || request instanceof MasterRequest.RegisterServer
+        || request instanceof MasterRequest.OpenTail
+        || (request instanceof MasterRequest.SealChunk && caller.roles().contains(Role.CLIENT));
+  }
+
+  /** A request's text shows no secret and no content, because a slice prints only its length. */
+  private static String target(MasterRequest request) {
+    if (request instanceof IssueToken issue) {
+      return "token "
+          + BearerToken.idOf(issue.hash())
+          + (issue.admin() ? " with the admin role for " : " for ")
+          + issue.user();
+    }
+    if (request instanceof FileChange.SetPermission set) {
+      return set.path()
+          + (set.owner().isEmpty() ? "" : " owner " + set.owner())
+          + (set.group().isEmpty() ? "" : " group " + set.group())
+          + (set.mode() < 0 ? "" : " mode " + Integer.toOctalString(set.mode()));
+    }
+    List<String> paths =
+        request instanceof MasterRequest.Change change
+            ? NamespaceOperations.paths(change)
+            : List.of();
+    return paths.isEmpty() ? request.toString() : String.join(" ", paths);
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,152 @@
+package io.oncefs.master.service;
+
+import io.oncefs.common.ChunkId;
+import io.oncefs.common.FileId;
+import io.oncefs.common.Limits;
+import io.oncefs.master.core.access.AccessCheck;
+import io.oncefs.master.core.access.PermissionIndex;
+import io.oncefs.master.core.chunks.ChunkIndex;
+import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.model.ChunkRow;
+import io.oncefs.master.model.FilePath;
+import io.oncefs.master.model.FileRow;
+import io.oncefs.master.model.Result.Refused;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.User;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permissions that reads need, and those of requests that name a file or chunk by its id. A
+ * read is checked against the same rows that answer it. A read without a rule is refused.
+ */
+final class QueryAccess {
+  private static final int READ_OR_WRITE = Permission.READ | Permission.WRITE;
+
+  private final RowSource rows;
+  private final AccessCheck check;
+
+  QueryAccess(RowSource rows, User user) {
+    this.rows = rows;
+    this.check = new AccessCheck(rows, user);
+  }
+
+  /** Answers a read with what the user may see. */
+  MasterReply answer(Look look, Function<Look, MasterReply> query) {
+    MasterReply reply = query.apply(look);
+    if (check.user().superuser()) {
+      return reply;
+    }
+    if (reply instanceof Failed failed && failed.code() == Code.INVALID && pathIsInvalid(look)) {
+      return reply;
+    }
+    String path = pathOf(look);
+    if (look instanceof MasterRequest.ListDirectory && path != null) {
+      check.access(
+          path, reply instanceof MasterReply.Page ? Permission.READ | Permission.TRAVERSE : 0);
+    } else if (path != null) {
+      check.access(path, look instanceof MasterRequest.GetProperties ? Permission.READ : 0);
+    } else if (reply instanceof Failed failed && failed.code() == Code.NOT_FOUND) {
+      return reply;
+    } else if (look instanceof MasterRequest.StatFile stat) {
+      check.reach(stat.file());
+    } else if (look instanceof MasterRequest.ListChunks list) {
+      // Like stat, which needs the list to find a file's length. The chunk tokens guard the bytes.
+      check.reach(list.file());
+    } else if (look instanceof MasterRequest.DescribeChunk describe) {
+      FileId file = fileOf(describe.chunk());
+      check.require(file != null && check.reach(file) != null, "may not use " + describe.chunk());
+    } else if (look instanceof MasterRequest.ListTrash list) {
+      return visibleTrash(reply, list.max(), query);
+    } else if (reply instanceof MasterReply.Snapshots page) {
+      return new MasterReply.Snapshots(
+          page.snapshots().stream().filter(this::owns).toList(), page.next());
+    } else {
+      check.require(false, "is not an administrator");
+    }
+    Failed denied = denial();
+    return denied != null ? denied : reply;
+  }
+
+  private static boolean pathIsInvalid(Look look) {
+    String path = pathOf(look);
+    return path != null && FilePath.problemWith(path) != null;
+  }
+
+  private static @Nullable String pathOf(Look look) {
+    if (look instanceof MasterRequest.Stat stat) {
+      return stat.path();
+    } else if (look instanceof MasterRequest.ListDirectory list) {
+      return list.path();
+    } else if (look instanceof MasterRequest.GetProperties get) {
+      return get.path();
+    }
+    return look instanceof MasterRequest.GetPermission get ? get.path() : null;
+  }
+
+  /** The next page starts after the last entry, so a page is empty only if it is the last. */
+  private MasterReply visibleTrash(MasterReply first, int max, Function<Look, MasterReply> query) {
+    MasterReply reply = first;
+    while (reply instanceof MasterReply.Trash page) {
+      List<MasterReply.TrashEntry> visible =
+          page.entries().stream().filter(this::controls).toList();
+      if (page.complete() || page.entries().isEmpty() || !visible.isEmpty()) {
+        int count = Math.min(visible.size(), Math.max(1, max));
+        return new MasterReply.Trash(
+            visible.subList(0, count),
+            page.complete() && count == visible.size(),
+            page.nextOrder());
+      }
+      MasterRequest.TrashMark last = page.entries().get(page.entries().size() - 1).mark();
+      reply = query.apply(new MasterRequest.ListTrash(last, Limits.PAGE_MAX));
+    }
+    return reply;
+  }
+
+  private boolean controls(MasterReply.TrashEntry entry) {
+    FileRow top = check.index().deleted(entry.mark().order());
+    return top != null && check.index().controlsDeleted(check.user(), top);
+  }
+
+  private boolean owns(MasterReply.Snapshot snapshot) {
+    PermissionIndex index = check.index();
+    FileRow root = index.tree().existing(snapshot.root());
+    return index.of(root).isOwnedBy(check.user()) && index.canReach(check.user(), root);
+  }
+
+  /** Says why the user may not open, seal or report a chunk; null if it may. */
+  @Nullable Failed refusal(MasterRequest request) {
+    if (request instanceof MasterRequest.OpenTail open) {
+      check.accessAny(open.file(), Permission.WRITE);
+    } else if (request instanceof MasterRequest.SealChunk seal) {
+      // A reader has a chunk sealed to learn its length when the primary is gone.
+      uses(seal.chunk(), seal.wantTail() ? Permission.WRITE : READ_OR_WRITE);
+    } else if (request instanceof MasterRequest.ReportDamage report) {
+      uses(report.chunk(), READ_OR_WRITE);
+    }
+    return denial();
+  }
+
+  private void uses(ChunkId chunk, int bits) {
+    FileId file = fileOf(chunk);
+    if (file != null && !check.user().superuser()) {
+      check.require(check.reach(file) != null, "may not use " + chunk).accessAny(file, bits);
+    }
+  }
+
+  private @Nullable FileId fileOf(ChunkId chunk) {
+    ChunkRow row = new ChunkIndex(rows).row(chunk);
+    return row == null ? null : row.file();
+  }
+
+  private @Nullable Failed denial() {
+    Refused refusal = check.refusal();
+    return refusal == null ? null : ReplyFactory.failed(refusal);
+  }
+}

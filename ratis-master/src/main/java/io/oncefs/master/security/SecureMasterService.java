@@ -19,6 +19,7 @@ import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange.IssueToken;
 import io.oncefs.protocol.SecurityChange.RotateKey;
 import io.oncefs.protocol.TokenKey;
+import io.oncefs.protocol.TransactionChange;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.wire.security.Audit;
@@ -175,7 +176,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
           + (set.mode() < 0 ? "" : " mode " + Integer.toOctalString(set.mode()));
     }
     List<String> paths =
-        request instanceof MasterRequest.Change change
+        request instanceof MasterRequest.Change change && !(change instanceof TransactionChange)
             ? NamespaceOperations.paths(change)
             : List.of();
     return paths.isEmpty() ? request.toString() : String.join(" ", paths);

@@ -17,11 +17,11 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
-import io.oncefs.runtime.EventLoop;
-import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.User;
+import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -61,21 +61,17 @@ final class NamespaceChangeHandler {
     this.replies = replies;
   }
 
-  void handle(MasterRequest.Change request, Consumer<MasterReply> answer) {
+  void handle(MasterRequest.Change request, @Nullable User user, Consumer<MasterReply> answer) {
     MasterRequest.Change change = request;
     String problem;
     if (request instanceof TransactionChange step) {
       problem = Transactions.problemWith(step);
+    } else if (request instanceof SecurityChange && user == null) {
+      problem = "tokens can be managed only over TLS; see oncefs.tls.dir";
     } else {
       change = NamespaceOperations.withDefaults(request, defaults);
       problem = NamespaceOperations.problemWith(change);
     }
-  void handle(MasterRequest.Change request, @Nullable User user, Consumer<MasterReply> answer) {
-    MasterRequest.Change change = NamespaceOperations.withDefaults(request, defaults);
-    String problem =
-        change instanceof SecurityChange && user == null
-            ? "tokens can be managed only over TLS; see oncefs.tls.dir"
-            : NamespaceOperations.problemWith(change);
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
     } else {

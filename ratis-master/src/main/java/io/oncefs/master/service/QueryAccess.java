@@ -7,6 +7,7 @@ import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.transactions.TransactionOwners;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FilePath;
 import io.oncefs.master.model.FileRow;
@@ -31,9 +32,11 @@ final class QueryAccess {
 
   private final RowSource rows;
   private final AccessCheck check;
+  private final TransactionOwners owners;
 
   QueryAccess(RowSource rows, User user) {
     this.rows = rows;
+    this.owners = new TransactionOwners(rows);
     this.check = new AccessCheck(rows, user);
   }
 
@@ -52,6 +55,9 @@ final class QueryAccess {
           path, reply instanceof MasterReply.Page ? Permission.READ | Permission.TRAVERSE : 0);
     } else if (path != null) {
       check.access(path, look instanceof MasterRequest.GetProperties ? Permission.READ : 0);
+    } else if (look instanceof MasterRequest.GetLastCommit get) {
+      check.require(
+          owners.mayUse(check.user(), get.name()), TransactionOwners.notOwnName(check.user()));
     } else if (reply instanceof Failed failed && failed.code() == Code.NOT_FOUND) {
       return reply;
     } else if (look instanceof MasterRequest.StatFile stat) {
@@ -64,6 +70,13 @@ final class QueryAccess {
       check.require(file != null && check.reach(file) != null, "may not use " + describe.chunk());
     } else if (look instanceof MasterRequest.ListTrash list) {
       return visibleTrash(reply, list.max(), query);
+    } else if (reply instanceof MasterReply.Transaction one) {
+      check.require(
+          owners.owns(check.user(), one.status()), "does not own transaction " + one.status().id());
+    } else if (reply instanceof MasterReply.Transactions page) {
+      return new MasterReply.Transactions(
+          page.transactions().stream().filter(each -> owners.owns(check.user(), each)).toList(),
+          page.next());
     } else if (reply instanceof MasterReply.Snapshots page) {
       return new MasterReply.Snapshots(
           page.snapshots().stream().filter(this::owns).toList(), page.next());

@@ -13,6 +13,7 @@ import io.oncefs.client.Appender;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.TokenInfo;
 import io.oncefs.client.TokenRequest;
+import io.oncefs.client.Transaction;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.WriterId;
 import io.oncefs.ops.cluster.DeploymentTls;
@@ -61,7 +62,7 @@ class AccessMatrixTest {
 
   /** What every user may ask. The listings show only the user's own entries. */
   private static final Set<String> FOR_EVERY_USER =
-      Set.of("Identify", "WhoAmI", "ListTrash", "ListSnapshots", "ListTokens");
+      Set.of("Identify", "WhoAmI", "ListTrash", "ListSnapshots", "ListTokens", "ListTransactions");
 
   private static final Set<Route> FOR_ANYBODY =
       Set.of(Route.HOME, Route.LIVE, Route.READY, Route.IS_LEADER);
@@ -91,9 +92,11 @@ class AccessMatrixTest {
     alice.delete("/private/gone", false);
     alice.mkdirs("/private/d");
     alice.createSnapshot("/private/d", "/private/snapshot");
+    Transaction transaction = alice.transaction("alice", 1);
+    transaction.append(FILE, new byte[] {1});
     String token = TokenInfo.idOf(alice.issueToken(TokenRequest.forUser("")));
     ChunkDescription tail = CLUSTER.tail(credentials(CLUSTER.adminDirectory()), FILE).chunk();
-    requests = new EveryRequest(FILE, tail, WriterId.named("job"), token, 1);
+    requests = new EveryRequest(FILE, tail, WriterId.named("job"), token, transaction.prepare());
 
     Path expired = CLUSTER.pki.user("expired");
     CLUSTER.pki.issue(expired, Role.ADMIN, "admin", List.of(), List.of(), Duration.ofDays(-1));
@@ -107,7 +110,8 @@ class AccessMatrixTest {
             "none",
             credentials(CLUSTER.trustOnly()),
             null,
-            "no client certificate|no chunk token|may not send|not a OnceFS token"));
+            "no client certificate|no chunk token|may not send|not a OnceFS token|only masters"
+                + " accept"));
     SENDERS.add(
         new Sender(
             "another CA",
@@ -168,6 +172,7 @@ class AccessMatrixTest {
             fs.retention(FILE),
             fs.writers(FILE).list().stream().map(each -> each.writer() + each.epoch()).toList(),
             fs.deleted().size(),
+            fs.transactions().list().stream().map(each -> each.id() + " " + each.state()).toList(),
             fs.tokens())
         .toString();
   }
@@ -238,12 +243,16 @@ class AccessMatrixTest {
   @Test
   void listingsShowNothingOfOtherUsers() throws IOException {
     OnceFs mallory = CLUSTER.user("mallory");
-    assertEquals(List.of(0, 0, 0), sizesOfListings(mallory));
-    assertEquals(List.of(1, 1, 1), sizesOfListings(CLUSTER.user("alice")));
+    assertEquals(List.of(0, 0, 0, 0), sizesOfListings(mallory));
+    assertEquals(List.of(1, 1, 1, 1), sizesOfListings(CLUSTER.user("alice")));
   }
 
   private static List<Integer> sizesOfListings(OnceFs fs) throws IOException {
-    return List.of(fs.deleted().size(), fs.snapshots().size(), fs.tokens().size());
+    return List.of(
+        fs.deleted().size(),
+        fs.snapshots().size(),
+        fs.tokens().size(),
+        fs.transactions().list().size());
   }
 
   @Test

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a well-formed request of every type by reflection, all aimed at one file. */
 record EveryRequest(
-    String path, ChunkDescription chunk, WriterId writer, String tokenId, long deletion) {
+    String path, ChunkDescription chunk, WriterId writer, String tokenId, long transaction) {
   <T> List<T> of(Class<T> sealed) throws ReflectiveOperationException {
     List<T> all = new ArrayList<>();
     for (Class<?> type : leaves(sealed).distinct().toList()) {
@@ -45,7 +45,9 @@ record EveryRequest(
     if (plain == String.class) {
       return text(name);
     } else if (plain == long.class || plain == Long.class) {
-      return name.equals("deletions") ? deletion : name.endsWith("Millis") ? 60_000L : 1L;
+      return name.equals("transaction")
+          ? transaction
+          : name.matches(".*Millis|chunkBytes") ? 65_536L : 1L;
     } else if (plain == int.class) {
       return 1;
     } else if (plain == boolean.class) {

@@ -15,6 +15,7 @@ import io.oncefs.client.FilePermissions;
 import io.oncefs.client.Identity;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.Transaction;
 import io.oncefs.common.FileId;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.wire.client.GrpcMasterCalls;
@@ -185,6 +186,34 @@ class PermissionsTest {
     }
     assertEquals(
         List.of(), CLUSTER.audit.stream().filter(line -> line.contains("op=\"Prepare\"")).toList());
+  }
+
+  @Test
+  void aTransactionBelongsToItsUserAndNeedsItsFiles() throws IOException {
+    CLUSTER.give("/ledger", "alice", mode("755"));
+    alice.create("/ledger/f");
+    Transaction hers = alice.transaction("job", 1);
+    hers.append("/ledger/f", "a".getBytes(UTF_8));
+    long id = hers.prepare();
+
+    assertDenied("does not own transaction " + id, () -> bob.transactions().commit(id));
+    assertDenied("does not own transaction " + id, () -> bob.transactions().abort(id));
+    assertDenied("does not own this transaction name", () -> bob.transaction("job", 2));
+    assertDenied("does not own this transaction name", () -> alice.transaction("@bob/job", 1));
+    try (Transaction his = bob.transaction("@bob/job", 1)) {
+      assertDenied(
+          "may not write",
+          () -> {
+            his.append("/ledger/f", "b".getBytes(UTF_8));
+            his.commit();
+          });
+    }
+    alice.chmod("/ledger/f", mode("444"));
+    assertDenied("may not write", () -> alice.transactions().commit(id));
+    alice.chmod("/ledger/f", mode("644"));
+    alice.transactions().commit(id);
+    assertEquals("a", read(bob, "/ledger/f"));
+    assertEquals(1, alice.transactions().lastSequence("job"));
   }
 
   @Test

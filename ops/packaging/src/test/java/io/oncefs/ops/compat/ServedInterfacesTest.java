@@ -19,6 +19,7 @@ import io.oncefs.ops.http.metrics.PrometheusFamilies;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
@@ -31,7 +32,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -159,7 +159,10 @@ class ServedInterfacesTest {
     }
     for (MetricSnapshot rare : PrometheusFamilies.of(metricsOfRareEvents())) {
       boolean counter = rare instanceof CounterSnapshot;
-      String sampled = rare instanceof HistogramSnapshot ? "histogram" : "summary";
+      String sampled =
+          rare instanceof HistogramSnapshot
+              ? "histogram"
+              : rare instanceof GaugeSnapshot ? "gauge" : "summary";
       exported.put(
           rare.getMetadata().getName() + (counter ? "_total" : ""), counter ? "counter" : sampled);
     }
@@ -177,7 +180,7 @@ class ServedInterfacesTest {
   /** These appear only after their first event, so they are listed by their registry names. */
   private static MetricRegistry metricsOfRareEvents() {
     MetricRegistry registry = new MetricRegistry();
-    registry.registerGauge("security.certificate-expiry-seconds", () -> 1L);
+    registry.registerGauge("security.certificate-days-left", () -> 1L);
     MasterMetrics master = new MasterMetrics(registry);
     master.alarm();
     master.badReplica();
@@ -188,7 +191,9 @@ class ServedInterfacesTest {
       master.sealed(reason, 1);
       chunkserver.sealAsked(reason);
     }
-    Stream.of(Refused.Code.values()).forEach(chunkserver::refused);
+    // Denials are counted before a request reaches the engine.
+    EnumSet.complementOf(EnumSet.of(Refused.Code.PERMISSION_DENIED, Refused.Code.TOKEN_REJECTED))
+        .forEach(chunkserver::refused);
     return registry;
   }
 

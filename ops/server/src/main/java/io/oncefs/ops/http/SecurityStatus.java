@@ -2,12 +2,14 @@ package io.oncefs.ops.http;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
-import io.oncefs.ops.config.Quorum;
+import io.oncefs.common.HostPort;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.security.Authenticator;
 import io.oncefs.wire.security.Credentials;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,8 +45,8 @@ public final class SecurityStatus {
       server
           .metrics()
           .gauge(
-              "security.certificate-expiry-seconds",
-              () -> (Gauge<Long>) () -> left(credentials, clock).toSeconds());
+              "security.certificate-days-left",
+              () -> (Gauge<Long>) () -> left(credentials, clock).toDays());
     }
   }
 
@@ -57,7 +59,7 @@ public final class SecurityStatus {
 
   /** Returns the warning for plaintext at this address, unless it is loopback. */
   public static Optional<String> plaintextWarning(String address) {
-    return Quorum.loopback(address).isPresent()
+    return isLoopback(address)
         ? Optional.empty()
         : Optional.of(
             address
@@ -84,6 +86,14 @@ public final class SecurityStatus {
                     + (left.isNegative() ? " expired on " : " expires on ")
                     + credentials.expiry(),
                 "oncefs pki renew --help"));
+  }
+
+  private static boolean isLoopback(String address) {
+    try {
+      return InetAddress.getByName(HostPort.parse(address).host()).isLoopbackAddress();
+    } catch (UnknownHostException unknown) {
+      return false;
+    }
   }
 
   private static Duration left(Credentials credentials, Clock clock) {

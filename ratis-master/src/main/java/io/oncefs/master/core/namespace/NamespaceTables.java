@@ -92,6 +92,7 @@ public final class NamespaceTables {
   /** Files without a path that hold the parts of undecided transactions, with the transaction. */
   public static final TableSpec<FileId, Long> STAGED =
       new TableSpec<>("staged", Keys.FILE, Keys.NUMBER);
+
   /** The owner, group and mode of files and directories that have any. */
   public static final TableSpec<FileId, Permission> PERMISSIONS =
       new TableSpec<>("permissions", Keys.FILE, SecurityRowCodecs.PERMISSION);

@@ -1,7 +1,9 @@
 package io.oncefs.master.core.transactions;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.operations.OperationContext;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -24,6 +26,7 @@ import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
+import io.oncefs.protocol.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -114,6 +117,22 @@ public final class Transactions {
     return millis < 1 || millis > Limits.TRANSACTION_TIMEOUT_MILLIS_MAX
         ? "a transaction's timeout must be between 1 ms and 7 days; got " + millis + " ms"
         : null;
+  }
+
+  /** Applies a valid step if its user, where it has one, may take it. */
+  public Result apply(TransactionChange change, @Nullable User user, Stamp now) {
+    if (user == null) {
+      return apply(change, now);
+    }
+    TransactionOwners owners = new TransactionOwners(namespace.tables()::table);
+    Refused denied = owners.refusal(change, user);
+    if (denied != null) {
+      return denied;
+    }
+    long first = counters.get(Counter.NEXT_FILE);
+    Result result = apply(change, now);
+    owners.assign(namespace.tables(), change, user, first, counters.get(Counter.NEXT_FILE));
+    return result;
   }
 
   /** Applies a valid step. */
@@ -338,6 +357,7 @@ public final class Transactions {
         done += each.state().isDecided() ? 1 : 1 + each.status().parts().size();
         if (each.state().isDecided()) {
           tables.remove(each);
+          namespace.set(NamespaceTables.PERMISSIONS, new FileId(each.id()), null);
         } else {
           abort(each, State.EXPIRED, now);
         }

@@ -1,7 +1,9 @@
 package io.oncefs.ops.cli.security;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +24,14 @@ public final class ChmodCommand implements Callable<Integer> {
       description = "An octal mode, or symbolic changes such as u+w,go-rx. 1000 or t is sticky.")
   private String mode = "";
 
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "The files, directories or globs.")
+  private List<String> paths = List.of();
+
   @Mixin private PermissionTargets targets = new PermissionTargets();
 
   @Override
@@ -30,6 +40,7 @@ public final class ChmodCommand implements Callable<Integer> {
     try (OnceFs fs = cluster.connect()) {
       targets.forEach(
           fs,
+          paths,
           each -> {
             int before = change.isAbsolute() ? 0 : fs.permissions(each.path()).mode();
             fs.chmod(each.path(), change.apply(before, each.directory()));

@@ -1,9 +1,11 @@
 package io.oncefs.ops.cli.security;
 
 import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +28,14 @@ public final class ChownCommand implements Callable<Integer> {
       description = "The new owner, the new group, or both.")
   private String names = "";
 
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "The files, directories or globs.")
+  private List<String> paths = List.of();
+
   @Mixin private PermissionTargets targets = new PermissionTargets();
 
   @Override
@@ -37,7 +47,7 @@ public final class ChownCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.USAGE, "give an owner, a group or both, as in alice:dev");
     }
     try (OnceFs fs = cluster.connect()) {
-      targets.forEach(fs, each -> fs.chown(each.path(), owner, group));
+      targets.forEach(fs, paths, each -> fs.chown(each.path(), owner, group));
     }
     return 0;
   }

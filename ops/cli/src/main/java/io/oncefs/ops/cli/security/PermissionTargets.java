@@ -3,28 +3,18 @@ package io.oncefs.ops.cli.security;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.PathFailures;
 import io.oncefs.ops.cli.file.Globs;
 import io.oncefs.ops.cli.file.TreeWalk;
 import java.util.List;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/** The paths that {@code chmod} and {@code chown} change. */
+/** Finds the files and directories that {@code chmod} and {@code chown} change. */
 final class PermissionTargets {
   @Option(
       names = {"-R", "-r", "--recursive"},
       description = "Also change everything below a directory, except snapshots.")
   private boolean recursive;
-
-  @Parameters(
-      index = "1..*",
-      arity = "1..*",
-      paramLabel = "PATH",
-      converter = ClusterPath.class,
-      description = "The files, directories or globs.")
-  private List<String> paths = List.of();
 
   /** Changes one file or directory. */
   interface Change {
@@ -32,7 +22,7 @@ final class PermissionTargets {
   }
 
   /** Goes on with the next path after a failure. */
-  void forEach(OnceFs fs, Change change) throws Exception {
+  void forEach(OnceFs fs, List<String> paths, Change change) throws Exception {
     PathFailures.forEach(
         Globs.expand(fs, paths),
         path ->

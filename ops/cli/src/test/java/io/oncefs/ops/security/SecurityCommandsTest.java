@@ -1,0 +1,124 @@
+package io.oncefs.ops.security;
+
+import static io.oncefs.ops.security.SecureCluster.mode;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.FilePermissions;
+import io.oncefs.client.TokenInfo;
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.protocol.CallContext.Role;
+import io.oncefs.wire.security.CertificateIdentity;
+import io.oncefs.wire.security.PemFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+class SecurityCommandsTest {
+  @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
+
+  @TempDir Path directory;
+
+  private static Ran exits(int exit, String... arguments) {
+    Ran ran = Ran.command(arguments);
+    assertEquals(exit, ran.exit(), List.of(arguments) + ": " + ran);
+    return ran;
+  }
+
+  /** Runs a line on the cluster, as its administrator unless the line says otherwise. */
+  private static Ran run(int exit, String line) {
+    return exits(exit, (line + " --config " + CLUSTER.home.configuration()).split(" "));
+  }
+
+  @Test
+  void chmodAndChownChangeWhatStatShows() throws IOException {
+    SecureCluster.write(CLUSTER.admin, "/d/e/f", "text");
+    run(0, "chown -R alice:dev /d");
+    run(0, "chmod -R g+w,o=,u+X /d");
+    run(0, "chmod +t /d/e");
+
+    assertEquals("1770", run(0, "stat /d/e -o json").json().get("mode").asText());
+    assertEquals(
+        new FilePermissions("alice", "dev", mode("660")), CLUSTER.admin.permissions("/d/e/f"));
+    assertTrue(run(2, "chmod 999 /d").err().contains("is not a mode"));
+    run(2, "chown : /d");
+    run(3, "chmod 700 /missing");
+  }
+
+  @Test
+  void aTokenIsIssuedListedUsedAndRevoked() throws IOException {
+    String token = run(0, "token issue --user carol --group dev,ops --lifetime 2h").out().strip();
+    String asCarol = " -Doncefs.token=" + token;
+
+    assertEquals("dev,ops", run(0, "whoami -o json" + asCarol).json().get("groups").asText());
+    assertTrue(run(4, "mkdir /top" + asCarol).err().contains("carol needs w on /"));
+    assertFalse(run(0, "config print" + asCarol).out().contains(token));
+    assertFalse(run(2, "token revoke " + token).err().contains(token));
+    assertTrue(run(0, "token ls").out().contains(TokenInfo.idOf(token)));
+    run(0, "token renew " + TokenInfo.idOf(token));
+    run(0, "token revoke " + TokenInfo.idOf(token));
+    assertTrue(run(4, "whoami" + asCarol).err().contains("revoked"));
+    run(0, "token rotate-key");
+  }
+
+  @Test
+  void aCommandSaysWhatIsWrongWithItsCertificates() {
+    assertTrue(run(4, "ls / -Doncefs.tls.dir=").err().contains("this port expects TLS"));
+    assertTrue(run(2, "ls / -Doncefs.tls.dir=" + directory).err().contains("has no ca.crt"));
+    assertTrue(run(2, "ls / -Doncefs.tls.dir= -Doncefs.token=x").err().contains("only over TLS"));
+  }
+
+  @Test
+  void pkiWritesPrivateKeysAndNeverReplacesItsCa() throws Exception {
+    String pki = directory.resolve("pki").toString();
+    exits(2, "pki", "init", pki, "--cluster", "prod", "../host");
+    exits(3, "pki", "issue", pki, "--name", "alice");
+    exits(0, "pki", "init", pki, "--cluster", "prod", "host1:9640,10.0.0.2", "[::1]:9640");
+    exits(5, "pki", "init", pki, "--cluster", "prod");
+    exits(2, "pki", "issue", pki, "--name", "../alice");
+    exits(2, "pki", "rotate-ca", pki, "--step", "sign");
+    exits(0, "pki", "issue", pki, "--name", "alice", "--group", "dev");
+    exits(0, "pki", "renew", pki);
+
+    assertEquals(
+        "oncefs://prod/client/alice?groups=dev",
+        CertificateIdentity.of(PemFiles.certificates(Path.of(pki, "users/alice/tls.crt"))[0])
+            .uri());
+    try (Stream<Path> files = Files.walk(Path.of(pki))) {
+      List<Path> keys = files.filter(each -> each.toString().endsWith(".key")).toList();
+      assertEquals(12, keys.size());
+      for (Path key : keys) {
+        assertEquals(
+            "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
+      }
+    }
+  }
+
+  @Test
+  void certificateFilesWorkAsEditorsSaveThem() throws IOException {
+    Path issued = CLUSTER.issue(Role.CLIENT, "dave");
+    for (String name : List.of("ca.crt", "tls.crt", "tls.key")) {
+      String text = "A comment\n" + Files.readString(issued.resolve(name)).strip();
+      Files.writeString(
+          directory.resolve(name), text.replace("\n", " \r\n"), StandardCharsets.UTF_16);
+    }
+    assertTrue(run(0, "whoami -Doncefs.tls.dir=" + directory).out().contains("dave"));
+
+    Files.writeString(
+        directory.resolve("tls.key"),
+        Files.readString(CLUSTER.adminDirectory().resolve("tls.key")));
+    assertTrue(
+        run(2, "whoami -Doncefs.tls.dir=" + directory)
+            .err()
+            .contains("is not the key of its certificate"));
+  }
+}

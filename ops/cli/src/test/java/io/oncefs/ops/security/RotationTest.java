@@ -57,12 +57,12 @@ class RotationTest {
     for (PkiDirectory.Step step : PkiDirectory.Step.values()) {
       settle(() -> CLUSTER.pki.rotate(step));
     }
+    long firstKey = signingKey();
     // The Raft connections are made again, with the new CA alone.
     int leader = CLUSTER.servers.leader();
     CLUSTER.servers.killMaster(leader);
     CLUSTER.servers.startMaster(leader);
     CLUSTER.servers.awaitReady();
-    long firstKey = signingKey();
     CLUSTER.admin.rotateTokenKey();
     await().until(() -> signingKey() != firstKey);
     settle(() -> {});

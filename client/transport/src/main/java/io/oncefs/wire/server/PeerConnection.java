@@ -199,6 +199,10 @@ final class PeerConnection extends ChannelDuplexHandler {
     } catch (AuthenticationFailed ended) {
       audit("closing the connection: " + ended.reason());
       disconnect();
+    } catch (RuntimeException failed) {
+      // The checks end with this exception, so the connection must not outlive them.
+      disconnect();
+      throw failed;
     }
   }
 

@@ -16,9 +16,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.PrivateKey;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +81,20 @@ class SecurityCommandsTest {
   }
 
   @Test
+  void administrativeCommandsNeedAnAdministrator() throws IOException {
+    String asErin = " -Doncefs.tls.dir=" + CLUSTER.issue(Role.CLIENT, "erin");
+
+    for (String line : List.of("raft status", "cluster health", "server ls")) {
+      assertTrue(run(4, line + asErin).err().contains("permission denied: erin"), line);
+    }
+    assertTrue(run(11, "raft status -Doncefs.tls.dir=").err().contains("expects TLS"));
+    assertFalse(
+        Ran.command("doctor", "--config", CLUSTER.home.configuration().toString())
+            .out()
+            .contains("admin-http"));
+  }
+
+  @Test
   void pkiWritesPrivateKeysAndNeverReplacesItsCa() throws Exception {
     String pki = directory.resolve("pki").toString();
     exits(2, "pki", "init", pki, "--cluster", "prod", "../host");
@@ -111,6 +128,17 @@ class SecurityCommandsTest {
       Files.writeString(
           directory.resolve(name), text.replace("\n", " \r\n"), StandardCharsets.UTF_16);
     }
+    assertTrue(run(0, "whoami -Doncefs.tls.dir=" + directory).out().contains("dave"));
+
+    PrivateKey key =
+        PemFiles.key(
+            issued.resolve("tls.key"), PemFiles.certificates(issued.resolve("tls.crt"))[0]);
+    byte[] sec1 = PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
+    Files.writeString(
+        directory.resolve("tls.key"),
+        "-----BEGIN EC PRIVATE KEY-----\n"
+            + Base64.getMimeEncoder().encodeToString(sec1)
+            + "\n-----END EC PRIVATE KEY-----");
     assertTrue(run(0, "whoami -Doncefs.tls.dir=" + directory).out().contains("dave"));
 
     Files.writeString(

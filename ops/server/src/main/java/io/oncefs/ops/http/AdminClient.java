@@ -6,6 +6,7 @@ import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.AuthenticationFailed;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.net.URI;
@@ -114,13 +115,14 @@ public final class AdminClient {
    */
   public Reply post(String server, String path, String token)
       throws IOException, InterruptedException {
-    return new Asked(send(server, path, token.isEmpty() ? "none" : token), PATIENCE_FOR_CHANGES)
+    return new Asked(
+            server, send(server, path, token.isEmpty() ? "none" : token), PATIENCE_FOR_CHANGES)
         .reply();
   }
 
   /** Asks for one page and does not wait. */
   Asked ask(String server, String path, Duration patience) {
-    return new Asked(send(server, path, null), patience);
+    return new Asked(server, send(server, path, null), patience);
   }
 
   private static HttpRequest request(String url, String bearer, @Nullable String postToken) {
@@ -133,12 +135,38 @@ public final class AdminClient {
         .build();
   }
 
+  /** The connection failed because of TLS. The message names the cause. */
+  public static final class TlsRefused extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    TlsRefused(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /** Returns a failure that names its cause, if that has to do with TLS. */
+  private IOException explained(String server, IOException failed) {
+    for (Throwable each = failed; each != null; each = each.getCause()) {
+      if (each instanceof AuthenticationFailed refused) {
+        return new TlsRefused(server + ": " + refused.reason(), failed);
+      }
+    }
+    boolean hungUp = String.valueOf(failed.getMessage()).contains("parser received no bytes");
+    return hungUp && !credentials.get().isEnabled()
+        ? new IOException(
+            server + " closed the connection; if this port expects TLS, set oncefs.tls.dir", failed)
+        : failed;
+  }
+
   /** A request under way. Its own timeout would end with the headers, and spare the body. */
   final class Asked {
+    private final String server;
     private final long deadlineNanos;
     private final CompletableFuture<HttpResponse<String>> exchange;
 
-    private Asked(CompletableFuture<HttpResponse<String>> exchange, Duration patience) {
+    private Asked(
+        String server, CompletableFuture<HttpResponse<String>> exchange, Duration patience) {
+      this.server = server;
       this.exchange = exchange;
       this.deadlineNanos = clock.nanos() + patience.toNanos();
     }
@@ -159,7 +187,9 @@ public final class AdminClient {
         if (failed.getCause() instanceof IllegalArgumentException noAddress) {
           throw noAddress;
         }
-        throw failed.getCause() instanceof IOException unheard ? unheard : new IOException(failed);
+        throw failed.getCause() instanceof IOException unheard
+            ? explained(server, unheard)
+            : new IOException(failed);
       } finally {
         exchange.cancel(true);
       }

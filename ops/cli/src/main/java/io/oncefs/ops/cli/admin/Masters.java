@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.oncefs.common.config.MasterList;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.FailureMapper;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Asks every master of a cluster for the same page. */
 public final class Masters {
@@ -41,24 +43,37 @@ public final class Masters {
   public Map<String, JsonNode> ask(String path) throws CommandFailure, InterruptedException {
     Map<String, JsonNode> answers = new LinkedHashMap<>();
     IOException last = null;
+    String denial = null;
     for (String each : addresses) {
       try {
         AdminClient.Reply reply = client.get(MasterPorts.http(each), path);
-        if (reply.body().startsWith("{") || reply.status() == OK) {
+        if (reply.status() == 401 || reply.status() == 403) {
+          denial = each + ": " + reply.json().at("/error/message").asText();
+        } else if (reply.body().startsWith("{") || reply.status() == OK) {
           answers.put(each, reply.json());
         }
+      } catch (AdminClient.TlsRefused refused) {
+        denial = refused.getMessage();
       } catch (IOException down) {
         last = down;
       }
     }
+    if (answers.isEmpty() && denial != null) {
+      throw new CommandFailure(ExitCode.DENIED, denial, "oncefs whoami");
+    }
     if (answers.isEmpty()) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          "no master answers at " + String.join(", ", addresses),
+          "no master answers at " + String.join(", ", addresses) + tlsHint(last),
           FailureMapper.START_SOME,
           last);
     }
     return answers;
+  }
+
+  private static String tlsHint(@Nullable IOException last) {
+    String message = last == null ? "" : String.valueOf(last.getMessage());
+    return message.contains(TlsSettings.DIRECTORY) ? ": " + message : "";
   }
 
   /** How the whole cluster is, as all that answer know it together. */

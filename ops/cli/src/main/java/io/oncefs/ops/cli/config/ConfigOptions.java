@@ -57,6 +57,12 @@ public final class ConfigOptions {
     settings.check(used, this::warn);
     if (used == Section.CLIENT || used == Section.SHARED) {
       settings.useCredentials();
+    } else if (used == Section.ALL) {
+      try {
+        settings.useCredentials();
+      } catch (CommandFailure unusable) {
+        warn(String.valueOf(unusable.getMessage()));
+      }
     }
     return settings;
   }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,
-    description = "Manages bearer tokens, which clients present instead of certificates.")
+    description = "Manages bearer tokens. Clients present them instead of certificates.")
 public final class TokenCommand {
   @Spec private CommandSpec command = CommandSpec.create();
 

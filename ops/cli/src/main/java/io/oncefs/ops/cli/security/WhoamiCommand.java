@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "whoami",
     mixinStandardHelpOptions = true,
-    description = "Shows who the cluster takes you for: your name, role and groups.")
+    description = "Shows your name, role and groups in the cluster.")
 public final class WhoamiCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
   @Mixin private OutputOptions options = new OutputOptions();

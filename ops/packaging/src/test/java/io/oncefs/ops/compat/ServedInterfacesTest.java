@@ -181,7 +181,7 @@ class ServedInterfacesTest {
   /** These appear only after their first event, so they are listed by their registry names. */
   private static MetricRegistry metricsOfRareEvents() {
     MetricRegistry registry = new MetricRegistry();
-    registry.registerGauge("security.certificate-days-left", () -> 1L);
+    registry.registerGauge("security.certificate-expiry-seconds", () -> 1L);
     MasterMetrics master = new MasterMetrics(registry);
     master.alarm();
     master.badReplica();

@@ -45,8 +45,8 @@ public final class SecurityStatus {
       server
           .metrics()
           .gauge(
-              "security.certificate-days-left",
-              () -> (Gauge<Long>) () -> left(credentials, clock).toDays());
+              "security.certificate-expiry-seconds",
+              () -> (Gauge<Long>) () -> left(credentials, clock).toSeconds());
     }
   }
 

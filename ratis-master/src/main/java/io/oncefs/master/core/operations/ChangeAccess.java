@@ -41,7 +41,6 @@ import io.oncefs.protocol.User;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeAccess {
   /** The longest that a user who is not an administrator can keep a token valid. */
-  private static final long OWN_TOKEN_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
+  private static final long OWN_TOKEN_MILLIS_MAX = 30 * 86_400_000L;
 
   private interface Rule<C> {
     void check(C change, AccessCheck check, Namespace namespace);

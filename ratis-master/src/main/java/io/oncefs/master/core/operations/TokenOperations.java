@@ -17,14 +17,13 @@ import io.oncefs.protocol.SecurityChange.RotateKey;
 import io.oncefs.protocol.TokenKey;
 import io.oncefs.protocol.User;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The operations on bearer tokens and token keys. None of them names a path. */
 final class TokenOperations {
   private static final int TOKENS_PER_USER_MAX = 100;
   private static final long LIFETIME_MILLIS_MIN = 1_000;
-  private static final long LIFETIME_MILLIS_MAX = TimeUnit.DAYS.toMillis(3_653);
+  private static final long LIFETIME_MILLIS_MAX = 3_653 * 86_400_000L;
   private static final Result DONE = new Result.Cleared(1);
 
   private TokenOperations() {}

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
@@ -86,6 +87,13 @@ public final class DiskCluster implements AutoCloseable {
   public void restart(int server) throws IOException {
     chunkservers.get(server).close();
     chunkservers.set(server, start(server));
+  }
+
+  /** Takes a disk out of the list for the next start, which moves the later ones to other ports. */
+  public void unlist(int server, int disk) {
+    String key = "oncefs.chunkserver.dirs";
+    String rest = configs.get(server).getString(key).replace(disk(server, disk).toString(), "");
+    configs.set(server, configs.get(server).withValue(key, ConfigValueFactory.fromAnyRef(rest)));
   }
 
   public Path disk(int server, int disk) {

@@ -70,7 +70,8 @@ class SeveralDisksTest {
       load.awaitMore(120);
       int failing = busiest(cluster, 0);
       String failed = store(cluster, 0, failing);
-      String drained = store(cluster, 1, busiest(cluster, 1));
+      int draining = busiest(cluster, 1);
+      String drained = store(cluster, 1, draining);
       cluster.pull(0, failing);
       cluster.succeed("server", "drain", drained);
 
@@ -114,7 +115,11 @@ class SeveralDisksTest {
               .exit());
       cluster.restart(0);
       cluster.succeed("server", "forget", "--yes", failed);
+      cluster.unlist(1, draining);
+      cluster.restart(1);
+      cluster.succeed("server", "forget", "--yes", drained);
       cluster.succeed("cluster", "health");
+      assertEquals(8, cluster.run("server", "ls", "-o", "json").json().size());
       load.awaitMore(40);
       assertEquals(List.of(), cluster.faults());
 

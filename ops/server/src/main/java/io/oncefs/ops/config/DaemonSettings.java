@@ -9,6 +9,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.common.HostPort;
 import io.oncefs.common.Limits;
 import io.oncefs.common.config.Rule;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.http.LogLevels;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,6 +100,10 @@ public final class DaemonSettings {
   public Optional<Path> clusterFile() {
     return Optional.ofNullable(config.getValue(FileConfig.CLUSTER).origin().filename())
         .map(name -> Path.of(name).toAbsolutePath());
+  }
+
+  public TlsSettings tls() {
+    return TlsSettings.of(config);
   }
 
   public boolean jsonLogs() {

@@ -52,7 +52,7 @@ public final class MachineSettings {
         .forEach(
             (key, factor) -> {
               if (factor > 1) {
-                values.put(key, (reference.getBytes(key) * factor >> 20) + " MiB");
+                values.put(key, ((reference.getBytes(key) * factor) >> 20) + " MiB");
               }
             });
     return ConfigFactory.parseMap(values, "reference.conf, scaled for this machine");

@@ -129,6 +129,14 @@ final class Disks {
     return new ReadinessCheck(one.name(), holds, one.detail() + "; " + other.detail());
   }
 
+  /** Counts the requests that were denied on the ports of all disks. */
+  long denials() {
+    return all.stream()
+        .flatMap(each -> each.server().stream())
+        .mapToLong(each -> each.authenticator().audit().denials())
+        .sum();
+  }
+
   void kill() {
     all.forEach(each -> each.server().ifPresent(ChunkServer::kill));
   }

@@ -9,6 +9,9 @@ public interface ChunkserverView extends NodeView {
   /** Returns all disks, failed ones included. */
   List<DiskRow> disks();
 
-  /** Returns all metrics by their {@code disk} label, which is empty if there is only one disk. */
+  /**
+   * Returns all metrics by their {@code disk} label. It is empty for the process, and for a sole
+   * disk.
+   */
   Map<String, List<MetricRegistry>> metricsByDisk();
 }

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.doctor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.Chunkservers;
 import io.oncefs.common.DescriptorBudget;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -24,6 +25,7 @@ import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,7 +85,19 @@ public final class DoctorCommand implements Callable<Integer> {
         configuration.load(
             Section.ALL, masters == null ? Map.of() : Map.of(FileConfig.MASTERS, masters));
     List<CheckResult> results = new ArrayList<>(host(settings));
-    results.addAll(cluster(new Masters(settings.masters())));
+    TlsSettings tls = settings.daemon().tls();
+    results.addAll(CertificateChecks.of(tls, clock));
+    try {
+      Credentials.setProcessDefault(Credentials.forClient(tls));
+      results.addAll(cluster(new Masters(settings.masters())));
+    } catch (IOException unusable) {
+      results.add(
+          CheckResult.fail(
+              "certificate",
+              "cluster",
+              "no server was checked: " + Credentials.explain(unusable),
+              "set oncefs.tls.dir to an admin identity"));
+    }
     print(results.stream().distinct().toList());
     boolean failed = results.stream().anyMatch(each -> each.status() == CheckResult.Status.FAIL);
     return (failed ? ExitCode.UNHEALTHY : ExitCode.OK).number();

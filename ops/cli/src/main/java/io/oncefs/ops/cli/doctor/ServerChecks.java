@@ -11,10 +11,10 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks one server from this host: its name, ports, clock, open-file limit and disks. */
@@ -22,7 +22,6 @@ final class ServerChecks {
   private static final int CONNECT_MILLIS_MAX = 2_000;
   private static final long SKEW_MILLIS_MAX = 1_000;
   private static final long OPEN_FILES_MIN = 16_384;
-  private static final Pattern OPEN_FILES = Pattern.compile("(?m)^process_max_fds ([0-9.E]+)$");
 
   private final AdminClient admin;
   private final Clock clock;
@@ -94,7 +93,7 @@ final class ServerChecks {
   private String ask(String http, List<CheckResult> results)
       throws IOException, InterruptedException {
     // The first request also opens the connection, which would blur the comparison of clocks.
-    Matcher limit = OPEN_FILES.matcher(get(http, Route.METRICS).body());
+    String metrics = get(http, Route.METRICS).body();
     long before = clock.wallMillis();
     AdminClient.Reply reply = get(http, Route.VERSION);
     long after = clock.wallMillis();
@@ -102,9 +101,9 @@ final class ServerChecks {
     if (version.has("timeMs")) {
       results.add(clock(http, before, version.path("timeMs").asLong(), after));
     }
-    if (limit.find()) {
-      results.add(openFiles(http, (long) Double.parseDouble(limit.group(1))));
-    }
+    value(metrics, "process_max_fds").ifPresent(limit -> results.add(openFiles(http, limit)));
+    value(metrics, "oncefs_security_certificate_expiry_seconds")
+        .ifPresent(left -> results.add(CertificateChecks.expiry(http, Duration.ofSeconds(left))));
     if (version.path("kind").asText().equals("chunkserver") && version.has("timeMs")) {
       for (JsonNode each : get(http, Route.DISKS).json()) {
         if (!each.path("failure").asText().isEmpty()) {
@@ -118,6 +117,14 @@ final class ServerChecks {
       }
     }
     return version.path("version").asText();
+  }
+
+  private static Optional<Long> value(String metrics, String name) {
+    return metrics
+        .lines()
+        .filter(line -> line.startsWith(name + " "))
+        .map(line -> (long) Double.parseDouble(line.substring(name.length())))
+        .findFirst();
   }
 
   private AdminClient.Reply get(String http, Route route) throws IOException, InterruptedException {

@@ -5,22 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.DataDirectory;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cli.doctor.CheckResult.Status;
 import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +47,7 @@ class DoctorTest {
   @Test
   void itChecksEveryServerAndTheDirectoriesBesideTheConfiguration() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
+    DeploymentTls.create(home, "test", List.of());
     try (LocalCluster cluster = LocalCluster.start(home, 1, 2)) {
       String[] doctor = {"doctor", "--config", home.configuration().toString(), "-o", "json"};
       Awaitility.await()
@@ -51,6 +58,8 @@ class DoctorTest {
       for (String check : List.of("ports", "clock", "file-system", "sync")) {
         assertEquals(3, Collections.frequency(all, check), ran.out());
       }
+      // Three identities on this host, and three servers.
+      assertEquals(6, Collections.frequency(found(ran, "OK"), "certificate"), ran.out());
       assertEquals(4, Collections.frequency(all, "limits"), ran.out());
       assertTrue(
           found(ran, "OK").containsAll(List.of("name", "versions", "ports", "clock")), ran.out());
@@ -60,6 +69,32 @@ class DoctorTest {
       assertEquals(10, ran.exit());
       assertEquals(1, Collections.frequency(found(ran, "FAIL"), "ports"), ran.out());
     }
+  }
+
+  @AfterEach
+  void forgetTheIdentity() {
+    Credentials.setProcessDefault(Credentials.PLAINTEXT);
+  }
+
+  @Test
+  void expiringExposedAndMissingKeysAreFindings() throws IOException {
+    PkiDirectory pki = new PkiDirectory(directory);
+    pki.init("test");
+    Path host = pki.issueHost(List.of("127.0.0.1"), Duration.ofDays(3));
+    Files.setPosixFilePermissions(
+        host.resolve("master/tls.key"), PosixFilePermissions.fromString("rw-r--r--"));
+    Files.delete(host.resolve("admin/tls.key"));
+    List<CheckResult> results =
+        CertificateChecks.of(
+            TlsSettings.PLAINTEXT.withDirectory(host), new RealHost(new HaltOnFault()).clock());
+    assertEquals(
+        List.of("expires in 2 days", "every user may read this key", "expires in 2 days"),
+        results.stream()
+            .filter(each -> each.status() == Status.WARN)
+            .map(CheckResult::finding)
+            .toList());
+    assertEquals(Status.FAIL, results.get(3).status());
+    assertEquals(Status.FAIL, CertificateChecks.expiry("s", Duration.ofSeconds(-1)).status());
   }
 
   @Test

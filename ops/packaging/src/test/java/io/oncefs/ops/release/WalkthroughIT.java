@@ -1,0 +1,48 @@
+package io.oncefs.ops.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.ops.cluster.Ports;
+import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the walkthrough of the installed manual as one script, which stops at the first failure. */
+@Tag("long")
+class WalkthroughIT {
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```");
+  private static final Pattern PORT = Pattern.compile("\\b96([45]\\d)\\b");
+
+  @AutoClose private Installation installed;
+
+  @Test
+  @Timeout(value = 12, unit = TimeUnit.MINUTES)
+  void aSecureClusterIsMaintainedWithoutAFailedAppend() throws Exception {
+    installed = new Installation();
+    int firstPort = new Ports().freeRow(22);
+    String script =
+        BLOCK
+            .matcher(Files.readString(installed.directory().resolve("ops/docs/walkthrough.md")))
+            .results()
+            .map(block -> block.group(1))
+            .collect(Collectors.joining());
+    String onFreePorts =
+        PORT.matcher(script)
+            .replaceAll(port -> String.valueOf(firstPort + Integer.parseInt(port.group(1)) - 40));
+
+    // The trap ends the background load if a step fails.
+    String printed = installed.shell("trap 'touch finished' EXIT\n" + onFreePorts).ok();
+
+    assertEquals(6, printed.lines().filter(line -> line.endsWith(" restarted")).count(), printed);
+    assertTrue(printed.lines().anyMatch(line -> line.endsWith(" replaced")), printed);
+    assertTrue(Files.readAllLines(installed.work().resolve("sent")).size() > 100);
+    assertTrue(
+        Files.readString(installed.cluster().resolve("oncefs.conf")).contains("oncefs.tls.dir"));
+  }
+}

@@ -181,7 +181,7 @@ class MonitoringTest {
       browser.awaitText("files", "/missing");
 
       cluster.pull(2, 1);
-      browser.awaitText("disks", "disk1\\tfailed: ");
+      browser.awaitText("disks", "disk1\\tfailed\\t");
       browser.awaitText("problems", "DISK_FAILED.*disk1.*oncefs format chunkserver");
       browser.awaitText("health", "^DEGRADED$");
 

@@ -1,5 +1,6 @@
 package io.oncefs.ops.daemon;
 
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.ops.config.Quorum;
@@ -11,10 +12,12 @@ import io.oncefs.ops.http.DiskRow;
 import io.oncefs.ops.http.ReadinessCheck;
 import io.oncefs.ops.http.SecurityStatus;
 import io.oncefs.runtime.Clock;
+import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.security.Authenticator;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +33,21 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
   private final long started;
   private final AdminServer http;
 
-  private RunningChunkserver(Disks disks, String configuration, AdminGuard guard, Clock clock)
+  /** The admin HTTP's, which outlives the disk that it comes from. */
+  private final Authenticator authenticator;
+
+  private final EventLoop reloads;
+
+  /** The metrics that belong to no disk. */
+  private final MetricRegistry metrics = new MetricRegistry();
+
+  private RunningChunkserver(Disks disks, String configuration, AdminGuard guard, RealHost host)
       throws IOException {
     this.disks = disks;
     this.config = disks.all().get(0).config();
     this.configuration = configuration;
-    this.clock = clock;
+    this.clock = host.clock();
+    this.authenticator = disks.first().authenticator();
     this.started = clock.nanos();
     this.http =
         AdminServer.start(
@@ -44,8 +56,26 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
             AdminPages.of(this),
             AdminPages.actions(this),
             guard,
-            authenticator());
+            authenticator);
+    metrics.counter(
+        "security.denials",
+        () ->
+            new Counter() {
+              @Override
+              public long getCount() {
+                return disks.denials();
+              }
+            });
     SecurityStatus.publish(this, clock);
+    this.reloads = host.newLoop("admin-certificates");
+    reloadCertificates();
+  }
+
+  private void reloadCertificates() {
+    if (authenticator.credentials().isEnabled()) {
+      authenticator.credentials().reload();
+      reloads.after(TimeUnit.SECONDS.toNanos(1), this::reloadCertificates);
+    }
   }
 
   /** Starts a chunkserver with one disk, which takes changes only from its own host. */
@@ -73,7 +103,7 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
       throws IOException {
     Disks disks = Disks.start(configs, faults, onRejected);
     try {
-      return new RunningChunkserver(disks, configuration, guard, new RealHost(faults).clock());
+      return new RunningChunkserver(disks, configuration, guard, new RealHost(faults));
     } catch (IOException | RuntimeException failed) {
       disks.close();
       throw failed;
@@ -117,16 +147,18 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
 
   @Override
   public MetricRegistry metrics() {
-    return disks.first().metrics();
+    return metrics;
   }
 
   @Override
   public Map<String, List<MetricRegistry>> metricsByDisk() {
-    Map<String, List<MetricRegistry>> metrics = new LinkedHashMap<>();
+    Map<String, List<MetricRegistry>> all = new LinkedHashMap<>();
+    all.put("", new ArrayList<>(List.of(metrics)));
     for (Disk each : disks.all()) {
-      metrics.put(disks.all().size() == 1 ? "" : each.row().directory(), each.metrics());
+      String label = disks.all().size() == 1 ? "" : each.row().directory();
+      all.computeIfAbsent(label, key -> new ArrayList<>()).addAll(each.metrics());
     }
-    return metrics;
+    return all;
   }
 
   @Override
@@ -136,7 +168,7 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
 
   @Override
   public Authenticator authenticator() {
-    return disks.first().authenticator();
+    return authenticator;
   }
 
   @Override
@@ -148,11 +180,13 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
   public void kill() {
     disks.kill();
     http.close();
+    reloads.close();
   }
 
   @Override
   public void close() {
     http.close();
+    reloads.close();
     disks.close();
   }
 }

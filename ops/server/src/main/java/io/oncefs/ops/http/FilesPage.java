@@ -4,6 +4,8 @@ import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.Permission;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Lists one page of a directory as the caller, so that the master checks the permissions. */
 final class FilesPage implements Page {
-  private static final int ENTRIES_MAX = 200;
+  private static final int ENTRIES_MAX = 100;
   private static final int TIMEOUT_SECONDS = 3;
 
   private final MasterView master;
@@ -23,15 +25,29 @@ final class FilesPage implements Page {
    *
    * @param sealedBytes the length without what the open chunk holds
    * @param open whether the file has an open chunk
+   * @param mode in octal; empty, like the owner and the group, if the entry has just been removed
    */
-  record Entry(String path, boolean directory, long sealedBytes, boolean open, long modifiedMs) {
-    static Entry of(FileStatus status) {
+  record Entry(
+      String path,
+      boolean directory,
+      long sealedBytes,
+      boolean open,
+      long modifiedMs,
+      String owner,
+      String group,
+      String mode) {
+    static Entry of(FileStatus status, MasterReply reply) {
+      Permission permission =
+          reply instanceof MasterReply.Permissions found ? found.permission() : null;
       return new Entry(
           status.path(),
           status.directory(),
           status.sealedLength(),
           status.openTail(),
-          status.modifiedMillis());
+          status.modifiedMillis(),
+          permission == null ? "" : permission.owner(),
+          permission == null ? "" : permission.group(),
+          permission == null ? "" : Integer.toOctalString(permission.mode()));
     }
   }
 
@@ -46,37 +62,56 @@ final class FilesPage implements Page {
 
   @Override
   public HttpResponse get(Map<String, String> query, CallContext caller) {
-    CompletableFuture<MasterReply> reply = new CompletableFuture<>();
-    String path = query.getOrDefault("path", "/");
     try {
-      master.handle(
-          caller,
-          new MasterRequest.ListDirectory(path, query.getOrDefault("after", ""), ENTRIES_MAX),
-          reply::complete);
-      return response(reply.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+      MasterRequest list =
+          new MasterRequest.ListDirectory(
+              query.getOrDefault("path", "/"), query.getOrDefault("after", ""), ENTRIES_MAX);
+      MasterReply reply = ask(caller, list).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return reply instanceof MasterReply.Page page ? listing(caller, page) : failure(reply);
     } catch (IllegalArgumentException malformed) {
       return HttpResponse.failure(400, "INVALID", String.valueOf(malformed.getMessage()));
-    } catch (TimeoutException | ExecutionException late) {
+    } catch (TimeoutException late) {
       return HttpResponse.failure(503, "UNAVAILABLE", "the masters did not answer in time");
+    } catch (ExecutionException defect) {
+      throw new IllegalStateException(defect);
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
       return HttpResponse.failure(503, "CLOSING", "this server is shutting down");
     }
   }
 
-  private static HttpResponse response(MasterReply reply) {
-    if (reply instanceof MasterReply.Page listing) {
-      return HttpResponse.json(
-          200,
-          Map.of(
-              "entries", listing.entries().stream().map(Entry::of).toList(),
-              "more", !listing.complete()));
-    }
+  private CompletableFuture<MasterReply> ask(CallContext caller, MasterRequest request) {
+    CompletableFuture<MasterReply> reply = new CompletableFuture<>();
+    master.handle(caller, request, reply::complete);
+    return reply;
+  }
+
+  private HttpResponse listing(CallContext caller, MasterReply.Page page)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    List<CompletableFuture<Entry>> entries =
+        page.entries().stream()
+            .map(
+                each ->
+                    ask(caller, new MasterRequest.GetPermission(each.path()))
+                        .thenApply(reply -> Entry.of(each, reply)))
+            .toList();
+    CompletableFuture.allOf(entries.toArray(CompletableFuture<?>[]::new))
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return HttpResponse.json(
+        200,
+        Map.of(
+            "entries",
+            entries.stream().map(CompletableFuture::join).toList(),
+            "more",
+            !page.complete()));
+  }
+
+  private static HttpResponse failure(MasterReply reply) {
     if (reply instanceof MasterReply.Failed failed) {
       int status =
           switch (failed.code()) {
-            case NOT_FOUND -> 404;
             case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
             case UNAVAILABLE -> 503;
             default -> 400;
           };

@@ -19,6 +19,7 @@ import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
     ProcessShares.divide(settings.daemon(), disks.size());
     List<String> masters = disks.get(0).node().masters();
     if (formatEmpty) {
+      Credentials.setProcessDefault(Credentials.forClient(settings.daemon().tls()));
       formatEmpty(disks, masters);
     }
     AdminGuard guard =

@@ -13,6 +13,8 @@ import io.oncefs.client.AppenderStopped;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.OutcomeUnknown;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.client.Transaction;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Digest;
 import io.oncefs.common.HostPort;
@@ -190,6 +192,34 @@ class ChunkTokensTest {
       // Closing the appender reports its failure again.
     }
     assertEquals(7, alice.stat("/d/revoked").length());
+  }
+
+  @Test
+  void theChunksOfATransactionStayUsableAfterTheirFirstTokensExpire() throws Exception {
+    try (Appender appender = alice.appender("/d/mixed").writer("job").open()) {
+      appender.append(1, new byte[] {'a'});
+      try (Transaction transaction = alice.transaction()) {
+        transaction.append("/d/mixed", new byte[] {'b'});
+        transaction.commit();
+      }
+      for (int i = 2; i < 200; i++) {
+        appender.append(i, new byte[0]);
+      }
+    }
+    assertEquals("ab", read(alice, "/d/mixed"));
+    Tail tail = CLUSTER.tail(ofAlice, "/d/a");
+    ChunkRequest length = new ChunkRequest.CommittedLength(tail.chunk().chunk());
+    Awaitility.await()
+        .atMost(SecureCluster.WAIT_SECONDS, TimeUnit.SECONDS)
+        .until(() -> send(anonymous, tail, tail.token(), length).contains("TOKEN_REJECTED"));
+
+    try (ReadChannel channel = alice.channel("/d/mixed")) {
+      assertEquals(1, channel.read(ByteBuffer.allocate(1), 1));
+    }
+    assertEquals("ab", read(alice, "/d/mixed"));
+    try (Appender appender = alice.appender("/d/mixed").writer("job").open()) {
+      assertEquals(0, appender.append(1, new byte[] {'a'}).offset());
+    }
   }
 
   @Test

@@ -43,6 +43,9 @@ public final class ChunkTokens {
     /** A request whose reply brings a new token. */
     MasterRequest renewal;
 
+    /** The middle of the token's lifetime. */
+    long freshUntilNanos;
+
     long renewAtNanos;
     boolean renewing;
 
@@ -95,22 +98,28 @@ public final class ChunkTokens {
   private synchronized void keep(
       Slice signed, ChunkToken token, @Nullable ChunkInfo chunk, long renewAtNanos) {
     Entry entry = entries.get(token.chunk());
+    // A shared chunk is reached through the file that borrows it.
+    MasterRequest renewal =
+        chunk == null || chunk.description().file().equals(token.file())
+            ? new MasterRequest.DescribeChunk(token.chunk())
+            : new MasterRequest.ListChunks(token.file(), chunk.start(), 1, true);
     boolean weakerByAnotherFile =
         !token.file().equals(entry.file)
             && (entry.rights & ~token.rights() & ~ChunkToken.OWNER) != 0;
-    if (weakerByAnotherFile && entry.renewAtNanos - clock.nanos() > 0) {
+    if (weakerByAnotherFile && entry.freshUntilNanos - clock.nanos() > 0) {
+      // The first file may be gone by then, as the staged file of a transaction is.
+      if (token.allows(ChunkToken.READ)) {
+        entry.renewal = renewal;
+      }
       return;
     }
     entry.token = signed;
     entry.file = token.file();
     entry.rights = token.rights();
+    entry.freshUntilNanos = renewAtNanos;
     entry.renewAtNanos = renewAtNanos;
     entry.refusal = null;
-    // A shared chunk is reached through the file that borrows it.
-    entry.renewal =
-        chunk == null || chunk.description().file().equals(token.file())
-            ? new MasterRequest.DescribeChunk(token.chunk())
-            : new MasterRequest.ListChunks(token.file(), chunk.start(), 1, true);
+    entry.renewal = renewal;
   }
 
   /** Returns the token to send now, or null if there is none yet. */

@@ -8,13 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.pki.PkiDirectory;
+import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two hosts of one quorum, both on this machine. */
 class RendezvousTest {
@@ -44,6 +50,24 @@ class RendezvousTest {
         assertEquals(List.of(), second.missing(List.of(one)));
         first.requireAgreement();
       }
+    }
+  }
+
+  @Test
+  void secureHostsMeetOverTlsAndTellNobodyElse(@TempDir Path directory) throws Exception {
+    PkiDirectory pki = new PkiDirectory(directory.resolve("pki"));
+    pki.init("logs");
+    DeploymentHome home = new DeploymentHome(directory.resolve("home"));
+    DeploymentTls.link(home, pki.issueHost(List.of("127.0.0.1"), PkiDirectory.LIFETIME));
+    DeploymentTls.useAsDefault(home);
+    try (MasterProbe masters = new MasterProbe();
+        Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
+      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(invitation, List.of(one)));
+      assertEquals(List.of(two), first.missing(List.of(two)));
+      Credentials.setProcessDefault(Credentials.PLAINTEXT);
+      assertEquals(Optional.empty(), Rendezvous.chosen(invitation, List.of(one)));
+    } finally {
+      Credentials.setProcessDefault(Credentials.PLAINTEXT);
     }
   }
 

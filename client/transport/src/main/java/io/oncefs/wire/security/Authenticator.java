@@ -63,8 +63,7 @@ public final class Authenticator {
     }
     X509Certificate[] chain = chainOf(session);
     if (chain.length > 0) {
-      CertificateIdentity peer =
-          credentials.verify(chain, trust -> trust.checkClientTrusted(chain, "UNKNOWN"));
+      CertificateIdentity peer = credentials.verifyClient(chain);
       return CallContext.of(
           peer.principal(), peer.role(), peer.groups(), CallContext.Method.CERTIFICATE);
     }

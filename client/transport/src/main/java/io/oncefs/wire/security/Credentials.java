@@ -18,8 +18,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -40,6 +43,8 @@ public final class Credentials {
 
   public static final Credentials PLAINTEXT = new Credentials(TlsSettings.PLAINTEXT, null, null);
 
+  private static final int VERIFIED_MAX = 4_096;
+
   private static volatile Credentials processDefault = PLAINTEXT;
 
   private final TlsSettings settings;
@@ -51,6 +56,7 @@ public final class Credentials {
   private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
   private volatile @Nullable CertificateFiles files;
+  private final Map<X509Certificate, Verified> verified = new ConcurrentHashMap<>();
   private String fingerprint = "";
 
   private Credentials(TlsSettings settings, @Nullable Path directory, @Nullable Role serverRole) {
@@ -205,6 +211,9 @@ public final class Credentials {
           hasCertificate() ? new KeyManager[] {keys} : new KeyManager[0],
           new TrustManager[] {trustManager(serverRoles)},
           null);
+      // A resumed session would keep a client certificate that has been replaced since. The JDK
+      // issues no session ticket whose lifetime would exceed seven days.
+      context.getServerSessionContext().setSessionTimeout(Integer.MAX_VALUE);
       return context;
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException(missing);
@@ -214,6 +223,27 @@ public final class Credentials {
   /** Validates a certification path against the trusted authorities. */
   interface PathCheck {
     void run(X509ExtendedTrustManager trust) throws CertificateException;
+  }
+
+  private record Verified(CertificateIdentity identity, CertificateFiles by, long untilMillis) {}
+
+  /**
+   * Verifies a client's certificate. The result is kept until the files change or the chain
+   * expires, because every open connection is verified again and again.
+   */
+  CertificateIdentity verifyClient(X509Certificate[] chain) throws AuthenticationFailed {
+    CertificateFiles current = files();
+    Verified known = verified.get(chain[0]);
+    if (known != null && known.by().equals(current) && clock.wallMillis() < known.untilMillis()) {
+      return known.identity();
+    }
+    CertificateIdentity peer = verify(chain, trust -> trust.checkClientTrusted(chain, "UNKNOWN"));
+    if (verified.size() >= VERIFIED_MAX) {
+      verified.clear();
+    }
+    Instant until = Collections.min(Stream.of(chain).map(Credentials::notAfter).toList());
+    verified.put(chain[0], new Verified(peer, current, until.toEpochMilli()));
+    return peer;
   }
 
   /** Verifies a peer's certificate and returns its identity. */

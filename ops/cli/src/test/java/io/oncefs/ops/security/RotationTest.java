@@ -6,6 +6,7 @@ import static io.oncefs.ops.security.SecureCluster.mode;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.Appender;
@@ -57,14 +58,18 @@ class RotationTest {
     for (PkiDirectory.Step step : PkiDirectory.Step.values()) {
       settle(() -> CLUSTER.pki.rotate(step));
     }
+    // The Raft connections of the old CA are closed, and a read needs new ones.
+    await().untilAsserted(() -> assertTrue(CLUSTER.audit.toString().contains("target=\"raft\"")));
+    await().pollInterval(1, TimeUnit.SECONDS).untilAsserted(RotationTest::signingKey);
     long firstKey = signingKey();
-    // The Raft connections are made again, with the new CA alone.
     int leader = CLUSTER.servers.leader();
     CLUSTER.servers.killMaster(leader);
     CLUSTER.servers.startMaster(leader);
     CLUSTER.servers.awaitReady();
     CLUSTER.admin.rotateTokenKey();
-    await().until(() -> signingKey() != firstKey);
+    await()
+        .pollInterval(1, TimeUnit.SECONDS)
+        .untilAsserted(() -> assertNotEquals(firstKey, signingKey()));
     settle(() -> {});
     stop.set(true);
     load.get();
@@ -98,9 +103,7 @@ class RotationTest {
   }
 
   private static ConditionFactory await() {
-    return Awaitility.await()
-        .atMost(SecureCluster.WAIT_SECONDS, TimeUnit.SECONDS)
-        .ignoreExceptions();
+    return Awaitility.await().atMost(SecureCluster.WAIT_SECONDS, TimeUnit.SECONDS);
   }
 
   private static long signingKey() throws Exception {

@@ -1,6 +1,7 @@
 package io.oncefs.ops.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -199,8 +200,9 @@ final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
         new GrpcMasterCalls(
             network(credentials), (request, reply) -> tokens.addAll(reply.grant().chunkTokens()))) {
       FileId file = new FileId(admin.stat(path).id());
+      Object answer = ask(calls, new MasterRequest.ListChunks(file, Long.MAX_VALUE, 1));
       MasterReply.Chunks reply =
-          (MasterReply.Chunks) ask(calls, new MasterRequest.ListChunks(file, Long.MAX_VALUE, 1));
+          assertInstanceOf(MasterReply.Chunks.class, answer, answer.toString());
       return new Tail(reply.chunks().get(0).description(), tokens.get(0));
     }
   }

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public final class ProxyRedirect {
   private static final int LISTEN = 7_000;
-  private static final Duration START_LIMIT = Duration.ofSeconds(20);
+  private static final Duration START_LIMIT = Duration.ofSeconds(90);
   private static final String READY = "ready";
 
   private final Namespaces network;

@@ -173,7 +173,10 @@ final class ChunkAccess implements ChunkService {
     if (writer == null) {
       return "may send a replica only one record of its own";
     }
-    return WriterOwnership.belongsTo(writer, token.user(), token.allows(ChunkToken.OWNER))
+    boolean permitted =
+        token.allows(ChunkToken.ADMIN)
+            || WriterOwnership.belongsTo(writer, token.user(), token.allows(ChunkToken.OWNER));
+    return permitted
         ? null
         : "does not own "
             + writer

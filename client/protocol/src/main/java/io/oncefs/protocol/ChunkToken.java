@@ -19,7 +19,7 @@ import javax.crypto.spec.SecretKeySpec;
  * <pre>
  * token  = %x01 key chunk file expiry rights sealed user mac
  * key, chunk, file, expiry = 8octet    ; big-endian
- * rights = octet                       ; 1 read, 2 write, 4 owns the file
+ * rights = octet                       ; 1 read, 2 write, 4 owns the file, 8 administrator
  * sealed = 24octet                     ; LSN, length and digest; zeros while the chunk is open
  * user   = 1*128octet                  ; ASCII
  * mac    = 32octet                     ; HMAC-SHA256 of all that precedes it
@@ -41,6 +41,7 @@ public record ChunkToken(
   public static final int READ = 1;
   public static final int WRITE = 2;
   public static final int OWNER = 4;
+  public static final int ADMIN = 8;
 
   private static final byte VERSION = 1;
   private static final int FIXED_BYTES = 2 + 7 * Long.BYTES;

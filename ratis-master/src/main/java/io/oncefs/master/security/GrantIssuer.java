@@ -76,10 +76,11 @@ final class GrantIssuer {
     int read = permission.allows(user, Permission.READ) ? ChunkToken.READ : 0;
     int write = permission.allows(user, Permission.WRITE) ? ChunkToken.WRITE : 0;
     int owner = permission.isOwnedBy(user) ? ChunkToken.OWNER : 0;
+    int admin = user.superuser() ? ChunkToken.ADMIN : 0;
     List<Slice> tokens = new ArrayList<>();
     for (ChunkInfo chunk : chunks) {
       // A file that only borrows a chunk has no say over the chunk's writers.
-      int rights = chunk.description().file().equals(file) ? read | write | owner : read;
+      int rights = chunk.description().file().equals(file) ? read | write | owner | admin : read;
       ChunkToken token =
           new ChunkToken(
               key.id(),

@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int TICKS_PER_RELOAD = 5;
   private static final long ROTATION_MILLIS = TimeUnit.DAYS.toMillis(1);
+  private static final Pattern REQUEST_ID = Pattern.compile("request=RequestId\\[.*?](, )?");
   private static final CallContext LEADER =
       CallContext.of("master", Role.ADMIN, List.of(), CallContext.Method.CERTIFICATE);
 
@@ -179,7 +181,10 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
         request instanceof MasterRequest.Change change && !(change instanceof TransactionChange)
             ? NamespaceOperations.paths(change)
             : List.of();
-    return paths.isEmpty() ? request.toString() : String.join(" ", paths);
+    // Whoever knows a request id can have its result repeated.
+    return paths.isEmpty()
+        ? REQUEST_ID.matcher(request.toString()).replaceFirst("")
+        : String.join(" ", paths);
   }
 
   @Override

@@ -141,7 +141,11 @@ final class QueryAccess {
       // A reader has a chunk sealed to learn its length when the primary is gone.
       uses(seal.chunk(), seal.wantTail() ? Permission.WRITE : READ_OR_WRITE);
     } else if (request instanceof MasterRequest.ReportDamage report) {
-      uses(report.chunk(), READ_OR_WRITE);
+      // After a concat or a transaction, the chunk's first file is gone. The leader verifies it.
+      FileId file = fileOf(report.chunk());
+      if (file != null && check.index().tree().pathOf(file) != null) {
+        uses(report.chunk(), READ_OR_WRITE);
+      }
     }
     return denial();
   }

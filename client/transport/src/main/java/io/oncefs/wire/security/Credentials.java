@@ -176,6 +176,12 @@ public final class Credentials {
     return hasCertificate() ? keys : null;
   }
 
+  /** Whether this process's certificate has the role. */
+  public boolean hasRole(Role role) {
+    CertificateIdentity own = isEnabled() ? files().identity() : null;
+    return own != null && own.role() == role;
+  }
+
   /** Returns the bearer token to present to masters; empty if there is none. */
   public String bearerToken() {
     return connectsWithTls() ? files().token() : "";

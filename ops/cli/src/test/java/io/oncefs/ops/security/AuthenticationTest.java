@@ -118,6 +118,20 @@ class AuthenticationTest {
   }
 
   @Test
+  void anAdminTokenFencesWritersAndIssuesNoTokens() throws Exception {
+    Duration day = Duration.ofDays(1);
+    OnceFs ops =
+        CLUSTER.connectWith(
+            CLUSTER.admin.issueToken(new TokenRequest("ops", List.of(), true, day, day)));
+    CLUSTER.give("/frank", "frank", mode("700"));
+    CLUSTER.user("frank").appender("/frank/f").writer("@frank/job").open().close();
+
+    assertEquals(2, ops.writers("/frank/f").fence("@frank/job").epoch());
+    assertDenied("needs a certificate", () -> ops.issueToken(TokenRequest.forUser("frank")));
+    assertFalse(CLUSTER.audit.toString().contains("RequestId"));
+  }
+
+  @Test
   void aClientVerifiesTheServersIssuerHostAndRole() throws Exception {
     Path temporary = CLUSTER.home.directory().resolve("foreign");
     PkiDirectory foreign = new PkiDirectory(temporary.resolve("pki"));

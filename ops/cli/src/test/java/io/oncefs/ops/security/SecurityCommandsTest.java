@@ -87,6 +87,10 @@ class SecurityCommandsTest {
     for (String line : List.of("raft status", "cluster health", "server ls")) {
       assertTrue(run(4, line + asErin).err().contains("permission denied: erin"), line);
     }
+    String asToken = " -Doncefs.token=" + run(0, "token issue --admin").out().strip();
+    for (String line : List.of("fsck /" + asErin, "fsck /" + asToken, "chunk verify 1" + asToken)) {
+      assertTrue(run(4, line).err().contains("needs an administrator's certificate"));
+    }
     assertTrue(run(11, "raft status -Doncefs.tls.dir=").err().contains("expects TLS"));
     assertFalse(
         Ran.command("doctor", "--config", CLUSTER.home.configuration().toString())

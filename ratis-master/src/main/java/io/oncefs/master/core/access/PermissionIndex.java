@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the permissions of files, and says who can reach them. It changes nothing. */
 public final class PermissionIndex {
+  /** Trees that were deleted from deleted trees can lie deeper than any path. */
+  private static final int STEPS_MAX = 4_096;
+
   private final RowSource rows;
   private final FileTree tree;
 
@@ -40,7 +43,10 @@ public final class PermissionIndex {
    */
   public boolean canReach(User user, FileRow row) {
     FileRow at = row;
-    while (!user.superuser() && !at.id().equals(FileRow.ROOT)) {
+    for (int steps = 0; !user.superuser() && !at.id().equals(FileRow.ROOT); steps++) {
+      if (steps == STEPS_MAX) {
+        return false;
+      }
       FileRow above = above(at);
       if (above == null) {
         return of(at).isOwnedBy(user);

@@ -253,6 +253,14 @@ public final class Namespace {
     detach(row, nowMillis);
   }
 
+  /** Takes a deletion out of the trash. Its old directory no longer guards what was deleted. */
+  public void restore(Trash.Deletion deletion) {
+    trash.remove(deletion);
+    if (counters.isFormat3()) {
+      set(NamespaceTables.DELETED_FROM, deletion.row().file(), null);
+    }
+  }
+
   private void detach(FileRow row, long nowMillis) {
     put(row.moved(null, row.name()));
     detached.put(row.id(), nowMillis);
@@ -301,6 +309,7 @@ public final class Namespace {
               NamespaceTables.ATTRIBUTES,
               NamespaceTables.PERMISSIONS,
               NamespaceTables.DELETED_FROM,
+              NamespaceTables.RETENTION_USERS,
               NamespaceTables.RETENTION,
               NamespaceTables.QUOTAS,
               NamespaceTables.USAGE,

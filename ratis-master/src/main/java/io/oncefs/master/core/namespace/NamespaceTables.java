@@ -17,6 +17,7 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.User;
 import java.util.List;
 
 /** The tables of the namespace. */
@@ -102,6 +103,10 @@ public final class NamespaceTables {
    */
   public static final TableSpec<FileId, FileId> DELETED_FROM =
       new TableSpec<>("deleted-from", Keys.FILE, FILE_VALUE);
+
+  /** Who set a retention, unless an administrator did. It covers only what that user may write. */
+  public static final TableSpec<FileId, User> RETENTION_USERS =
+      new TableSpec<>("retention-users", Keys.FILE, SecurityRowCodecs.USER);
 
   private NamespaceTables() {}
 

@@ -11,6 +11,8 @@ import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.User;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +44,32 @@ public final class PropertyIndex {
     for (FileRow each : row.isInSnapshot() ? List.<FileRow>of() : tree.lineage(row)) {
       RetentionRow retention = source.rows(NamespaceTables.RETENTION).get(each.id());
       if (retention != null) {
-        return new AppliedRetention(each.id(), retention);
+        return covers(each, row) ? new AppliedRetention(each.id(), retention) : null;
       }
     }
     return null;
+  }
+
+  /** Whether the user who set the retention of {@code holder} could trim the row itself. */
+  private boolean covers(FileRow holder, FileRow row) {
+    User user = source.rows(NamespaceTables.RETENTION_USERS).get(holder.id());
+    if (user == null) {
+      return true;
+    }
+    for (FileRow each : tree.lineage(row)) {
+      if (each.id().equals(holder.id())) {
+        break;
+      }
+      Permission permission =
+          Objects.requireNonNullElse(
+              source.rows(NamespaceTables.PERMISSIONS).get(each.id()),
+              Permission.ofNew("", "", each.directory()));
+      int bits = each.directory() ? Permission.TRAVERSE : Permission.WRITE;
+      if (!permission.isOwnedBy(user) && !permission.allows(user, bits)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns what lies below a directory, or null if that is not counted. */

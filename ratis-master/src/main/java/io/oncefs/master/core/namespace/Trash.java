@@ -11,6 +11,7 @@ import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What was deleted and can be taken back: a tree is one entry, whatever lies below it. */
@@ -48,6 +49,15 @@ public final class Trash {
       return row == null ? null : new Deletion(latest, row);
     }
     return null;
+  }
+
+  /** At most so many deletions of this path, the latest first. */
+  public List<Deletion> latest(String path, int max) {
+    return Scans.keys(
+            byPath.scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)), max)
+        .stream()
+        .map(key -> new Deletion(key, Objects.requireNonNull(rows.get(key.number()))))
+        .toList();
   }
 
   /** Takes one out. */

@@ -103,10 +103,13 @@ final class ChangeAccess {
 
   /** Says why the user may not make a valid change; null if it may. */
   static @Nullable Refused refusal(Change change, User user, Namespace namespace) {
-    if (user.superuser()) {
-      return null;
-    }
     AccessCheck check = new AccessCheck(namespace.tables()::table, user);
+    // Not even for an administrator: a leaked token must end with its expiry or revocation.
+    check.require(
+        !(change instanceof IssueToken && user.byToken()), "needs a certificate to issue a token");
+    if (user.superuser()) {
+      return check.refusal();
+    }
     Rule<Change> rule = RULES.get(change.getClass());
     if (rule == null) {
       check.require(false, "is not an administrator");
@@ -137,7 +140,7 @@ final class ChangeAccess {
 
   private static void undelete(Undelete change, AccessCheck check, Namespace namespace) {
     check.create(change.to());
-    Trash.Deletion latest = namespace.trash().latest(change.path());
+    Trash.Deletion latest = UndeleteOperation.find(change.path(), check.user(), namespace);
     if (latest != null) {
       controls(latest.key().number(), check);
     }
@@ -165,7 +168,6 @@ final class ChangeAccess {
   private static void issueToken(IssueToken change, AccessCheck check) {
     User user = check.user();
     check
-        .require(!user.byToken(), "needs a certificate to issue a token")
         .require(
             change.user().equals(user.name())
                 && user.groups().containsAll(change.groups())

@@ -116,7 +116,7 @@ public final class NamespaceOperations {
       return apply(change, context, now);
     }
     long firstId = context.counters().get(Counter.NEXT_FILE);
-    Result result = apply(change, context, now);
+    Result result = apply(change, context.as(user), now);
     NewFileOwners.assign(change, user, firstId, context);
     return result;
   }

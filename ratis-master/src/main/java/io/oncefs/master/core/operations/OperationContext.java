@@ -18,6 +18,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.User;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of the masters' state that operations work on, and the checks that several of them
  * share.
+ *
+ * @param user who makes the change; null if no permissions apply
  */
 public record OperationContext(
-    Counters counters, Namespace namespace, Extents extents, SnapshotBuilder snapshots) {
+    Counters counters,
+    Namespace namespace,
+    Extents extents,
+    SnapshotBuilder snapshots,
+    @Nullable User user) {
   /** Tails that the leader is asked to seal at once. */
   private static final int SEALS_MAX = 1_000;
 
@@ -40,7 +47,16 @@ public record OperationContext(
     Extents extents =
         new Extents(tables, chunks, namespace, new ReplicaCommands(tables, chunks, counters));
     return new OperationContext(
-        counters, namespace, extents, new SnapshotBuilder(tables, counters, namespace, extents));
+        counters,
+        namespace,
+        extents,
+        new SnapshotBuilder(tables, counters, namespace, extents),
+        null);
+  }
+
+  /** The same for a change by this user. */
+  OperationContext as(@Nullable User changer) {
+    return new OperationContext(counters, namespace, extents, snapshots, changer);
   }
 
   PathWalk walk(String path) {

@@ -7,6 +7,7 @@ import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.User;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,11 @@ final class SetRetentionOperation implements PathOperation<SetRetention> {
             NamespaceTables.RETENTION,
             found.id(),
             retention == null ? null : new RetentionRow(retention, now.ledMillis()));
+    if (context.counters().isFormat3()) {
+      User user = context.user();
+      boolean limited = retention != null && user != null && !user.superuser();
+      context.namespace().set(NamespaceTables.RETENTION_USERS, found.id(), limited ? user : null);
+    }
     return OperationContext.status(change.path(), found);
   }
 }

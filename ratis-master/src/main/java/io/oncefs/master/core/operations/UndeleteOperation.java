@@ -1,6 +1,7 @@
 package io.oncefs.master.core.operations;
 
 import io.oncefs.common.FileId;
+import io.oncefs.master.core.access.PermissionIndex;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.namespace.PathWalk;
 import io.oncefs.master.core.namespace.Trash.Deletion;
@@ -11,10 +12,14 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.Undelete;
+import io.oncefs.protocol.User;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Restores the latest deletion of a path from the trash, in one step. */
 final class UndeleteOperation implements NamespaceOperation<Undelete> {
+  private static final int DELETIONS_EXAMINED_MAX = 1_000;
+
   @Override
   public List<String> paths(Undelete change) {
     return List.of(change.path(), change.to());
@@ -39,7 +44,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     if (target.isBlocked() || !target.reachesParent()) {
       return target.refusal();
     }
-    Deletion deletion = namespace.trash().latest(path.text());
+    Deletion deletion = find(path.text(), context.user(), namespace);
     if (deletion == null) {
       return new Refused(
           Code.NOT_FOUND, path + " is not in the trash; see `oncefs undelete --list`");
@@ -54,9 +59,22 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     if (overQuota != null) {
       return overQuota;
     }
-    namespace.trash().remove(deletion);
+    namespace.restore(deletion);
     FileRow back = namespace.tree().existing(file).moved(target.deepest().id(), to.name());
     namespace.settle(back, namespace.tree().existing(target.deepest().id()), now.wallMillis());
     return Namespace.entry(to, back);
+  }
+
+  /** Finds the latest deletion of a path that the user controls, or else the latest of all. */
+  static @Nullable Deletion find(String path, @Nullable User user, Namespace namespace) {
+    if (user != null && !user.superuser()) {
+      PermissionIndex index = new PermissionIndex(namespace.tables()::table);
+      for (Deletion each : namespace.trash().latest(path, DELETIONS_EXAMINED_MAX)) {
+        if (index.controlsDeleted(user, namespace.tree().existing(each.row().file()))) {
+          return each;
+        }
+      }
+    }
+    return namespace.trash().latest(path);
   }
 }

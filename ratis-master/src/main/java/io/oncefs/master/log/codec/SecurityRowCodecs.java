@@ -8,6 +8,7 @@ import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.BearerToken;
 import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.TokenKey;
+import io.oncefs.protocol.User;
 import java.util.List;
 
 /** Encodes the rows of permissions, bearer tokens and token keys. */
@@ -22,6 +23,17 @@ public final class SecurityRowCodecs {
                   .setMode(row.mode())
                   .build(),
           from -> new Permission(from.getOwner(), from.getGroup(), from.getMode()));
+
+  /** A user who is not an administrator. */
+  public static final Codec<User> USER =
+      RowCodecs.codec(
+          SecurityRows.UserRow.parser(),
+          user ->
+              SecurityRows.UserRow.newBuilder()
+                  .setName(user.name())
+                  .addAllGroups(user.groups())
+                  .build(),
+          from -> new User(from.getName(), from.getGroupsList(), false, false));
 
   public static final Codec<TokenRow> TOKEN =
       RowCodecs.codec(

@@ -118,7 +118,7 @@ public final class ChunkCommand {
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
-    try (ChunkInspector inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquireOfReplicas()) {
       ChunkInfo chunk = describe(inquiry, number);
       for (ReplicaLocation each : chunk.description().replicas()) {
         ChunkReply reply = inquiry.ask(each, new ChunkRequest.Inspect(chunk.description().chunk()));
@@ -155,7 +155,7 @@ public final class ChunkCommand {
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "finding", "detail");
     boolean whole = true;
-    try (ChunkInspector inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquireOfReplicas()) {
       ChunkInfo chunk = describe(inquiry, number);
       if (chunk.isOpen()) {
         throw new CommandFailure(

@@ -55,7 +55,7 @@ public final class FsckCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
     ChunkFindings findings;
-    try (ChunkInspector inquiry = cluster.inquire()) {
+    try (ChunkInspector inquiry = cluster.inquireOfReplicas()) {
       TreeCheck check = new TreeCheck(inquiry, repair);
       check.run(path);
       findings = check.findings();

@@ -20,7 +20,9 @@ import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cli.config.Settings;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Credentials;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,6 +155,19 @@ public final class ClusterOptions implements MastersOrigin {
   /** Asks its masters what the client has no need of, and single servers; the caller closes it. */
   public ChunkInspector inquire() throws CommandFailure {
     return ChunkInspector.connect(MasterList.parse(masters()), this::sayWhyItWaits);
+  }
+
+  /** Like {@link #inquire}, for a command that has chunkservers inspect their replicas. */
+  public ChunkInspector inquireOfReplicas() throws CommandFailure {
+    String addresses = masters();
+    Credentials credentials = Credentials.processDefault();
+    if (credentials.requiresTls() && !credentials.hasRole(CallContext.Role.ADMIN)) {
+      throw new CommandFailure(
+          ExitCode.DENIED,
+          "inspecting replicas needs an administrator's certificate; a bearer token is not enough",
+          "oncefs whoami");
+    }
+    return ChunkInspector.connect(MasterList.parse(addresses), this::sayWhyItWaits);
   }
 
   /** On a thread of its own: a terminal that was stopped must not stop the client, too. */

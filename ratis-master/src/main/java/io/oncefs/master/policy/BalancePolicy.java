@@ -133,7 +133,17 @@ public final class BalancePolicy {
                 rack.stream()
                     .filter(each -> !row.isReplica(each.store()) && each.hasRoom(bytes))
                     .filter(each -> servers.mayTake(each.store(), row.id()))
+                    .filter(
+                        each ->
+                            !isSibling(row, each, servers) || isRelief(row, bytes, each, servers))
                     .limit(1));
+  }
+
+  /** A disk beside a replica can relieve only that replica, and must not hide the other disks. */
+  private static boolean isSibling(ChunkRow row, Target disk, Servers servers) {
+    String chunkserver = servers.chunkserver(disk.store());
+    return row.replicas().stream()
+        .anyMatch(each -> servers.chunkserver(each.store()).equals(chunkserver));
   }
 
   /** Whose replica the repair takes away once there is one more. */

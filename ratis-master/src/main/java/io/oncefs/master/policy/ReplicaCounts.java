@@ -65,6 +65,8 @@ public final class ReplicaCounts {
         || row.isOpen()
         || stores.stream()
                 .filter(each -> row.isValid(each) && servers.state(each) == ServerState.GOOD)
+                .map(servers::chunkserver)
+                .distinct()
                 .count()
             < minimum;
   }

@@ -60,6 +60,8 @@ class BalancePolicyTest {
     private final Map<Integer, List<StoreId>> chunks = new HashMap<>();
     private final Set<StoreId> unable = new HashSet<>();
 
+    private int disksPerChunkserver = 1;
+
     World(int servers, int racks) {
       this.servers = servers;
       this.racks = racks;
@@ -92,6 +94,11 @@ class BalancePolicyTest {
     @Override
     public String rack(StoreId store) {
       return "rack" + store.id().low() % racks;
+    }
+
+    @Override
+    public String chunkserver(StoreId store) {
+      return "host" + store.id().low() / disksPerChunkserver;
     }
 
     @Override
@@ -239,5 +246,19 @@ class BalancePolicyTest {
     assertEquals(store(2), move.to());
     policy.ordered(move);
     assertNull(policy.move(row, 3, world));
+  }
+
+  @Test
+  void aFullDiskIsRelievedByItsSiblingThoughOtherChunkserversHaveEmptierDisks() {
+    World world = new World(6, 1);
+    world.disksPerChunkserver = 2;
+    int[] chunksOnDisk = {90, 25, 20, 20, 20, 20};
+    for (int disk = 0; disk < 6; disk++) {
+      for (int i = 0; i < chunksOnDisk[disk]; i++) {
+        world.chunks.put(world.chunks.size(), List.of(store(disk)));
+      }
+    }
+    ChunkRow row = chunk(1, List.of(store(0), store(2), store(4)));
+    assertEquals(new BalancePolicy.Move(store(0), store(1)), world.policy().move(row, 3, world));
   }
 }

@@ -98,6 +98,12 @@ class SeveralDisksTest {
       assertEquals(10, doctor.exit(), doctor.err());
       assertTrue(doctor.out().contains("FAIL\tdisk\t"), doctor.out());
 
+      assertFalse(doctor.out().contains("FAIL\tports\t"), doctor.out());
+      assertTrue(problem.path("fix").asText().startsWith("if the disk is only unmounted"));
+      String listed = cluster.run("server", "ls").out();
+      assertFalse(listed.contains("safe to stop"), listed);
+      assertTrue(listed.contains(cluster.disk(1, draining).toString()), listed);
+
       // The chunkserver also starts without the disk.
       cluster.restart(0);
       assertEquals("", store(cluster, 0, failing));
@@ -120,6 +126,18 @@ class SeveralDisksTest {
       cluster.succeed("server", "forget", "--yes", drained);
       cluster.succeed("cluster", "health");
       assertEquals(8, cluster.run("server", "ls", "-o", "json").json().size());
+      cluster.succeed("server", "maintenance", "--all-disks", store(cluster, 2, 0));
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  cluster
+                          .run("server", "ls")
+                          .out()
+                          .lines()
+                          .filter(line -> line.contains("safe to stop"))
+                          .count()
+                      == 3);
       load.awaitMore(40);
       assertEquals(List.of(), cluster.faults());
 

@@ -28,11 +28,12 @@ public final class MachineSettings {
   }
 
   static Config defaults(Config reference, int processors, int scale, long heapBytes) {
+    int heapScale = (int) Math.min(scale, heapBytes / CHUNKSERVER_HEAP_BYTES);
     Map<String, Object> values = new HashMap<>();
     Map.of(
             "oncefs.network-threads", processors <= 2 ? 1 : within(processors / 4, 2, 16),
             // Each shard has a queue, so the memory limits their number too.
-            "oncefs.chunkserver.shards", within(Math.min(processors / 8, scale), 1, 8),
+            "oncefs.chunkserver.shards", within(Math.min(processors / 8, heapScale), 1, 8),
             "oncefs.chunkserver.readers", within(processors / 2, 2, 32))
         .forEach(
             (key, count) -> {

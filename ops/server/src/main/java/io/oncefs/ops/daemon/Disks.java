@@ -5,6 +5,7 @@ import io.oncefs.chunk.ChunkServer;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.ops.http.ReadinessCheck;
 import io.oncefs.runtime.FaultHandler;
+import io.oncefs.runtime.real.DirectoryInUse;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +57,9 @@ final class Disks {
     try {
       disk.start((what, cause) -> fault(disk, what, cause), why -> rejected(disk, why));
     } catch (StoreException unusable) {
-      if (!isolate(disk, String.valueOf(unusable.getMessage()))) {
+      // A disk that another process serves is a mistake in the configuration.
+      if (unusable.getCause() instanceof DirectoryInUse
+          || !isolate(disk, String.valueOf(unusable.getMessage()))) {
         throw unusable;
       }
     }
@@ -113,7 +116,7 @@ final class Disks {
     Map<String, ReadinessCheck> joint = new LinkedHashMap<>();
     for (Disk disk : all) {
       for (ReadinessCheck check : disk.readiness()) {
-        String detail = disk.config().directory() + ": " + check.detail();
+        String detail = disk.config().node().address() + ": " + check.detail();
         joint.merge(
             check.name(), new ReadinessCheck(check.name(), check.holds(), detail), Disks::join);
       }

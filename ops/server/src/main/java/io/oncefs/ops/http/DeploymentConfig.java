@@ -35,8 +35,10 @@ record DeploymentConfig(List<String> masters, @Nullable Path home) {
 
   private static @Nullable Path home(Path data) {
     Path absolute = data.toAbsolutePath().normalize();
+    // The systemd units and the container set this. The scripts must not start their servers.
     boolean managed =
-        String.valueOf(absolute.getFileName()).matches("master-\\d+")
+        System.getenv("ONCEFS_SUPERVISED") == null
+            && String.valueOf(absolute.getFileName()).matches("master-\\d+")
             && Files.isRegularFile(absolute.resolveSibling("oncefs.conf"));
     return managed ? absolute.getParent() : null;
   }

@@ -43,16 +43,17 @@ final class ServerProblems {
     Set<String> taken = live.stream().map(ServerInfo::address).collect(Collectors.toSet());
     List<ServerInfo> silent =
         servers.stream().filter(each -> !each.live() && each.duty() != AdminState.LEFT).toList();
-    List<ServerInfo> replaced =
-        silent.stream().filter(each -> taken.contains(each.address())).toList();
+    List<ServerInfo> replaced = new ArrayList<>();
+    List<ServerInfo> silentDisks = new ArrayList<>();
     List<ServerInfo> lost = new ArrayList<>();
     for (ServerInfo each : silent) {
-      if (!replaced.contains(each) && disks.hasLiveSibling(each)) {
-        problems.add(disks.failed(each, fixes.cluster()));
-      } else if (!replaced.contains(each)) {
-        lost.add(each);
+      if (taken.contains(each.address()) && !disks.isConfigured(each)) {
+        replaced.add(each);
+      } else {
+        (disks.isOneOfSeveral(each) ? silentDisks : lost).add(each);
       }
     }
+    problems.addAll(disks.failed(silentDisks, fixes.cluster()));
     if (!lost.isEmpty()) {
       problems.add(
           new Problem(
@@ -74,7 +75,7 @@ final class ServerProblems {
     List<String> full =
         taking.stream()
             .filter(each -> !room.shortage(each).isEmpty())
-            .map(each -> disks.name(each) + " " + room.shortage(each))
+            .map(disks::shortage)
             .toList();
     if (!full.isEmpty()) {
       boolean enough = count(taking.stream().filter(room::forNewChunks).toList()) >= minimum;
@@ -86,7 +87,9 @@ final class ServerProblems {
               String.join("; ", full),
               "free space on that disk; or see what emptying the trash would free: oncefs trash"
                   + " empty; or "
-                  + fixes.addChunkserver()));
+                  + (live.stream().anyMatch(disks::isOneOfSeveral)
+                      ? "add a disk to oncefs.chunkserver.dirs"
+                      : fixes.addChunkserver())));
     }
     return problems;
   }

@@ -103,5 +103,6 @@ class DaemonSettingsTest {
     Config large = MachineSettings.defaults(REFERENCE, 32, 8, 310 << 20);
     assertFalse(large.hasPath("oncefs.chunkserver.writer-table-bytes"));
     assertFalse(large.hasPath("oncefs.master.tables-rows"));
+    assertFalse(large.hasPath("oncefs.chunkserver.shards"));
   }
 }

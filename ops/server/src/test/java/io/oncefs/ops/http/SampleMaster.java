@@ -169,7 +169,8 @@ final class SampleMaster implements MasterView {
         store,
         new Generation(1),
         "10.0.1." + number + ":9650",
-        "10.0.1." + number + ":9652",
+        // Without an admin HTTP address, the health check asks nobody.
+        "",
         "",
         live,
         12,

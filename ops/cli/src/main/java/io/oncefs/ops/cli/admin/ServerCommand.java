@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.Chunkservers;
 import io.oncefs.common.StoreId;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
@@ -12,6 +13,11 @@ import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.text.Counted;
 import io.oncefs.protocol.AdminState;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,12 +46,16 @@ public final class ServerCommand {
       @Mixin OutputOptions options,
       @Parameters(paramLabel = "STORE", description = "The store id, as shown by server ls.")
           String store,
+      @Option(names = "--all-disks", description = "Apply to all disks of the store's chunkserver.")
+          boolean all,
       @Option(
               names = "--undo",
               description = "Cancel decommissioning and return the chunkserver to service.")
           boolean undo)
       throws CommandFailure, InterruptedException {
-    assign(cluster, store, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
+    for (String each : stores(cluster, store, all)) {
+      assign(cluster, each, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
+    }
     options.say(
         undo
             ? "the chunkserver is back in service"
@@ -72,14 +82,18 @@ public final class ServerCommand {
               description =
                   "Minutes until maintenance ends automatically. Default: ${DEFAULT-VALUE}.")
           int minutes,
+      @Option(names = "--all-disks", description = "Apply to all disks of the store's chunkserver.")
+          boolean all,
       @Option(names = "--end", description = "End maintenance now.") boolean end)
       throws CommandFailure, InterruptedException {
     RangeCheck.check("--minutes", minutes, 1, MINUTES_MAX);
-    assign(
-        cluster,
-        store,
-        end ? AdminState.IN_SERVICE : AdminState.MAINTENANCE,
-        Duration.ofMinutes(minutes));
+    for (String each : stores(cluster, store, all)) {
+      assign(
+          cluster,
+          each,
+          end ? AdminState.IN_SERVICE : AdminState.MAINTENANCE,
+          Duration.ofMinutes(minutes));
+    }
     options.say(
         end
             ? "the chunkserver is back in service"
@@ -110,6 +124,34 @@ public final class ServerCommand {
     assign(cluster, store, AdminState.FORGOTTEN, Duration.ZERO);
     options.say("the chunkserver is forgotten; see oncefs cluster health");
     return ExitCode.OK.number();
+  }
+
+  /** Returns the store, and if asked for, the other disks of its chunkserver. */
+  private static Set<String> stores(ClusterOptions cluster, String store, boolean all)
+      throws CommandFailure, InterruptedException {
+    Set<String> stores = new LinkedHashSet<>(List.of(store));
+    if (all) {
+      JsonNode servers = new Masters(cluster.masters()).servers();
+      for (JsonNode each : servers) {
+        if (each.path("store").asText().equalsIgnoreCase(store)) {
+          siblings(each, servers).forEach(other -> stores.add(other.path("store").asText()));
+        }
+      }
+    }
+    return stores;
+  }
+
+  /** Returns the other disks of a store's chunkserver. */
+  private static List<JsonNode> siblings(JsonNode store, JsonNode servers) {
+    return servers
+        .valueStream()
+        .filter(each -> !each.path("address").equals(store.path("address")))
+        .filter(each -> chunkserver(each).equals(chunkserver(store)))
+        .toList();
+  }
+
+  private static String chunkserver(JsonNode store) {
+    return Chunkservers.of(store.path("address").asText(), store.path("http").asText());
   }
 
   private static void assign(ClusterOptions cluster, String store, AdminState duty, Duration length)
@@ -157,8 +199,18 @@ public final class ServerCommand {
             "generation",
             "duty",
             "depending",
-            "note");
-    for (JsonNode each : new Masters(cluster.masters()).servers()) {
+            "note",
+            "directory");
+    Masters masters = new Masters(cluster.masters());
+    JsonNode servers = masters.servers();
+    Map<String, String> directories = new HashMap<>();
+    if (servers.valueStream().anyMatch(each -> !siblings(each, servers).isEmpty())) {
+      for (JsonNode disks : masters.ask("/v1/disks").values()) {
+        disks.forEach(
+            each -> directories.put(each.path("store").asText(), each.path("directory").asText()));
+      }
+    }
+    for (JsonNode each : servers) {
       grid.row(
           each.path("store").asText(),
           each.path("address").asText(),
@@ -172,14 +224,26 @@ public final class ServerCommand {
           each.path("generation").asLong(),
           each.path("duty").asText(),
           each.path("depending").asLong(),
-          note(each));
+          note(each, siblings(each, servers)),
+          directories.getOrDefault(each.path("store").asText(), ""));
     }
     options.output().print(grid);
     return ExitCode.OK.number();
   }
 
+  private static boolean mayStop(JsonNode server) {
+    String duty = server.path("duty").asText();
+    return duty.equals("LEFT")
+        || (duty.equals("MAINTENANCE") && server.path("depending").asLong() == 0);
+  }
+
   /** What an operator who waits for something wants to read. */
-  private static String note(JsonNode server) {
+  private static String note(JsonNode server, List<JsonNode> siblings) {
+    boolean othersNeeded =
+        siblings.stream().anyMatch(each -> each.path("live").asBoolean() && !mayStop(each));
+    if (othersNeeded && mayStop(server) && server.path("live").asBoolean()) {
+      return "this disk is not needed, but others of its chunkserver are";
+    }
     long depending = server.path("depending").asLong();
     String left = depending < 0 ? "not counted yet" : Counted.of(depending, "chunk") + " to go";
     String duty =

@@ -125,13 +125,17 @@ final class LocalChunkservers {
         String address = each.path("address").asText();
         listed.add(address);
         if (!each.path("duty").asText().equals("LEFT")) {
-          needed.add(address);
+          // The HTTP address stands for all disks of a chunkserver.
+          needed.addAll(List.of(address, each.path("http").asText()));
         }
       }
     }
     Set<String> left = new HashSet<>();
     for (String each : among) {
-      if (!listed.isEmpty() && home.address(each).filter(at -> !needed.contains(at)).isPresent()) {
+      if (!listed.isEmpty()
+          && home.address(each)
+              .filter(at -> !needed.contains(at) && !needed.contains(ChunkserverPorts.http(at)))
+              .isPresent()) {
         left.add(each);
       }
     }
@@ -239,6 +243,18 @@ final class LocalChunkservers {
    * @return its name
    */
   String make(@Nullable Integer asked) throws IOException, CommandFailure {
+    if (!names().isEmpty()
+        && !ConfigOptions.of(home.configuration(), Section.CHUNKSERVER)
+            .daemon()
+            .text("oncefs.chunkserver.dirs")
+            .isBlank()) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          "oncefs.chunkserver.dirs lists the disks of "
+              + names().get(0)
+              + ", so this host runs only that chunkserver",
+          "add a disk to that list instead, see oncefs format chunkserver --help");
+    }
     String at = host();
     OwnAddresses.require(at);
     int port = asked == null ? freePort(at) : asked;

@@ -21,6 +21,7 @@ import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,8 +48,8 @@ public final class ChunkserverCommand implements Callable<Integer> {
   @Option(
       names = "--format-empty",
       description =
-          "Format each directory that is empty, for the cluster of the masters. Use it only where a"
-              + " disk cannot be left unmounted, as in a container.")
+          "On the first start, when no directory holds data, format them all for the cluster of the"
+              + " masters. Use it only where the disks cannot be left unmounted.")
   private boolean formatEmpty;
 
   @Override
@@ -98,18 +99,27 @@ public final class ChunkserverCommand implements Callable<Integer> {
 
   private void formatEmpty(List<ChunkConfig> disks, List<String> masters)
       throws InterruptedException, CommandFailure {
-    ClusterId cluster = null;
+    // Beside a disk with data, an empty directory may be the mount point of a missing disk.
+    if (disks.stream().anyMatch(each -> holdsData(each.directory()))) {
+      return;
+    }
+    ClusterId cluster = clusterOf(masters);
     for (ChunkConfig each : disks) {
       try {
-        if (DataDirectory.isEmpty(each.directory())) {
-          cluster = cluster == null ? clusterOf(masters) : cluster;
-          ChunkStores.format(each.directory(), cluster);
-          options.say("formatted " + each.directory() + " for cluster " + cluster);
-        }
+        ChunkStores.format(each.directory(), cluster);
+        options.say("formatted " + each.directory() + " for cluster " + cluster);
       } catch (IOException failed) {
         // The other disks can serve without this one.
         options.say("cannot format " + each.directory() + ": " + failed.getMessage());
       }
+    }
+  }
+
+  private static boolean holdsData(Path directory) {
+    try {
+      return !DataDirectory.isEmpty(directory);
+    } catch (IOException unreadable) {
+      return true;
     }
   }
 

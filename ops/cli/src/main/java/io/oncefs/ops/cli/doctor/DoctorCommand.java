@@ -110,8 +110,20 @@ public final class DoctorCommand implements Callable<Integer> {
     for (Path each : given.isEmpty() ? directories(settings) : given) {
       results.addAll(checks.of(each));
     }
-    results.addAll(DirectoryChecks.sharedDisks(settings.daemon().directories()));
+    results.addAll(DirectoryChecks.sharedDisks(given.isEmpty() ? disks(settings.daemon()) : given));
     return results;
+  }
+
+  /** Returns the disks of this host's chunkserver, whose first one the scripts do not configure. */
+  private static List<Path> disks(DaemonSettings daemon) throws IOException {
+    List<Path> all = new ArrayList<>();
+    Optional<DeploymentHome> home =
+        daemon.clusterFile().map(Path::getParent).map(DeploymentHome::new);
+    if (home.isPresent() && !daemon.directories().isEmpty()) {
+      home.get().chunkservers().forEach(each -> all.add(home.get().data(each)));
+    }
+    all.addAll(daemon.directories());
+    return all.stream().distinct().toList();
   }
 
   private static List<Path> directories(Settings settings) throws IOException {
@@ -139,13 +151,13 @@ public final class DoctorCommand implements Callable<Integer> {
         servers.stream()
             .anyMatch(
                 each -> ServerChecks.name(each.host(), true).status() == CheckResult.Status.OK);
-    List<Server> chunkservers = chunkservers(quorum);
+    List<CheckResult> results = new ArrayList<>();
+    List<Server> chunkservers = chunkservers(quorum, results);
     servers.addAll(chunkservers);
     ServerChecks checks = new ServerChecks(new AdminClient(), clock);
     List<Callable<Report>> tasks = new ArrayList<>();
     servers.forEach(each -> tasks.add(() -> checks.of(each, remote)));
     ExecutorService threads = Threads.bounded("doctor", THREADS, tasks.size());
-    List<CheckResult> results = new ArrayList<>();
     Map<String, List<String>> byVersion = new TreeMap<>();
     try {
       List<Future<Report>> reports = threads.invokeAll(tasks);
@@ -166,23 +178,40 @@ public final class DoctorCommand implements Callable<Integer> {
     return results;
   }
 
-  /** Returns none if no master answers, which the checks of the masters report. */
-  private static List<Server> chunkservers(Masters quorum) throws InterruptedException {
-    Map<String, Server> byKey = new TreeMap<>();
+  /** Lists the chunkservers, or adds a failure to the results. */
+  private static List<Server> chunkservers(Masters quorum, List<CheckResult> results)
+      throws InterruptedException {
+    String problem;
     try {
-      for (JsonNode each : quorum.ask(Route.SERVERS.path()).values().iterator().next()) {
-        String http = each.path("http").asText();
-        String address = each.path("address").asText();
-        if (!http.isEmpty() && !each.path("duty").asText().equals("LEFT")) {
-          byKey
-              .computeIfAbsent(
-                  Chunkservers.of(address, http), key -> new Server(http, new ArrayList<>()))
-              .addresses()
-              .add(address);
-        }
+      JsonNode stores = quorum.ask(Route.SERVERS.path()).values().iterator().next();
+      if (stores.isArray()) {
+        return chunkservers(stores);
       }
-    } catch (CommandFailure nobodyAnswers) {
-      return List.of();
+      problem = stores.at("/error/message").asText();
+    } catch (CommandFailure unanswered) {
+      problem = String.valueOf(unanswered.getMessage());
+    }
+    results.add(
+        CheckResult.fail(
+            "chunkservers",
+            "cluster",
+            "none was checked: " + problem,
+            "start the masters; on a secure cluster, set oncefs.tls.dir to an admin identity"));
+    return List.of();
+  }
+
+  private static List<Server> chunkservers(JsonNode stores) {
+    Map<String, Server> byKey = new TreeMap<>();
+    for (JsonNode each : stores) {
+      String http = each.path("http").asText();
+      String address = each.path("address").asText();
+      if (!http.isEmpty() && !each.path("duty").asText().equals("LEFT")) {
+        byKey
+            .computeIfAbsent(
+                Chunkservers.of(address, http), key -> new Server(http, new ArrayList<>()))
+            .addresses()
+            .add(address);
+      }
     }
     return List.copyOf(byKey.values());
   }

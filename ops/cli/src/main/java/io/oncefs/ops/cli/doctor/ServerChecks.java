@@ -60,7 +60,7 @@ final class ServerChecks {
       return new Report(results, null);
     }
     List<HostPort> ports = new ArrayList<>(List.of(HostPort.parse(server.http())));
-    for (String each : server.addresses()) {
+    for (String each : inService(server)) {
       ports.addAll(List.of(HostPort.parse(each), HostPort.parse(each).above(1)));
     }
     List<HostPort> closed = ports.stream().distinct().filter(each -> !accepts(each)).toList();
@@ -86,6 +86,23 @@ final class ServerChecks {
               "check that a OnceFS server has this port; on a secure cluster, set oncefs.tls.dir to"
                   + " an admin identity, and check that the server's certificate names its host"));
       return new Report(results, null);
+    }
+  }
+
+  /** A failed or removed disk has no open ports, and that is no problem of the network. */
+  private List<String> inService(Server server) throws InterruptedException {
+    if (server.addresses().size() == 1) {
+      return server.addresses();
+    }
+    try {
+      return get(server.http(), Route.DISKS)
+          .json()
+          .valueStream()
+          .filter(each -> each.path("failure").asText().isEmpty())
+          .map(each -> each.path("address").asText())
+          .toList();
+    } catch (IOException unanswered) {
+      return server.addresses();
     }
   }
 

@@ -13,6 +13,7 @@ import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.pki.PkiDirectory;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.security.Credentials;
@@ -64,6 +65,24 @@ class DoctorTest {
       assertTrue(
           found(ran, "OK").containsAll(List.of("name", "versions", "ports", "clock")), ran.out());
 
+      PkiDirectory pki = new PkiDirectory(DeploymentTls.pki(home));
+      pki.issue(
+          pki.user("bob"),
+          CallContext.Role.CLIENT,
+          "bob",
+          List.of(),
+          List.of(),
+          PkiDirectory.LIFETIME);
+      ran =
+          Ran.command(
+              "doctor",
+              "-m",
+              cluster.masters(),
+              "-Doncefs.tls.dir=" + pki.user("bob"),
+              "-o",
+              "json");
+      assertTrue(found(ran, "FAIL").contains("chunkservers"), ran.out());
+
       cluster.killLastChunkserver();
       ran = Ran.command(doctor);
       assertEquals(10, ran.exit());
@@ -102,7 +121,7 @@ class DoctorTest {
     String master = "127.0.0.1:" + new Ports().freeRow(3);
     Ran ran = Ran.command("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
     assertEquals(10, ran.exit(), ran.err());
-    assertEquals(List.of("file-system", "ports"), found(ran, "FAIL"));
+    assertEquals(List.of("chunkservers", "file-system", "ports"), found(ran, "FAIL"));
   }
 
   @Test

@@ -1,0 +1,95 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.config.ClusterFile;
+import io.oncefs.ops.daemon.ChunkStores;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scripts, on a host whose chunkserver has further disks in {@code oncefs.conf}. */
+@Tag("long")
+class ScriptedDisksTest {
+  @TempDir private Path directory;
+
+  private Ran script(String... arguments) {
+    return Ran.command(
+        Stream.concat(
+                Stream.of(arguments), Stream.of("--dir", directory.resolve("home").toString()))
+            .toArray(String[]::new));
+  }
+
+  private Ran ask(String... arguments) {
+    return Ran.command(
+        Stream.concat(
+                Stream.of(arguments),
+                Stream.of("--config", directory.resolve("home/oncefs.conf").toString()))
+            .toArray(String[]::new));
+  }
+
+  private void awaitOutput(String expected, String... arguments) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> {
+              String printed = ask(arguments).out();
+              assertTrue(printed.contains(expected), printed);
+            });
+  }
+
+  @Test
+  void theScriptsTreatAllDisksAsOneChunkserver() throws Exception {
+    DeploymentHome home = new DeploymentHome(directory.resolve("home"));
+    try (LocalCluster unused = LocalCluster.start(home, 1, 0)) {
+      Path second = directory.resolve("second");
+      Path unformatted = Files.createDirectory(directory.resolve("unformatted"));
+      ChunkStores.format(second, ClusterFile.read(home.configuration()).cluster());
+      Files.writeString(
+          home.configuration(),
+          "oncefs.chunkserver { reserve = 4MiB, dirs = \"" + second + "," + unformatted + "\" }\n",
+          StandardOpenOption.APPEND);
+      int port = new Ports().freeRow(9);
+      try {
+        assertEquals(0, script("add-chunkserver", "--port", String.valueOf(port)).exit());
+        awaitOutput("(" + unformatted + ") failed", "cluster", "health");
+        awaitOutput(second.toString(), "server", "ls");
+        assertTrue(
+            ask("doctor")
+                .out()
+                .contains("shares a file system with " + home.data("chunkserver-" + port)));
+
+        Ran another = script("add-chunkserver");
+        assertEquals(5, another.exit(), another.err());
+        assertEquals(1, home.chunkservers().size());
+
+        String first =
+            ask("server", "ls", "-o", "plain")
+                .out()
+                .lines()
+                .filter(line -> line.contains(":" + port + "\t"))
+                .findFirst()
+                .orElseThrow()
+                .split("\t", 2)[0];
+        assertEquals(0, ask("server", "drain", first).exit());
+        awaitOutput("LEFT", "server", "ls");
+        script("stop");
+        Ran again = script("add-chunkserver", "--existing");
+        assertTrue(again.out().contains("started"), again.out() + again.err());
+      } finally {
+        script("stop");
+      }
+    }
+  }
+}

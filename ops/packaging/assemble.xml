@@ -77,6 +77,7 @@
       </restrict>
     </copy>
     <move file="${dist}/lib/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
+    <copy file="${basedir}/compiler-commands" todir="${dist}/lib"/>
     <move file="${dist}/lib/oncefs-bench-${project.version}.jar" tofile="${dist}/lib/oncefs-bench.jar"/>
   </target>
 

@@ -144,6 +144,9 @@ public final class FormatCommand {
     parts.put("directory", directory.toString());
     options.output().print(parts);
     options.say(
+        "for a disk of an existing chunkserver, list it in oncefs.chunkserver.dirs and restart that"
+            + " server; for a new chunkserver:");
+    options.say(
         "next: oncefs chunkserver -Doncefs.masters=MASTERS -Doncefs.chunkserver.address="
             + "HOST:PORT -Doncefs.chunkserver.dir="
             + ShellQuote.of(directory));

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,14 @@ final class ServerChecks {
     }
     try {
       return new Report(results, ask(server.http(), results));
+    } catch (HttpTimeoutException slow) {
+      results.add(
+          CheckResult.warn(
+              "admin-http",
+              server.http(),
+              "did not answer in time, so some checks were skipped",
+              "run this again; if it persists, check the load of that host"));
+      return new Report(results, null);
     } catch (IOException failed) {
       results.add(
           CheckResult.fail(
@@ -110,7 +119,7 @@ final class ServerChecks {
   private String ask(String http, List<CheckResult> results)
       throws IOException, InterruptedException {
     // The first request also opens the connection, which would blur the comparison of clocks.
-    String metrics = get(http, Route.METRICS).body();
+    get(http, Route.LIVE);
     long before = clock.wallMillis();
     AdminClient.Reply reply = get(http, Route.VERSION);
     long after = clock.wallMillis();
@@ -118,9 +127,6 @@ final class ServerChecks {
     if (version.has("timeMs")) {
       results.add(clock(http, before, version.path("timeMs").asLong(), after));
     }
-    value(metrics, "process_max_fds").ifPresent(limit -> results.add(openFiles(http, limit)));
-    value(metrics, "oncefs_security_certificate_expiry_seconds")
-        .ifPresent(left -> results.add(CertificateChecks.expiry(http, Duration.ofSeconds(left))));
     if (version.path("kind").asText().equals("chunkserver") && version.has("timeMs")) {
       for (JsonNode each : get(http, Route.DISKS).json()) {
         if (!each.path("failure").asText().isEmpty()) {
@@ -133,6 +139,11 @@ final class ServerChecks {
         }
       }
     }
+    // This comes last, because a server's first scrape is slow.
+    String metrics = get(http, Route.METRICS).body();
+    value(metrics, "process_max_fds").ifPresent(limit -> results.add(openFiles(http, limit)));
+    value(metrics, "oncefs_security_certificate_expiry_seconds")
+        .ifPresent(left -> results.add(CertificateChecks.expiry(http, Duration.ofSeconds(left))));
     return version.path("version").asText();
   }
 

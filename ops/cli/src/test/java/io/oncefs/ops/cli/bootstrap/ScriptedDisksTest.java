@@ -52,7 +52,8 @@ class ScriptedDisksTest {
   @Test
   void theScriptsTreatAllDisksAsOneChunkserver() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("home"));
-    try (LocalCluster unused = LocalCluster.start(home, 1, 0)) {
+    try (LocalCluster masters = LocalCluster.start(home, 1, 0)) {
+      masters.leader();
       Path second = directory.resolve("second");
       Path unformatted = Files.createDirectory(directory.resolve("unformatted"));
       ChunkStores.format(second, ClusterFile.read(home.configuration()).cluster());

@@ -12,6 +12,10 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.AdminServer;
+import io.oncefs.ops.http.HttpResponse;
+import io.oncefs.ops.http.Page;
 import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.runtime.real.HaltOnFault;
@@ -26,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -122,6 +127,28 @@ class DoctorTest {
     Ran ran = Ran.command("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
     assertEquals(10, ran.exit(), ran.err());
     assertEquals(List.of("chunkservers", "file-system", "ports"), found(ran, "FAIL"));
+  }
+
+  @Test
+  void aSlowScrapeIsAWarningAndSkipsNoOtherCheck() throws Exception {
+    CompletableFuture<HttpResponse> late = new CompletableFuture<>();
+    Map<String, Page> pages =
+        Map.of(
+            "/livez", query -> HttpResponse.text(200, "ok"),
+            "/version", query -> HttpResponse.json(200, Map.of("kind", "chunkserver", "timeMs", 0)),
+            "/v1/disks", query -> HttpResponse.json(200, List.of(Map.of("failure", "gone"))),
+            "/metrics", query -> late.join());
+    try (AdminServer server = AdminServer.start("127.0.0.1", new Ports().freeRow(2), pages)) {
+      String http = "127.0.0.1:" + server.port();
+      List<String> found =
+          new ServerChecks(new AdminClient(), new RealHost(new HaltOnFault()).clock())
+              .of(new ServerChecks.Server(http, List.of(http)), false).results().stream()
+                  .map(each -> each.status() + " " + each.check())
+                  .toList();
+      assertTrue(found.containsAll(List.of("FAIL disk", "WARN admin-http")), found::toString);
+    } finally {
+      late.complete(HttpResponse.text(200, "late"));
+    }
   }
 
   @Test

@@ -33,6 +33,8 @@ class RatisBytecodeTest {
           "FollowerPace",
           "GuardedGrpcFactory",
           "Proxies",
+          "RaftPeerGate",
+          "RaftTls",
           "ReceivedVotes",
           "VoteCountingTransport",
           "package-info");

@@ -84,6 +84,7 @@
           <excludes combine.children="append">
             <!-- The JDK's HTTP server is an exported module, but its package name counts as non-portable. -->
             <exclude>io/oncefs/ops/http/AdminServer*</exclude>
+            <exclude>io/oncefs/ops/http/HttpAccess*</exclude>
           </excludes>
         </configuration>
       </plugin>

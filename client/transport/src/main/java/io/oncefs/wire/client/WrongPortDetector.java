@@ -3,6 +3,7 @@ package io.oncefs.wire.client;
 import io.grpc.Status;
 import io.oncefs.common.HostPort;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Recognizes when something other than a master's gRPC service answers at its address. Usually that
@@ -12,8 +13,11 @@ final class WrongPortDetector {
   private static final int RAFT = 1;
   private static final int HTTP = 2;
 
-  /** The beginning of an answer in HTTP/1, in the words of the HTTP/2 implementation. */
-  private static final String HTTP_IN_HEX = "485454502f";
+  /**
+   * The start of an HTTP/1 answer in Netty's hex dumps. "HTTP/2" does not count: a plaintext gRPC
+   * port says that when it refuses a TLS handshake.
+   */
+  private static final Pattern HTTP_IN_HEX = Pattern.compile("485454502f(?!32)");
 
   private WrongPortDetector() {}
 
@@ -29,7 +33,7 @@ final class WrongPortDetector {
   private static boolean speaksHttp(Status status) {
     for (Throwable each = status.getCause(); each != null; each = each.getCause()) {
       String message = each.getMessage();
-      if (message != null && message.toLowerCase(Locale.ROOT).contains(HTTP_IN_HEX)) {
+      if (message != null && HTTP_IN_HEX.matcher(message.toLowerCase(Locale.ROOT)).find()) {
         return true;
       }
     }

@@ -95,7 +95,7 @@ public final class BootstrapCommand implements Callable<Integer> {
   @Option(
       names = "--tls-dir",
       paramLabel = "DIR",
-      description = "This host's directory from oncefs pki init. Implies --secure.")
+      description = "This host's directory from `oncefs pki init`. Implies --secure.")
   private @Nullable Path certificates;
 
   @Parameters(

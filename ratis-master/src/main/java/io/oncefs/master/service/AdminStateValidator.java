@@ -6,10 +6,12 @@ import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
+import io.oncefs.master.core.servers.Registry;
 import io.oncefs.master.leader.Leader;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.policy.Liveness;
 import io.oncefs.master.policy.ReplicaCounts;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
@@ -44,8 +46,12 @@ final class AdminStateValidator {
               ? null
               : new Failed(Code.INVALID, "maintenance can last at most 30 days");
       case LEFT -> new Failed(Code.INVALID, "only the leader can mark a server as decommissioned");
-      case FORGOTTEN -> refusalToForget(request.store());
+      case FORGOTTEN -> isForgotten(request.store()) ? null : refusalToForget(request.store());
     };
+  }
+
+  private boolean isForgotten(StoreId store) {
+    return views.look(rows -> new Registry(rows).duty(store).duty() == AdminState.FORGOTTEN);
   }
 
   /**

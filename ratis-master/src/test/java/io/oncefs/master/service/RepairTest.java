@@ -529,6 +529,19 @@ class RepairTest {
   }
 
   @Test
+  void forgettingAServerAgainSucceedsAlsoAtANewLeader() {
+    int lost = valid().iterator().next();
+    world.servers.silence(store(lost));
+    world.pass(World.LEASE_MILLIS + 3_000);
+    assertInstanceOf(MasterReply.Noted.class, assign(lost, AdminState.FORGOTTEN, 0));
+    assertInstanceOf(MasterReply.Noted.class, assign(lost, AdminState.FORGOTTEN, 0));
+    world.restart(world.leader());
+    world.pass(2_000);
+    assertInstanceOf(MasterReply.Noted.class, assign(lost, AdminState.FORGOTTEN, 0));
+    assertInstanceOf(MasterReply.Failed.class, assign(lost, AdminState.IN_SERVICE, 0));
+  }
+
+  @Test
   void whatIsForgottenIsReplacedAtOnceAndDoesNotComeBack() {
     int spare = spare();
     int lost = valid().iterator().next();

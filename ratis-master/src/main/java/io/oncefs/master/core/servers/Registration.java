@@ -118,7 +118,8 @@ public final class Registration {
       return new Refused(Code.NOT_FOUND, "no such server: " + store + "; see `oncefs server ls`");
     }
     if (isForgotten(store)) {
-      return forgotten(store);
+      // A request to forget is repeated if its answer is late or lost.
+      return command.duty() == AdminState.FORGOTTEN ? new Result.Cleared(0) : forgotten(store);
     }
     AdminStateRow row = duties.get(store);
     AdminState now = row == null ? AdminState.IN_SERVICE : row.at(ledMillis);

@@ -2,14 +2,17 @@ package io.oncefs.client;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.client.flow.ByteBudget;
 import io.oncefs.client.session.common.SessionSettings;
+import io.oncefs.common.Printable;
 import io.oncefs.common.config.ClientRules;
 import io.oncefs.common.config.Finding;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.common.config.Validated;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,17 +27,30 @@ record ClientConfig(
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConfig.class);
 
-  /** From system properties over application.conf over reference.conf. */
-  static ClientConfig load() {
-    return of(ConfigFactory.load(ClientConfig.class.getClassLoader()), LOG::warn);
+  /** Returns these settings over system properties over application.conf over reference.conf. */
+  static Config sources(Map<String, String> settings) {
+    Config all = ConfigFactory.load(ClientConfig.class.getClassLoader());
+    for (Map.Entry<String, String> each : settings.entrySet()) {
+      String key = each.getKey();
+      if (ClientRules.ALL.containsKey(key) || TlsSettings.RULES.containsKey(key)) {
+        String value = each.getValue().strip();
+        all = all.withValue(key, ConfigValueFactory.fromAnyRef(value, "the application"));
+      } else if (key.startsWith(ClientRules.PREFIX) || key.startsWith("oncefs.tls.")) {
+        LOG.warn("unknown key {} is ignored", Printable.of(key));
+      }
+    }
+    return all;
   }
 
-  /** Reads {@code oncefs.tls} and {@code oncefs.token} from the same sources. */
-  static TlsSettings loadTls() {
+  static ClientConfig load(Config sources) {
+    return of(sources, LOG::warn);
+  }
+
+  /** Reads {@code oncefs.tls} and {@code oncefs.token}. */
+  static TlsSettings loadTls(Config sources) {
     ClassLoader loader = ClientConfig.class.getClassLoader();
     Validated checked =
-        Validated.of(
-            ConfigFactory.load(loader), ConfigFactory.defaultReference(loader), TlsSettings.RULES);
+        Validated.of(sources, ConfigFactory.defaultReference(loader), TlsSettings.RULES);
     for (Finding each : checked.findings()) {
       if (each.error()) {
         throw new IllegalArgumentException(each.message());

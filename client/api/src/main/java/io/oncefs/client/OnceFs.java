@@ -119,7 +119,20 @@ public final class OnceFs implements AutoCloseable {
    * @throws IllegalArgumentException if an address is malformed
    */
   public static OnceFsBuilder builder(String masters) {
-    return new OnceFsBuilder(masters);
+    return builder(masters, Map.of());
+  }
+
+  /**
+   * Returns a builder that starts from settings in text form, as frameworks keep them. They take
+   * precedence over system properties and {@code application.conf}.
+   *
+   * @param masters as for {@link #connect}
+   * @param settings values for {@code oncefs.tls.dir}, {@code oncefs.token} and the keys under
+   *     {@code oncefs.client}; other keys are ignored
+   * @throws IllegalArgumentException if an address or a value is malformed
+   */
+  public static OnceFsBuilder builder(String masters, Map<String, String> settings) {
+    return new OnceFsBuilder(masters, settings);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.oncefs.client;
 
+import com.typesafe.config.Config;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.context.ChunkTokens;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -24,11 +26,14 @@ import java.util.Objects;
  */
 public final class OnceFsBuilder {
   private final List<String> masters;
-  private ClientConfig config = ClientConfig.load();
-  private TlsSettings tls = ClientConfig.loadTls();
+  private ClientConfig config;
+  private TlsSettings tls;
   private ClientEvents events = ClientEvents.NONE;
 
-  OnceFsBuilder(String masters) {
+  OnceFsBuilder(String masters, Map<String, String> settings) {
+    Config sources = ClientConfig.sources(Objects.requireNonNull(settings, "settings"));
+    this.config = ClientConfig.load(sources);
+    this.tls = ClientConfig.loadTls(sources);
     this.masters =
         MasterList.parse(Objects.requireNonNull(masters, "masters")).stream()
             .map(MasterList::withPort)

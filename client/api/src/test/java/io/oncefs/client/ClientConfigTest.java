@@ -2,12 +2,15 @@ package io.oncefs.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import io.oncefs.common.config.MasterList;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ClientConfigTest {
@@ -20,6 +23,25 @@ class ClientConfigTest {
             .withFallback(ConfigFactory.defaultReference())
             .resolve(),
         warnings::add);
+  }
+
+  @Test
+  void settingsInTextFormOverrideTheDefaults() {
+    var sources =
+        ClientConfig.sources(
+            Map.of(
+                "oncefs.client.request-timeout", " 7s ",
+                "oncefs.client.append.requests-in-flight", "5",
+                "oncefs.client.poll", "false",
+                "oncefs.tls.dir", "/etc/a #b",
+                "not a ${key}", "x"));
+    assertEquals(7_000_000_000L, ClientConfig.load(sources).session().requestNanos());
+    assertEquals(false, ClientConfig.load(sources).polls());
+    assertEquals(Path.of("/etc/a #b"), ClientConfig.loadTls(sources).directory());
+    Map<String, String> bad = Map.of("oncefs.client.read-ahead", "lots");
+    String message =
+        assertThrows(IllegalArgumentException.class, () -> OnceFs.builder("m", bad)).getMessage();
+    assertTrue(message.contains("oncefs.client.read-ahead"), message);
   }
 
   @Test

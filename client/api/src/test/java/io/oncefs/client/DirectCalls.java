@@ -20,6 +20,7 @@ import io.oncefs.runtime.sim.FailOnFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -51,7 +52,8 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
 
   /** A client of this cluster. */
   OnceFs connect(Duration requestTimeout, SessionEvents events) {
-    ClientConfig config = ClientConfig.load().withRequestTimeout(requestTimeout);
+    ClientConfig config =
+        ClientConfig.load(ClientConfig.sources(Map.of())).withRequestTimeout(requestTimeout);
     return new OnceFs(HOST, session(config, events), SpinWait.ASLEEP, config, List.of());
   }
 

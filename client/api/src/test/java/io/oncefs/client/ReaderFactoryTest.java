@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.SeekableByteChannel;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,7 +70,8 @@ class ReaderFactoryTest {
   void aStreamThatIsDroppedHalfWayGivesItsRoomForReadingAheadBack() throws Exception {
     client.calls.setChunkBytes(4 << 20);
     fs.append(LOG, new byte[4 << 20]);
-    try (ClusterSession session = calls.session(ClientConfig.load(), SessionEvents.NONE)) {
+    try (ClusterSession session =
+        calls.session(ClientConfig.load(ClientConfig.sources(Map.of())), SessionEvents.NONE)) {
       FileReadSession file = session.reader(new FileId(1)).get();
       int room = RoomAhead.pieces(file);
       readHalf(file);

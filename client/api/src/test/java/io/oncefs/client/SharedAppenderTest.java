@@ -12,6 +12,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.FakeCluster;
 import io.oncefs.client.session.common.SessionEvents;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +26,7 @@ class SharedAppenderTest {
   private final FakeCluster cluster = new FakeCluster();
   private final DirectCalls calls = new DirectCalls(cluster::chunkServer, cluster::master);
   private final ClientConfig config =
-      ClientConfig.load().withRequestTimeout(Duration.ofMillis(300));
+      ClientConfig.load(ClientConfig.sources(Map.of())).withRequestTimeout(Duration.ofMillis(300));
   private final ClusterSession session = calls.session(config, SessionEvents.NONE);
   private final NamespaceClient namespace = new NamespaceClient(session, SpinWait.ASLEEP);
   private final AppenderFactory appenders =

@@ -15,6 +15,10 @@
   <name>OnceFS client, shaded</name>
   <description>The client with gRPC, Netty, Protobuf, Guava and Typesafe Config relocated, for applications that use other versions of them.</description>
 
+  <properties>
+    <shaded.module.name>io.oncefs.client</shaded.module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
@@ -40,90 +44,6 @@
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <skip>${release.skip}</skip>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <artifactSet>
-                <excludes>
-                  <!-- The application supplies these: logging, and the types in the public API. -->
-                  <exclude>org.slf4j:*</exclude>
-                  <exclude>org.jspecify:*</exclude>
-                  <exclude>io.dropwizard.metrics:*</exclude>
-                  <!-- Annotations that nothing reads at run time. -->
-                  <exclude>com.google.android:annotations</exclude>
-                  <exclude>com.google.code.findbugs:jsr305</exclude>
-                  <exclude>com.google.errorprone:*</exclude>
-                  <exclude>com.google.j2objc:*</exclude>
-                  <exclude>org.codehaus.mojo:animal-sniffer-annotations</exclude>
-                </excludes>
-              </artifactSet>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>**/*.proto</exclude>
-                    <exclude>**/module-info.class</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/LICENSE*</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/services/reactor.blockhound.*</exclude>
-                    <exclude>META-INF/versions/**</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <relocations>
-                <relocation>
-                  <pattern>io.grpc</pattern>
-                  <shadedPattern>io.oncefs.shaded.io.grpc</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.perfmark</pattern>
-                  <shadedPattern>io.oncefs.shaded.io.perfmark</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>com.google</pattern>
-                  <shadedPattern>io.oncefs.shaded.com.google</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>com.typesafe</pattern>
-                  <shadedPattern>io.oncefs.shaded.com.typesafe</shadedPattern>
-                </relocation>
-                <relocation>
-                  <!-- Netty derives the names of its native libraries from its own package. -->
-                  <pattern>^META-INF/native/(lib)?io_grpc_</pattern>
-                  <shadedPattern>META-INF/native/$1io_oncefs_shaded_io_grpc_</shadedPattern>
-                  <rawString>true</rawString>
-                </relocation>
-              </relocations>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>reference.conf</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <manifestEntries>
-                    <Automatic-Module-Name>io.oncefs.client</Automatic-Module-Name>
-                  </manifestEntries>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/LICENSE</resource>
-                  <file>${project.basedir}/../../LICENSE</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                  <file>${project.basedir}/../../NOTICE</file>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,0 +1,230 @@
+package io.oncefs.interop.cluster;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.stream.Collectors.joining;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three masters and some chunkservers on loopback, started with the scripts of the built
+ * distribution. The cluster is stopped and deleted when it is closed or the JVM exits.
+ *
+ * <p>Only one test JVM of a build runs clusters at a time, so that they do not starve each other.
+ * With {@code -Doncefs.test.cluster=DIR}, {@link #start} uses the cluster that runs in that
+ * deployment directory instead, and leaves it running.
+ */
+public final class LiveCluster implements AutoCloseable {
+  private static final Pattern MASTER = Pattern.compile("master-\\d+");
+  private static final Pattern CHUNKSERVER = Pattern.compile("chunkserver-\\d+");
+  private static final int PORTS = 50;
+  private static @Nullable FileChannel turn;
+
+  private final Path directory;
+  private final AtomicBoolean owned;
+
+  private LiveCluster(Path directory, boolean owned) {
+    this.directory = directory;
+    this.owned = new AtomicBoolean(owned);
+  }
+
+  /** Starts a plaintext cluster. */
+  public static LiveCluster start(int chunkservers) throws IOException, InterruptedException {
+    String running = System.getProperty("oncefs.test.cluster");
+    return running == null ? create(chunkservers, false) : new LiveCluster(Path.of(running), false);
+  }
+
+  /** Starts a cluster that requires TLS. */
+  public static LiveCluster startSecure(int chunkservers) throws IOException, InterruptedException {
+    String running = System.getProperty("oncefs.test.secure.cluster");
+    return running == null ? create(chunkservers, true) : new LiveCluster(Path.of(running), false);
+  }
+
+  private static LiveCluster create(int chunkservers, boolean secure)
+      throws IOException, InterruptedException {
+    awaitTurn();
+    LiveCluster cluster = new LiveCluster(Files.createTempDirectory("oncefs-cluster"), true);
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+    int port = freePorts();
+    List<String> bootstrap =
+        new ArrayList<>(List.of("bootstrap-quorum", "--local=3", "--port=" + port, cluster.dir()));
+    if (secure) {
+      bootstrap.add("--secure");
+    }
+    cluster.oncefs(bootstrap.toArray(String[]::new));
+    cluster.oncefs(
+        "add-chunkserver", "--count=" + chunkservers, "--port=" + (port + 10), cluster.dir());
+    return cluster;
+  }
+
+  /** Takes a lock that the JVM holds until it exits. */
+  private static synchronized void awaitTurn() throws IOException {
+    if (turn == null) {
+      Path file = Files.createDirectories(Checkout.root().resolve("ops/target"));
+      turn = FileChannel.open(file.resolve("interop.lock"), CREATE, WRITE);
+      turn.lock();
+    }
+  }
+
+  /** Returns the first of some consecutive free ports below the ephemeral range. */
+  private static int freePorts() throws IOException {
+    for (int first = 24_000; first < 32_000; first += PORTS) {
+      if (IntStream.range(first, first + PORTS).allMatch(LiveCluster::isFree)) {
+        return first;
+      }
+    }
+    throw new IOException("no free ports");
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (IOException used) {
+      return false;
+    }
+  }
+
+  /** Returns the deployment directory. */
+  public Path directory() {
+    return directory;
+  }
+
+  /** Returns the masters' addresses, separated by commas. */
+  public String masters() throws IOException {
+    return servers(MASTER).stream().map(name -> "127.0.0.1:" + port(name)).collect(joining(","));
+  }
+
+  /** Returns the names of the chunkservers, for {@link #kill}. */
+  public List<String> chunkservers() throws IOException {
+    return servers(CHUNKSERVER);
+  }
+
+  /** Returns the name of the leading master, for {@link #kill}. */
+  public String leader() throws IOException, InterruptedException {
+    String status = oncefs("raft", "status", "--output=plain");
+    for (String name : servers(MASTER)) {
+      // Raft listens on the port after the master's own.
+      if (status.contains(":" + (Integer.parseInt(port(name)) + 1) + "\tLEADER")) {
+        return name;
+      }
+    }
+    throw new IOException("no leader in " + status);
+  }
+
+  /** Kills a server with SIGKILL, and waits until it is gone. */
+  public void kill(String server) throws IOException {
+    String noted = Files.readString(directory.resolve("run").resolve(server + ".pid"));
+    ProcessHandle process =
+        ProcessHandle.of(Long.parseLong(noted.substring(0, noted.indexOf(' ')))).orElseThrow();
+    process.destroyForcibly();
+    // A process that nobody has reaped yet counts as alive, but has no command.
+    while (process.isAlive() && process.info().command().isPresent()) {
+      LockSupport.parkNanos(10_000_000);
+    }
+  }
+
+  /** Starts the servers that were killed, and waits until they are ready. */
+  public void restartKilled() throws IOException, InterruptedException {
+    oncefs("bootstrap-quorum", "--existing", dir());
+    oncefs("add-chunkserver", "--existing", dir());
+  }
+
+  /** Returns a new client, which is an administrator in a secure cluster. */
+  public OnceFs client() throws IOException {
+    OnceFsBuilder builder = OnceFs.builder(masters());
+    Path tls = directory.resolve("tls");
+    return (Files.exists(tls) ? builder.tls(tls) : builder).connect();
+  }
+
+  /** Creates a user of a secure cluster who owns {@code /NAME}, and returns its TLS directory. */
+  public Path addUser(String name) throws IOException, InterruptedException {
+    Path pki = directory.resolve("pki");
+    Path user = pki.resolve("users").resolve(name);
+    if (!Files.exists(user)) {
+      oncefs("pki", "issue", pki.toString(), "--name=" + name, "--group=users");
+    }
+    try (OnceFs admin = client()) {
+      admin.mkdirs("/" + name);
+      admin.chown("/" + name, name, "users");
+    }
+    return user;
+  }
+
+  /** Prepares an {@code oncefs} command that uses this cluster. */
+  public ProcessBuilder command(String... arguments) {
+    List<String> command = new ArrayList<>(List.of(arguments));
+    command.add(0, Checkout.distribution().resolve("bin/oncefs").toString());
+    ProcessBuilder builder = new ProcessBuilder(command);
+    Map<String, String> environment = builder.environment();
+    environment.keySet().removeIf(name -> name.startsWith("ONCEFS_"));
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("ONCEFS_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+    environment.put("XDG_DATA_HOME", directory.resolve("xdg").toString());
+    environment.put("XDG_CONFIG_HOME", directory.resolve("xdg").toString());
+    if (Files.exists(directory.resolve("oncefs.conf"))) {
+      environment.put("ONCEFS_CONFIG", directory.resolve("oncefs.conf").toString());
+    }
+    return builder;
+  }
+
+  /** Runs an {@code oncefs} command that must succeed, and returns its standard output. */
+  public String oncefs(String... arguments) throws IOException, InterruptedException {
+    return Processes.run(command(arguments), Duration.ofMinutes(5));
+  }
+
+  @Override
+  public void close() {
+    if (!owned.getAndSet(false)) {
+      return;
+    }
+    try {
+      oncefs("stop", dir());
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(each);
+        }
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private String dir() {
+    return "--dir=" + directory;
+  }
+
+  private List<String> servers(Pattern names) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .map(each -> String.valueOf(each.getFileName()))
+          .filter(names.asMatchPredicate())
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static String port(String server) {
+    return server.substring(server.indexOf('-') + 1);
+  }
+}

@@ -1,0 +1,50 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.oncefs</groupId>
+    <artifactId>oncefs-parent</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>oncefs-interop</artifactId>
+  <packaging>pom</packaging>
+  <name>OnceFS interoperability tests</name>
+  <description>Tests the packaged connectors and the gateway with outside systems, on a live cluster.</description>
+
+  <modules>
+    <module>cluster</module>
+  </modules>
+
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- These modules hold only test code, which may use clocks and threads. -->
+    <forbiddenapis.skip>true</forbiddenapis.skip>
+  </properties>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <oncefs.test.root>${maven.multiModuleProjectDirectory}</oncefs.test.root>
+            <oncefs.test.version>${project.version}</oncefs.test.version>
+          </systemPropertyVariables>
+          <properties>
+            <!-- A module may have to wait for the cluster of another one to end. -->
+            <configurationParameters>
+              junit.jupiter.execution.timeout.default = 30 m
+              junit.jupiter.execution.timeout.threaddump.enabled = true
+            </configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AppenderBuilder {
   private final AppenderFactory appenders;
-  private final String path;
+  private final AppenderFactory.Target target;
   private AppenderSettings settings;
   private @Nullable String writer;
   private boolean create = true;
 
-  AppenderBuilder(AppenderFactory appenders, String path, AppenderSettings settings) {
+  AppenderBuilder(
+      AppenderFactory appenders, AppenderFactory.Target target, AppenderSettings settings) {
     this.appenders = appenders;
-    this.path = path;
+    this.target = target;
     this.settings = settings;
   }
 
@@ -94,6 +95,6 @@ public final class AppenderBuilder {
    * @throws LimitExceeded if the name is new and the file has too many writers
    */
   public Appender open() throws OnceFsException {
-    return appenders.open(path, create, writer, settings);
+    return appenders.open(target, create, writer, settings);
   }
 }

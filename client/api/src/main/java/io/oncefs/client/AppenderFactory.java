@@ -51,8 +51,18 @@ final class AppenderFactory implements AutoCloseable {
     this.faults = faults;
   }
 
+  /** Looks up the file that an appender is for. */
+  interface Target {
+    FileStatus find(boolean create) throws OnceFsException;
+  }
+
   AppenderBuilder at(String path) {
-    return new AppenderBuilder(this, path, usual);
+    return new AppenderBuilder(
+        this, create -> create ? namespace.existingOrNew(path) : namespace.file(path), usual);
+  }
+
+  AppenderBuilder at(long id) {
+    return new AppenderBuilder(this, create -> namespace.file(id), usual);
   }
 
   /**
@@ -61,11 +71,9 @@ final class AppenderFactory implements AutoCloseable {
    * @param create whether to create it and its directories if they are missing
    * @param writer null for one without a name
    */
-  Appender open(String path, boolean create, @Nullable String writer, AppenderSettings settings)
+  Appender open(Target target, boolean create, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
-    return PathOperation.go(
-        () -> create ? namespace.existingOrNew(path) : namespace.file(path),
-        there -> open(there, writer, settings));
+    return PathOperation.go(() -> target.find(create), there -> open(there, writer, settings));
   }
 
   private Appender open(FileStatus status, @Nullable String writer, AppenderSettings settings)

@@ -208,6 +208,13 @@ final class FileEditor {
     }
   }
 
+  void seal(long id) throws OnceFsException {
+    FileStatus file = namespace.file(id);
+    if (file.openTail()) {
+      sealTail(file.file(), file.sealedLength());
+    }
+  }
+
   /** An open tail would count against quotas at its full size until it is sealed, a day later. */
   private void sealTail(FileId file, long length) throws OnceFsException {
     MasterRequest.ListChunks last = new MasterRequest.ListChunks(file, length, 1, true);

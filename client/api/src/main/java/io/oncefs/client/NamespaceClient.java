@@ -36,8 +36,16 @@ final class NamespaceClient {
 
   /** The same; a directory is refused. */
   FileStatus file(String path) throws OnceFsException {
-    FileStatus status = status(path);
+    return requireFile(status(path));
+  }
+
+  FileStatus file(long id) throws OnceFsException {
+    return requireFile(status(id));
+  }
+
+  private static FileStatus requireFile(FileStatus status) throws IsADirectory {
     if (status.directory()) {
+      String path = status.path();
       throw new IsADirectory(path + " is a directory; list it with `oncefs ls " + path + "`");
     }
     return status;

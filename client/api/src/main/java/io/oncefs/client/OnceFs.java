@@ -164,6 +164,14 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Returns a builder for an appender of the file with an {@linkplain FileInfo#id id}. Opening it
+   * never creates a file, and throws {@link NotFound} if the file was deleted or replaced.
+   */
+  public AppenderBuilder appender(long id) {
+    return appenders.at(id);
+  }
+
+  /**
    * Begins a transaction, which appends to several files atomically. It is aborted after an hour
    * unless it is prepared or decided.
    *
@@ -499,6 +507,18 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Seals the last chunk of the file with an {@linkplain FileInfo#id id}, if it is open. Call this
+   * when no more appends are expected soon. The file then counts against quotas with its length,
+   * and the masters can report that length by themselves. A later append opens a new chunk.
+   *
+   * @throws NotFound if the file does not exist or is in the trash
+   * @throws IsADirectory if it is a directory
+   */
+  public void seal(long id) throws OnceFsException {
+    editor.seal(id);
+  }
+
+  /**
    * Makes a file final. New appends then fail with {@link FileFinished}, duplicates still get their
    * offsets, and tailers reach the end of the stream. The file can still be renamed, trimmed and
    * deleted. Finishing it again has no effect.
@@ -777,6 +797,11 @@ public final class OnceFs implements AutoCloseable {
    */
   public FileWriters writers(String path) throws OnceFsException {
     return new FileWriters(session, namespace.file(path).file());
+  }
+
+  /** Returns the writers of the file with an {@linkplain FileInfo#id id}. */
+  public FileWriters writers(long id) throws OnceFsException {
+    return new FileWriters(session, namespace.file(id).file());
   }
 
   /**

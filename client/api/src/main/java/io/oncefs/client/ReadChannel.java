@@ -103,6 +103,22 @@ public final class ReadChannel implements SeekableByteChannel {
   }
 
   /**
+   * Opens a stream that reads ahead from an offset, as {@link OnceFs#open(String)} does. It ends at
+   * a length that the file had while this channel was open, and is empty only if the file has no
+   * byte at the offset now. The stream is independent of the channel and must be closed separately.
+   *
+   * @throws IllegalArgumentException if the offset is negative
+   */
+  public InputStream stream(long from) throws ClosedChannelException, OnceFsException {
+    checkOpen();
+    if (from < 0) {
+      throw new IllegalArgumentException("offset must not be negative: " + from);
+    }
+    long length = from >= knownLength.get() ? currentLength() : knownLength.get();
+    return new ReadStream(file, Math.min(from, length), length, readAheadBytes);
+  }
+
+  /**
    * Opens a stream that follows this file, as {@link OnceFs#tail} does. The stream is independent
    * of the channel and must be closed separately.
    *

@@ -64,6 +64,29 @@ class FileStreamsTest {
   }
 
   @Test
+  void anIdLeadsToItsFileAfterARenameAndNeverToTheOneThatReplacedIt() throws Exception {
+    long id = fs.newFile("/by-id/a").create().id();
+    fs.rename("/by-id/a", "/by-id/b");
+    try (Appender appender = fs.appender(id).writer("w").open()) {
+      appender.append(new byte[] {1, 2});
+      assertTrue(fs.stat(id).open());
+      fs.seal(id);
+      assertFalse(fs.stat(id).open());
+      appender.append(new byte[] {3});
+    }
+    assertEquals(2, fs.writers(id).find("w").orElseThrow().lastSequence());
+    try (ReadChannel channel = fs.channel(id)) {
+      assertArrayEquals(new byte[] {2, 3}, channel.stream(1).readAllBytes());
+      assertEquals(-1, channel.stream(3).read());
+      assertEquals(-1, channel.stream(4).read());
+    }
+
+    fs.newFile("/by-id/b").overwrite(true).put(InputStream.nullInputStream());
+    assertThrows(NotFound.class, () -> fs.appender(id).open());
+    assertThrows(IsADirectory.class, () -> fs.seal(fs.stat("/by-id").id()));
+  }
+
+  @Test
   void nothingIsCreatedUnlessAsked() throws Exception {
     assertThrows(NotFound.class, () -> fs.newFile("/absent/f").parents(false).create());
     assertThrows(

@@ -1,0 +1,106 @@
+package io.oncefs.hadoop;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.Identity;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.TokenInfo;
+import io.oncefs.client.TokenRequest;
+import java.io.IOException;
+import java.net.URI;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.io.Text;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.SecretManager;
+import org.apache.hadoop.security.token.Token;
+import org.apache.hadoop.security.token.TokenRenewer;
+import org.jspecify.annotations.Nullable;
+
+/** Issues, finds, renews and cancels Hadoop delegation tokens, which wrap bearer tokens. */
+public final class DelegationTokens extends TokenRenewer {
+  /** Hadoop creates the renewer through the service loader. */
+  public DelegationTokens() {}
+
+  /** Returns null unless the client has a certificate, because only that can issue tokens. */
+  static @Nullable Token<?> issue(OnceFs fs, String service, @Nullable String renewer)
+      throws OnceFsException {
+    Identity caller = fs.whoami();
+    if (!caller.method().equals("certificate")) {
+      return null;
+    }
+    TokenRequest request = TokenRequest.forUser("");
+    String secret = fs.issueToken(request);
+    TokenInfo issued = describe(fs, secret);
+    OnceFsTokenIdentifier identifier = new OnceFsTokenIdentifier();
+    identifier.setOwner(new Text(caller.user()));
+    identifier.setRenewer(new Text(renewer == null ? "" : renewer));
+    identifier.setIssueDate(issued.expires().minus(request.lifetime()).toEpochMilli());
+    identifier.setMaxDate(issued.renewableUntil().toEpochMilli());
+    return new Token<>(
+        identifier.getBytes(),
+        secret.getBytes(UTF_8),
+        OnceFsTokenIdentifier.KIND,
+        new Text(service));
+  }
+
+  /** Adds the current user's delegation token for the service, if there is one. */
+  static ClusterSettings apply(ClusterSettings settings, String service) throws IOException {
+    for (Token<?> each : UserGroupInformation.getCurrentUser().getTokens()) {
+      if (OnceFsTokenIdentifier.KIND.equals(each.getKind())
+          && service.equals(each.getService().toString())) {
+        return settings.withToken(secret(each));
+      }
+    }
+    return settings;
+  }
+
+  @Override
+  public boolean handleKind(Text kind) {
+    return OnceFsTokenIdentifier.KIND.equals(kind);
+  }
+
+  @Override
+  public boolean isManaged(Token<?> token) {
+    return true;
+  }
+
+  @Override
+  public long renew(Token<?> token, Configuration conf) throws IOException {
+    try (SharedClient client = connectWith(token, conf)) {
+      client.get().renewToken(TokenInfo.idOf(secret(token)));
+      return describe(client.get(), secret(token)).expires().toEpochMilli();
+    } catch (NotFound | PermissionDenied invalid) {
+      throw new SecretManager.InvalidToken(invalid.getMessage());
+    }
+  }
+
+  @Override
+  public void cancel(Token<?> token, Configuration conf) throws IOException {
+    try (SharedClient client = connectWith(token, conf)) {
+      client.get().revokeToken(TokenInfo.idOf(secret(token)));
+    } catch (NotFound | PermissionDenied invalid) {
+      throw new SecretManager.InvalidToken(invalid.getMessage());
+    }
+  }
+
+  /** A token may renew and revoke itself, so the renewer needs no identity of its own. */
+  private static SharedClient connectWith(Token<?> token, Configuration conf) throws IOException {
+    URI cluster = URI.create(token.getService().toString());
+    return SharedClient.acquire(ClusterSettings.of(cluster, conf).withToken(secret(token)));
+  }
+
+  private static TokenInfo describe(OnceFs fs, String secret) throws OnceFsException {
+    String id = TokenInfo.idOf(secret);
+    return fs.tokens().stream()
+        .filter(each -> each.id().equals(id))
+        .findFirst()
+        .orElseThrow(() -> new NotFound("token " + id + " has expired or was revoked"));
+  }
+
+  private static String secret(Token<?> token) {
+    return new String(token.getPassword(), UTF_8);
+  }
+}

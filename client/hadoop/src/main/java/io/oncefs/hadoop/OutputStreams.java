@@ -1,0 +1,230 @@
+package io.oncefs.hadoop;
+
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.AppendStream;
+import io.oncefs.client.Appender;
+import io.oncefs.client.FileBuilder;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.FileSettings;
+import io.oncefs.client.FileWriters;
+import io.oncefs.client.IsADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.WriterInfo;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.hadoop.fs.CreateFlag;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileAlreadyExistsException;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and appends to files, and recovers their leases.
+ *
+ * <p>A stream is a named writer, and that name is the file's lease. A stream that is opened later
+ * fences the earlier one. Closing a stream seals the file's last chunk, which marks it as closed.
+ */
+final class OutputStreams implements Closeable {
+  /**
+   * Hadoop always passes a replication and a block size. These stand for the cluster's defaults.
+   */
+  static final short DEFAULT_REPLICATION = 3;
+
+  static final long DEFAULT_BLOCK_BYTES = 64L << 20;
+
+  static final int REPLICATION_MAX = 7;
+
+  private static final Logger LOG = LoggerFactory.getLogger(OutputStreams.class);
+  private static final String LEASE = "hadoop";
+  private static final int NEW_FILE_MODE = 0b110_100_100;
+  private static final int OWNER_READ_WRITE = 0b110_000_000;
+  private static final long CHUNK_BYTES_MIN = 64L << 10;
+  private static final long CHUNK_BYTES_MAX = 1L << 30;
+
+  private final SharedClient client;
+  private final FileSystem.Statistics statistics;
+  private final Set<OnceFsOutputStream> open = ConcurrentHashMap.newKeySet();
+
+  /**
+   * What a caller asks of a stream.
+   *
+   * @param permission of a new file, with the umask applied
+   * @param writer the name for an exactly-once stream, or null
+   */
+  record Request(
+      EnumSet<CreateFlag> flags,
+      boolean parents,
+      FsPermission permission,
+      int replication,
+      long blockBytes,
+      @Nullable String writer) {
+    FileSettings settings() {
+      long chunkBytes = Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, blockBytes));
+      return new FileSettings(
+          replication == DEFAULT_REPLICATION ? 0 : Math.min(replication, REPLICATION_MAX),
+          0,
+          blockBytes == DEFAULT_BLOCK_BYTES ? 0 : chunkBytes);
+    }
+  }
+
+  OutputStreams(SharedClient client, FileSystem.Statistics statistics) {
+    this.client = client;
+    this.statistics = statistics;
+  }
+
+  FSDataOutputStream open(String path, Request request) throws IOException {
+    EnumSet<CreateFlag> flags = request.flags();
+    CreateFlag.validate(flags);
+    statistics.incrementWriteOps(1);
+    return Errors.call(
+        path,
+        () -> flags.contains(CreateFlag.CREATE) ? create(path, request) : reuse(path, request));
+  }
+
+  private FSDataOutputStream create(String path, Request request) throws IOException {
+    FileInfo file;
+    try {
+      file = builder(path, request).create();
+    } catch (AlreadyExists | IsADirectory exists) {
+      if (request.flags().contains(CreateFlag.OVERWRITE)) {
+        return overwrite(path, request);
+      }
+      if (!request.flags().contains(CreateFlag.APPEND)) {
+        throw new FileAlreadyExistsException(path + " already exists");
+      }
+      return reuse(path, request);
+    }
+    return streamOfNew(file, request);
+  }
+
+  /** Appends to or overwrites a file that must exist. */
+  private FSDataOutputStream reuse(String path, Request request) throws IOException {
+    FileInfo file = client.get().stat(path);
+    return request.flags().contains(CreateFlag.OVERWRITE)
+        ? overwrite(path, request)
+        : stream(file, request.writer(), () -> {});
+  }
+
+  private FSDataOutputStream overwrite(String path, Request request) throws IOException {
+    FileInfo file;
+    try {
+      file = builder(path, request).overwrite(true).put(InputStream.nullInputStream());
+    } catch (IsADirectory directory) {
+      throw new FileAlreadyExistsException(path + " already exists as a directory");
+    }
+    return streamOfNew(file, request);
+  }
+
+  private FileBuilder builder(String path, Request request) throws IOException {
+    return client.get().newFile(path).parents(request.parents()).settings(request.settings());
+  }
+
+  /** The owner needs to read and write the file until the stream is closed. */
+  private FSDataOutputStream streamOfNew(FileInfo file, Request request) throws IOException {
+    OnceFs fs = client.get();
+    int mode = request.permission().toShort();
+    int modeWhileOpen = mode | OWNER_READ_WRITE;
+    if (modeWhileOpen != NEW_FILE_MODE) {
+      fs.chmod(file.path(), modeWhileOpen);
+    }
+    return stream(
+        file,
+        request.writer(),
+        () -> {
+          if (mode != modeWhileOpen) {
+            fs.chmod(fs.stat(file.id()).path(), mode);
+          }
+        });
+  }
+
+  private FSDataOutputStream stream(FileInfo file, @Nullable String writer, Errors.Action last)
+      throws IOException {
+    OnceFs fs = client.get();
+    Appender appender =
+        writer == null ? lease(fs, file) : fs.appender(file.id()).writer(writer).open();
+    // The writer that was just fenced may have appended since the lookup.
+    long length = appender.lastSequence() == 0 ? file.length() : fs.stat(file.id()).length();
+    Errors.Action afterClose =
+        () -> {
+          seal(fs, file);
+          last.run();
+        };
+    OnceFsOutputStream stream;
+    if (writer == null) {
+      AppendStream out = appender.outputStream();
+      stream = new OnceFsOutputStream(file.path(), out, out::sync, afterClose, open);
+    } else {
+      RepeatableOutput out = new RepeatableOutput(appender, file.chunkBytes());
+      stream = new OnceFsOutputStream(file.path(), out, out::sync, afterClose, open);
+      length = Math.max(0, length - out.storedBytes());
+    }
+    open.add(stream);
+    return new FSDataOutputStream(stream, statistics, length);
+  }
+
+  /**
+   * In a secure cluster a plain name belongs to the file's owner, so other users need their own.
+   */
+  private static Appender lease(OnceFs fs, FileInfo file) throws OnceFsException {
+    try {
+      return fs.appender(file.id()).writer(LEASE).open();
+    } catch (PermissionDenied notTheOwner) {
+      return fs.appender(file.id()).writer("@" + fs.whoami().user() + "/" + LEASE).open();
+    }
+  }
+
+  /** The data is durable already. A failure here would make the caller write it again. */
+  private static void seal(OnceFs fs, FileInfo file) {
+    try {
+      fs.seal(file.id());
+    } catch (NotFound deleted) {
+      LOG.debug("{} was deleted while it was open", file.path());
+    } catch (OnceFsException failed) {
+      LOG.warn("{} is complete, but its last chunk stays open: {}", file.path(), failed.toString());
+    }
+  }
+
+  /** Fences every named writer of the file, and marks it as closed. */
+  void recoverLease(String path) throws IOException {
+    OnceFs fs = client.get();
+    FileInfo file = fs.stat(path);
+    if (file.directory()) {
+      throw Errors.notAFile(path);
+    }
+    if (!file.finished()) {
+      FileWriters writers = fs.writers(file.id());
+      for (WriterInfo each : writers.list()) {
+        if (each.named() && each.state() == WriterInfo.State.ACTIVE) {
+          writers.fence(each.writer());
+        }
+      }
+      fs.seal(file.id());
+    }
+  }
+
+  /** Closes the streams that are still open, and throws the first failure. */
+  @Override
+  public void close() throws IOException {
+    IOException first = null;
+    for (OnceFsOutputStream each : open) {
+      try {
+        each.close();
+      } catch (IOException failed) {
+        first = first == null ? failed : first;
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+  }
+}

@@ -18,6 +18,8 @@
 
   <modules>
     <module>cluster</module>
+    <module>hadoop</module>
+    <module>spark</module>
   </modules>
 
   <properties>

@@ -1,0 +1,99 @@
+package io.oncefs.interop.hadoop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.security.PrivilegedExceptionAction;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.LeaseRecoverable;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsPermission;
+import org.apache.hadoop.security.AccessControlException;
+import org.apache.hadoop.security.Credentials;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.security.token.SecretManager;
+import org.apache.hadoop.security.token.Token;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Permissions and delegation tokens, for users who are not administrators. */
+class SecurityTest {
+  private static java.nio.file.Path aliceTls;
+  private static FileSystem alice;
+  private static FileSystem bob;
+
+  @BeforeAll
+  static void addUsers() throws Exception {
+    aliceTls = SharedCluster.get().addUser("alice");
+    alice = FileSystem.newInstance(SharedCluster.ROOT, SharedCluster.configuration(aliceTls));
+    bob =
+        FileSystem.newInstance(
+            SharedCluster.ROOT, SharedCluster.configuration(SharedCluster.get().addUser("bob")));
+  }
+
+  @Test
+  void modesAreSetAndEnforced() throws Exception {
+    Path file = new Path("/alice/read-only");
+    try (FSDataOutputStream out =
+        alice.createFile(file).permission(new FsPermission("400")).build()) {
+      out.write(1);
+      out.hflush();
+      assertThrows(AccessControlException.class, () -> bob.open(file).read());
+    }
+    FileStatus status = bob.getFileStatus(file);
+    assertEquals(
+        "r-------- alice users",
+        status.getPermission() + " " + status.getOwner() + " " + status.getGroup());
+    assertThrows(AccessControlException.class, () -> alice.append(file));
+    assertThrows(AccessControlException.class, () -> bob.delete(file, false));
+    assertThrows(AccessControlException.class, () -> bob.rename(file, new Path("/bob/taken")));
+    assertThrows(AccessControlException.class, () -> alice.setOwner(file, "bob", null));
+    assertEquals(1, alice.open(file).read());
+  }
+
+  @Test
+  void aMemberOfTheGroupCanAppend() throws Exception {
+    Path file = new Path("/alice/shared");
+    alice.create(file).close();
+    alice.setPermission(file, new FsPermission("664"));
+    try (FSDataOutputStream out = bob.append(file)) {
+      out.write(1);
+    }
+    assertEquals(1, alice.getFileStatus(file).getLen());
+    assertThrows(AccessControlException.class, () -> ((LeaseRecoverable) alice).recoverLease(file));
+    assertTrue(((LeaseRecoverable) SharedCluster.fileSystem()).recoverLease(file));
+  }
+
+  @Test
+  void aTaskActsAsTheUserWithADelegationTokenUntilItIsCancelled(@TempDir java.nio.file.Path onlyCa)
+      throws Exception {
+    Files.copy(aliceTls.resolve("ca.crt"), onlyCa.resolve("ca.crt"));
+    Configuration conf = SharedCluster.configuration(onlyCa);
+    Credentials credentials = new Credentials();
+    Token<?> token = alice.addDelegationTokens("yarn", credentials)[0];
+    assertEquals("alice", token.decodeIdentifier().getUser().getUserName());
+
+    UserGroupInformation task = UserGroupInformation.createRemoteUser("task");
+    task.addCredentials(credentials);
+    PrivilegedExceptionAction<String> createFile =
+        () -> {
+          try (FileSystem fs = FileSystem.newInstance(SharedCluster.ROOT, conf)) {
+            fs.create(new Path("/alice/task")).close();
+            return fs.getFileStatus(new Path("/alice/task")).getOwner();
+          }
+        };
+    assertEquals("alice", task.doAs(createFile));
+    assertThrows(AccessControlException.class, createFile::run);
+
+    assertTrue(token.renew(conf) > System.currentTimeMillis());
+    token.cancel(conf);
+    assertThrows(AccessControlException.class, () -> task.doAs(createFile));
+    assertThrows(SecretManager.InvalidToken.class, () -> token.renew(conf));
+  }
+}

@@ -287,6 +287,14 @@ public final class Appender implements AutoCloseable {
     }
   }
 
+  /**
+   * Closes the appender without waiting. Pending records fail with {@link OutcomeUnknown} if they
+   * were sent, and otherwise with {@link ClientClosed}. Aborting again has no effect.
+   */
+  public void abort() {
+    end();
+  }
+
   /** Ends the writer's session at once; what has no outcome yet is given up. */
   void end() {
     cluster.close(session);

@@ -116,6 +116,19 @@ class AppenderTest {
   }
 
   @Test
+  void abortDoesNotWaitForPendingRecords() throws Exception {
+    Appender log = fs.appender(LOG).writer("w").open();
+    log.append(bytes("a"));
+    calls.hold();
+    CompletableFuture<AppendResult> pending = log.appendAsync(bytes("b"));
+    log.abort();
+    log.abort();
+    assertThrows(ExecutionException.class, () -> pending.get(20, TimeUnit.SECONDS));
+    assertThrows(ClientClosed.class, () -> log.append(bytes("c")));
+    calls.letGo();
+  }
+
+  @Test
   void nobodyBlocksForLessThanNoTime() throws Exception {
     assertThrows(
         IllegalArgumentException.class, () -> fs.appender(LOG).maxBlock(Duration.ofNanos(-1)));

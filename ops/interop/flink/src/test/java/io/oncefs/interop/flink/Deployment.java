@@ -1,0 +1,73 @@
+package io.oncefs.interop.flink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.interop.cluster.Checkout;
+import io.oncefs.interop.cluster.LiveCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.UUID;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.CoreOptions;
+import org.apache.flink.configuration.GlobalConfiguration;
+import org.apache.flink.core.fs.FileSystem;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.core.plugin.DefaultPluginManager;
+import org.apache.flink.core.plugin.PluginDescriptor;
+
+/**
+ * One secure cluster for all tests, and a Flink that loads the packaged jar as a plugin, with the
+ * configuration of the manual and the certificate of an ordinary user.
+ */
+final class Deployment {
+  static final LiveCluster CLUSTER;
+  static final OnceFs ADMIN;
+  private static final Configuration CONFIGURATION;
+
+  static {
+    try {
+      CLUSTER = LiveCluster.startSecure(3);
+      ADMIN = CLUSTER.client();
+      java.nio.file.Path conf = Files.createTempDirectory("flink-conf");
+      Files.writeString(
+          conf.resolve("config.yaml"),
+          Checkout.manualBlock("flink.md", "yaml")
+              .replace("host1:9640,host2:9640,host3:9640", CLUSTER.masters())
+              .replace("/etc/flink/oncefs-tls", CLUSTER.addUser("flink").toString()));
+      CONFIGURATION = GlobalConfiguration.loadConfiguration(conf.toString());
+      URL jar =
+          Checkout.root()
+              .resolve("client/flink/target/oncefs-flink-" + Checkout.version() + ".jar")
+              .toUri()
+              .toURL();
+      FileSystem.initialize(
+          CONFIGURATION,
+          new DefaultPluginManager(
+              List.of(new PluginDescriptor("oncefs", new URL[] {jar}, new String[0])),
+              CoreOptions.getPluginParentFirstLoaderPatterns(CONFIGURATION)));
+    } catch (IOException | InterruptedException failed) {
+      throw new IllegalStateException(failed);
+    }
+  }
+
+  private Deployment() {}
+
+  static Configuration configuration() {
+    return new Configuration(CONFIGURATION);
+  }
+
+  /** Returns an unused path that the user may create, in the form {@code oncefs:///path}. */
+  static Path newPath() {
+    return new Path("oncefs:///flink/" + UUID.randomUUID());
+  }
+
+  static String read(Path file) throws IOException {
+    try (InputStream in = ADMIN.open(file.getPath())) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The exactly-once sink connector for Kafka Connect. */
+@NullMarked
+package io.oncefs.kafka;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,294 @@
+package io.oncefs.kafka;
+
+import static io.oncefs.interop.kafka.Deployment.ADMIN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.interop.kafka.Deployment;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Puts tasks into exact situations on a live cluster, with a fake worker and a fake clock. */
+class SinkTaskTest {
+  private static final TopicPartition FIRST = new TopicPartition("t", 0);
+  private static final TopicPartition SECOND = new TopicPartition("t", 1);
+
+  private final Map<String, String> settings = Deployment.settings();
+  private final String directory = settings.get("directory") + "/t/0";
+  private final Map<TopicPartition, NavigableMap<Long, SinkRecord>> logs = new LinkedHashMap<>();
+  private final List<FakeWorker> workers = new ArrayList<>();
+  private long nowMillis = System.currentTimeMillis();
+
+  @AfterEach
+  void stop() {
+    workers.forEach(FakeWorker::close);
+  }
+
+  private FakeWorker worker(long committedOffset) {
+    workers.add(
+        new FakeWorker(settings, logs, committedOffset, () -> Instant.ofEpochMilli(nowMillis)));
+    return workers.get(workers.size() - 1);
+  }
+
+  /** Adds records whose values are their offsets. */
+  private void produce(TopicPartition partition, long... offsets) {
+    for (long each : offsets) {
+      logs.computeIfAbsent(partition, key -> new TreeMap<>())
+          .put(
+              each,
+              new SinkRecord(
+                  "t",
+                  partition.partition(),
+                  null,
+                  null,
+                  null,
+                  "" + each,
+                  each,
+                  nowMillis,
+                  TimestampType.CREATE_TIME));
+    }
+  }
+
+  /** Returns each file as the offset in its name, followed by its lines. */
+  private String files() throws IOException {
+    List<String> files = new ArrayList<>();
+    for (FileInfo each : ADMIN.list(directory)) {
+      files.add(Long.parseLong(each.name().replace(".log", "")) + "=" + Deployment.lines(each));
+    }
+    return String.join(" ", files);
+  }
+
+  private String file(long offset) {
+    return String.format(Locale.ROOT, "%s/%020d.log", directory, offset);
+  }
+
+  private static void assertFails(FakeWorker worker, String hint) {
+    ConnectException failure = assertThrows(ConnectException.class, worker::drain);
+    assertTrue(failure.getMessage().contains(hint), failure.getMessage());
+  }
+
+  @Test
+  void filesRollBySizeAndAreNamedAfterTheEndOfTheirPredecessor() throws Exception {
+    settings.put("roll.bytes", "4");
+    produce(FIRST, 3, 4, 8, 9, 20);
+    worker(0).drain();
+    assertEquals("0=[3, 4] 5=[8, 9] 10=[20]", files());
+  }
+
+  @Test
+  void anIdleFileRollsByTimeUnlessItIsEmpty() throws Exception {
+    settings.put("roll.ms", "1000");
+    produce(FIRST, 0);
+    FakeWorker worker = worker(0);
+    worker.drain();
+    nowMillis += 999;
+    worker.poll(1);
+    assertEquals("0=[0]", files());
+    nowMillis += 1;
+    worker.poll(1);
+    nowMillis += 3_600_000;
+    worker.poll(1);
+    produce(FIRST, 1);
+    worker.poll(1);
+    assertEquals("0=[0] 1=[1]", files());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 3, 4})
+  void theFilesDecideWhereToResumeAndTheCommittedOffsetDoesNot(long committed) throws Exception {
+    produce(FIRST, 0, 1, 2, 3);
+    worker(0).poll(2);
+    FakeWorker next = worker(committed);
+    next.poll(10);
+    assertEquals(Set.of(), next.committable());
+    next.drain();
+    assertEquals(Set.of(FIRST), next.committable());
+    assertEquals("0=[0, 1, 2, 3]", files());
+  }
+
+  @Test
+  void aSeekWaitsUntilTheWholeBatchSucceeds() throws Exception {
+    produce(FIRST, 0, 1, 2, 3);
+    produce(SECOND, 0, 1, 2, 3);
+    worker(0).poll(1);
+    ADMIN.removeAttribute(directory, Witness.ATTRIBUTE);
+    String second = settings.get("directory") + "/t/1";
+    ADMIN.chmod(second, 0);
+    FakeWorker next = worker(3);
+    assertThrows(ConnectException.class, () -> next.poll(1));
+    ADMIN.chmod(second, 0755);
+    next.drain();
+    assertEquals("0=[0, 1, 2, 3]", files());
+  }
+
+  @Test
+  void aCrashBetweenFinishingAFileAndCreatingTheNextLosesNothing() throws Exception {
+    produce(FIRST, 0, 1, 5);
+    worker(0).poll(2);
+    ADMIN.finish(file(0));
+    worker(0).drain();
+    assertEquals("0=[0, 1] 2=[5]", files());
+  }
+
+  @Test
+  void aZombieDoesNotRewriteFilesThatWereRolledAndRemoved() throws Exception {
+    settings.put("roll.bytes", "4");
+    produce(FIRST, 0, 1, 2, 3, 4);
+    FakeWorker zombie = worker(0);
+    zombie.poll(1);
+    FakeWorker owner = worker(0);
+    owner.drain();
+    ADMIN.delete(file(0), false);
+    ADMIN.delete(file(2), false);
+    assertThrows(RetriableException.class, () -> zombie.poll(1));
+    zombie.drain();
+    produce(FIRST, 5);
+    assertThrows(RetriableException.class, () -> owner.poll(1));
+    owner.drain();
+    assertEquals("4=[4, 5] 6=[]", files());
+  }
+
+  @Test
+  void racingTasksWriteEveryRecordOnce() throws Exception {
+    settings.put("roll.bytes", "100");
+    produce(FIRST, new SplittableRandom(1).longs(0, 1_000).distinct().limit(300).toArray());
+    List<CompletableFuture<Void>> racing = new ArrayList<>();
+    for (int seed = 0; seed < 3; seed++) {
+      FakeWorker worker = worker(0);
+      SplittableRandom random = new SplittableRandom(seed);
+      racing.add(
+          CompletableFuture.runAsync(
+              () -> IntStream.range(0, 40).forEach(poll -> worker.step(1 + random.nextInt(20))),
+              task -> new Thread(task).start()));
+    }
+    racing.forEach(CompletableFuture::join);
+    worker(0).drain();
+    assertEquals(
+        logs.get(FIRST).keySet().stream().map(String::valueOf).toList(),
+        Deployment.lines(directory));
+  }
+
+  @Test
+  void aRemovedLastFileIsWrittenAgain() throws Exception {
+    settings.put("roll.bytes", "4");
+    produce(FIRST, 0, 1, 2);
+    FakeWorker worker = worker(0);
+    worker.drain();
+    ADMIN.delete(file(2), false);
+    produce(FIRST, 3, 4);
+    worker.drain();
+    assertEquals("0=[0, 1] 2=[2, 3] 4=[4]", files());
+  }
+
+  @Test
+  void aCompactedWitnessIsNoError() throws Exception {
+    produce(FIRST, 0, 1);
+    worker(0).drain();
+    logs.get(FIRST).remove(1L);
+    produce(FIRST, 2);
+    worker(0).drain();
+    assertEquals("0=[0, 1, 2]", files());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5, 9})
+  void aRecreatedTopicOfAnyLengthFailsANewTask(int length) throws Exception {
+    produce(FIRST, 0, 1, 2, 3, 4);
+    worker(0).drain();
+    logs.clear();
+    nowMillis++;
+    produce(FIRST, LongStream.range(0, length).toArray());
+    assertFails(worker(0), "was recreated");
+    assertEquals("0=[0, 1, 2, 3, 4]", files());
+  }
+
+  @Test
+  void aRecreatedTopicFailsARunningTask() {
+    produce(FIRST, 0, 1, 2);
+    FakeWorker worker = worker(0);
+    worker.drain();
+    logs.clear();
+    produce(FIRST, 0);
+    assertFails(worker, "was recreated");
+  }
+
+  @Test
+  void anotherConnectorOrFormatCannotShareTheDirectory() throws Exception {
+    produce(FIRST, 0);
+    worker(0).drain();
+    settings.put("format", "json");
+    assertFails(worker(0), "another format");
+    settings.putAll(Map.of("format", "raw", "name", "other"));
+    assertFails(worker(0), "`oncefs attr rm " + directory + " kafka.connector`");
+    Deployment.CLUSTER.oncefs("attr", "rm", directory, "kafka.connector");
+    produce(FIRST, 1);
+    worker(0).drain();
+    assertEquals("0=[0, 1]", files());
+  }
+
+  @Test
+  void aCopyOfTheLastFileIsNotAppendedTo() throws Exception {
+    produce(FIRST, 0);
+    worker(0).drain();
+    ADMIN.clone(file(0), directory + "/copy");
+    ADMIN.replace(directory + "/copy", file(0));
+    ADMIN.chown(file(0), "kafka", "");
+    assertFails(worker(0), "did not write");
+    assertEquals("0=[0]", files());
+  }
+
+  @Test
+  void aLackingPermissionOrQuotaOrAnOversizedRecordFailsTheTask() throws Exception {
+    produce(FIRST, 0);
+    worker(0).drain();
+    logs.get(FIRST).put(1L, new SinkRecord("t", 0, null, null, null, new byte[8 << 20], 1));
+    assertThrows(DataException.class, worker(0)::drain);
+    ADMIN.finish(file(0));
+    ADMIN.setQuota(directory, 1, QuotaInfo.UNLIMITED);
+    assertFails(worker(0), "quota");
+    settings.put("directory", "/denied");
+    assertInstanceOf(
+        PermissionDenied.class, assertThrows(ConnectException.class, worker(0)::drain).getCause());
+  }
+
+  @Test
+  void anUnreachableClusterIsRetriable() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      settings.put("oncefs.masters", "127.0.0.1:" + silent.getLocalPort());
+      settings.put("oncefs.client.request-timeout", "200 ms");
+      produce(FIRST, 0);
+      FakeWorker worker = worker(0);
+      assertThrows(RetriableException.class, () -> worker.poll(1));
+      assertEquals(Set.of(), worker.committable());
+    }
+  }
+}

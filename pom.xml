@@ -25,6 +25,8 @@
     <module>client/api</module>
     <module>client/shaded</module>
     <module>client/hadoop</module>
+    <module>client/flink</module>
+    <module>client/kafka</module>
     <module>ratis-master</module>
     <module>chunkserver</module>
     <module>storage-rocksdb</module>

@@ -20,6 +20,8 @@
     <module>cluster</module>
     <module>hadoop</module>
     <module>spark</module>
+    <module>flink</module>
+    <module>kafka</module>
   </modules>
 
   <properties>

@@ -747,6 +747,16 @@ public final class OnceFs implements AutoCloseable {
   }
 
   /**
+   * Returns one attribute of many files or directories, by path. It sends the requests without
+   * waiting for each answer, so it is much faster than a loop over {@link #attributes}. A path is
+   * left out if it has no such attribute, does not exist, or may not be read.
+   */
+  public Map<String, byte[]> attributeOfEach(List<String> paths, String name)
+      throws OnceFsException {
+    return properties.attributeOfEach(List.copyOf(paths), Objects.requireNonNull(name, "name"));
+  }
+
+  /**
    * Sets the modification time of a file or directory, in milliseconds since the Unix epoch.
    *
    * @throws NotFound if the path does not exist

@@ -11,14 +11,18 @@ import io.oncefs.protocol.RequestId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Reads and sets attributes, retention and quotas. */
 final class PropertyClient {
+  private static final int REQUESTS_IN_FLIGHT = 64;
+
   private final ClusterSession session;
   private final NamespaceClient namespace;
 
@@ -46,6 +50,35 @@ final class PropertyClient {
     Map<String, byte[]> attributes = new TreeMap<>();
     get(path).attributes().forEach(each -> attributes.put(each.name(), each.value().toBytes()));
     return attributes;
+  }
+
+  Map<String, byte[]> attributeOfEach(List<String> paths, String name) throws OnceFsException {
+    Map<String, byte[]> values = new HashMap<>();
+    for (int from = 0; from < paths.size(); from += REQUESTS_IN_FLIGHT) {
+      List<String> batch = paths.subList(from, Math.min(paths.size(), from + REQUESTS_IN_FLIGHT));
+      List<CompletableFuture<MasterReply.Properties>> replies = new ArrayList<>();
+      for (String path : batch) {
+        MasterRequest request = new MasterRequest.GetProperties(TextChecks.path(path));
+        replies.add(session.ask(request, MasterReply.Properties.class));
+      }
+      for (int i = 0; i < batch.size(); i++) {
+        for (Attribute each : attributesOrNone(replies.get(i))) {
+          if (each.name().equals(name)) {
+            values.put(batch.get(i), each.value().toBytes());
+          }
+        }
+      }
+    }
+    return values;
+  }
+
+  private static List<Attribute> attributesOrNone(CompletableFuture<MasterReply.Properties> reply)
+      throws OnceFsException {
+    try {
+      return ExceptionMapper.await(reply).properties().attributes();
+    } catch (NotFound | NotADirectory | PermissionDenied none) {
+      return List.of();
+    }
   }
 
   /** Copies attributes, and refuses those that would not reach the masters unchanged. */

@@ -62,6 +62,21 @@ class FilePropertiesTest {
   }
 
   @Test
+  void oneAttributeOfManyPathsIsReadAtOnce() throws Exception {
+    List<String> paths = new ArrayList<>(List.of("/each", "/each/missing", "/each/0/below"));
+    for (int i = 0; i < 70; i++) {
+      paths.add("/each/" + i);
+      fs.newFile("/each/" + i).attribute("a", utf8("" + i)).attribute("b", utf8("b")).create();
+    }
+
+    Map<String, byte[]> values = fs.attributeOfEach(paths, "a");
+
+    assertEquals(70, values.size());
+    values.forEach((path, value) -> assertArrayEquals(utf8(path.substring(6)), value));
+    assertThrows(InvalidArgument.class, () -> fs.attributeOfEach(List.of("relative"), "a"));
+  }
+
+  @Test
   void anIdFollowsItsFile() throws Exception {
     createFile(fs, "/id/a", "text");
     long id = fs.stat("/id/a").id();

@@ -2,6 +2,7 @@
 <!--
   Builds the directory that bin/oncefs runs from, and the release archive of it:
     lib/     the jars; oncefs-ops.jar names what it needs in its Class-Path, and oncefs-bench.jar the rest
+    lib/gateway/  the jars that only the S3 gateway needs
     bin/     the launcher and the scripts
     native/  the native libraries of this platform, so that no process has to unpack them
     built    marks the time of the build
@@ -65,7 +66,7 @@
 
   <target name="libraries">
     <delete>
-      <fileset dir="${dist}/lib" includes="*.jar" erroronmissingdir="false"/>
+      <fileset dir="${dist}/lib" includes="**/*.jar" erroronmissingdir="false"/>
     </delete>
     <copy todir="${dist}/lib" flatten="true">
       <restrict>
@@ -74,6 +75,18 @@
         <not>
           <name regex="rocksdbjni-[0-9.]+\.jar$"/>
         </not>
+      </restrict>
+    </copy>
+    <copy todir="${dist}/lib/gateway" flatten="true">
+      <restrict>
+        <difference>
+          <union>
+            <path refid="maven.compile.classpath"/>
+            <path refid="maven.runtime.classpath"/>
+          </union>
+          <path refid="maven.runtime.classpath"/>
+        </difference>
+        <name regex="\.jar$"/>
       </restrict>
     </copy>
     <move file="${dist}/lib/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
@@ -96,7 +109,7 @@
     </delete>
     <tar destfile="${dist}/../${top}-${platform}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${dist}" includes="bin/*" prefix="${top}" filemode="755"/>
-      <tarfileset dir="${dist}" includes="built lib/* native/*" excludes="lib/*.jsa*" prefix="${top}"/>
+      <tarfileset dir="${dist}" includes="built lib/** native/*" excludes="lib/*.jsa*" prefix="${top}"/>
       <tarfileset dir="${basedir}" includes="conf/*" prefix="${top}"/>
       <tarfileset dir="${root}" includes="LICENSE NOTICE README.md ops/docs/**/*.*" prefix="${top}"/>
       <tarfileset dir="${root}" includes="ops/deploy/*/*/**" excludes="**/entrypoint" prefix="${top}"/>

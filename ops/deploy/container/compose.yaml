@@ -1,6 +1,9 @@
 # Three masters and three chunkservers on one machine, without TLS. In the unpacked release archive:
 #   docker compose -f ops/deploy/container/compose.yaml up --detach --wait
 #   docker compose -f ops/deploy/container/compose.yaml exec master1 oncefs cluster health
+# The S3 gateway needs an access key before it starts:
+#   docker compose -f ops/deploy/container/compose.yaml exec master1 oncefs access-key create me
+#   docker compose -f ops/deploy/container/compose.yaml up --detach --wait gateway
 name: oncefs
 
 x-server: &server
@@ -67,6 +70,20 @@ services:
     <<: *chunkserver
     hostname: chunkserver3
     volumes: ["chunkserver3:/data"]
+  gateway:
+    <<: *server
+    command: [gateway]
+    hostname: gateway
+    profiles: [s3]
+    ports: ["127.0.0.1:9600:9600"]
+    healthcheck:
+      test:
+        - CMD
+        - bash
+        - -c
+        - exec 3<>/dev/tcp/127.0.0.1/9602 && printf 'GET /readyz HTTP/1.0\r\n\r\n' >&3 && grep -q '^HTTP.* 200' <&3
+      interval: 5s
+      start_period: 2m
 
 volumes:
   master1:

@@ -13,7 +13,7 @@ groups:
           runbook: ops/docs/monitoring.md#oncefsnoleader
 
       - alert: OnceFSServerDown
-        expr: up{job=~"oncefs-(master|chunkserver)"} == 0
+        expr: up{job=~"oncefs-(master|chunkserver|gateway)"} == 0
         for: 2m
         labels:
           severity: warning

@@ -5,7 +5,7 @@ global:
 
 rule_files: [alerts.yml]
 
-# On a secure cluster, add these lines to both jobs, with any identity of the cluster:
+# On a secure cluster, add these lines to each job, with any identity of the cluster:
 #   scheme: https
 #   tls_config: {ca_file: ca.crt, cert_file: tls.crt, key_file: tls.key}
 scrape_configs:
@@ -21,4 +21,11 @@ scrape_configs:
       deprecated: ["false"]
     static_configs:
       - targets: ["host1:9652", "host2:9652", "host3:9652"]
+        labels: {cluster: prod}
+
+  - job_name: oncefs-gateway
+    params:
+      deprecated: ["false"]
+    static_configs:
+      - targets: ["host1:9602"]
         labels: {cluster: prod}

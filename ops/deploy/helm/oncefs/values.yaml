@@ -18,6 +18,8 @@ tls:
   enabled: false
   masterSecret: oncefs-master
   chunkserverSecret: oncefs-chunkserver
+  # Its certificate names the service, RELEASE-gateway.NAMESPACE.svc.cluster.local.
+  gatewaySecret: oncefs-gateway
   # The masters' pods use it to form the quorum, and to replace a master whose volume is lost.
   adminSecret: oncefs-admin
 
@@ -45,5 +47,15 @@ chunkserver:
   resources:
     requests: {cpu: 2, memory: 4Gi}
     limits: {memory: 4Gi}
+  nodeSelector: {}
+  tolerations: []
+
+gateway:
+  # S3 gateways. Create an access key before you raise this, because they do not start without one.
+  replicas: 0
+  serviceType: ClusterIP
+  resources:
+    requests: {cpu: 1, memory: 1Gi}
+    limits: {memory: 1Gi}
   nodeSelector: {}
   tolerations: []

@@ -19,6 +19,7 @@
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
+  <logger name="org.eclipse.jetty" level="WARN"/>
   <root level="${oncefs.log.level:-INFO}">
     <appender-ref ref="file"/>
   </root>

@@ -8,6 +8,7 @@ import io.oncefs.ops.cli.admin.RaftCommand;
 import io.oncefs.ops.cli.admin.ServerCommand;
 import io.oncefs.ops.cli.admin.WriterCommand;
 import io.oncefs.ops.cli.bootstrap.AddChunkserverCommand;
+import io.oncefs.ops.cli.bootstrap.AddGatewayCommand;
 import io.oncefs.ops.cli.bootstrap.BootstrapCommand;
 import io.oncefs.ops.cli.bootstrap.MetadataCommand;
 import io.oncefs.ops.cli.bootstrap.ReplaceMasterCommand;
@@ -19,6 +20,7 @@ import io.oncefs.ops.cli.command.CommandProvider;
 import io.oncefs.ops.cli.config.ConfigCommand;
 import io.oncefs.ops.cli.daemon.ChunkserverCommand;
 import io.oncefs.ops.cli.daemon.FormatCommand;
+import io.oncefs.ops.cli.daemon.GatewayCommand;
 import io.oncefs.ops.cli.daemon.MasterCommand;
 import io.oncefs.ops.cli.doctor.DoctorCommand;
 import io.oncefs.ops.cli.file.AppendCommand;
@@ -51,6 +53,7 @@ import io.oncefs.ops.cli.file.edit.SnapshotCommand;
 import io.oncefs.ops.cli.file.edit.TrimCommand;
 import io.oncefs.ops.cli.file.edit.TruncateCommand;
 import io.oncefs.ops.cli.quickstart.QuickstartCommand;
+import io.oncefs.ops.cli.security.AccessKeyCommand;
 import io.oncefs.ops.cli.security.ChmodCommand;
 import io.oncefs.ops.cli.security.ChownCommand;
 import io.oncefs.ops.cli.security.PkiCommand;
@@ -113,6 +116,7 @@ final class Commands {
           ChownCommand.class,
           WhoamiCommand.class,
           TokenCommand.class,
+          AccessKeyCommand.class,
           PkiCommand.class);
 
   private static final List<Class<?>> SETUP =
@@ -120,12 +124,14 @@ final class Commands {
           QuickstartCommand.class,
           BootstrapCommand.class,
           AddChunkserverCommand.class,
+          AddGatewayCommand.class,
           ReplaceMasterCommand.class,
           RollingRestartCommand.class,
           StopCommand.class,
           FormatCommand.class,
           MasterCommand.class,
-          ChunkserverCommand.class);
+          ChunkserverCommand.class,
+          GatewayCommand.class);
 
   private static final List<Class<?>> ADMINISTRATION =
       List.of(

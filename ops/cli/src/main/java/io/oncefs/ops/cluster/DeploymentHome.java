@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * chunkserver-PORT/      a chunkserver's data
  * NAME.unfinished/       what an interruption left of a directory that was being made
  * run/NAME.pid           process and start time of a daemon
- * run/NAME.address       what a chunkserver was last started to be known by
+ * run/NAME.address       what a chunkserver or gateway was last started to be known by
  * log/NAME.log           what it logged; older parts are NAME.log.1 to NAME.log.3
  * log/NAME.out           what it printed: why it ended, if it did
  * </pre>
@@ -36,7 +36,7 @@ public final class DeploymentHome {
   /** Whatever else a name ends in was set aside. */
   private static final String PORT = "\\d{1,5}";
 
-  private static final String SERVER = "(master|chunkserver)-" + PORT;
+  private static final String SERVER = "(master|chunkserver|gateway)-" + PORT;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
@@ -186,6 +186,11 @@ public final class DeploymentHome {
   /** The chunkservers that have a directory here. */
   public List<String> chunkservers() throws IOException {
     return names(directory, "chunkserver-" + PORT);
+  }
+
+  /** The gateways that were started here. They have no directory. */
+  public List<String> gateways() throws IOException {
+    return noted("gateway-" + PORT, ADDRESS);
   }
 
   /** The chunkservers that were started here once, and have no directory now. */

@@ -35,6 +35,10 @@ public final class PidFile {
   /** How a server is told on the command line where its data is. */
   private static final Pattern DATA = Pattern.compile("-Doncefs\\.[a-z]+\\.dir=(.+)");
 
+  /** A gateway has no data, so its log tells which deployment it belongs to. */
+  private static final Pattern GATEWAY_HOME =
+      Pattern.compile("-Doncefs\\.log\\.file=(.+)/log/gateway-\\d+\\.log");
+
   private final Path file;
   private final Path data;
 
@@ -76,11 +80,16 @@ public final class PidFile {
    * moved, or lost, are no longer where it was told.
    */
   private boolean worksElsewhere(ProcessHandle process) {
+    return namesOther(process, DATA, data)
+        || namesOther(process, GATEWAY_HOME, data.resolveSibling(""));
+  }
+
+  private static boolean namesOther(ProcessHandle process, Pattern argument, Path own) {
     return Arrays.stream(process.info().arguments().orElse(new String[0]))
-        .map(DATA::matcher)
+        .map(argument::matcher)
         .filter(Matcher::matches)
         .map(told -> Path.of(told.group(1)))
-        .anyMatch(each -> Files.exists(each) && !isSame(each, data));
+        .anyMatch(each -> Files.exists(each) && !isSame(each, own));
   }
 
   private static boolean isSame(Path one, Path other) {

@@ -32,12 +32,15 @@ import org.bouncycastle.util.IPAddress;
  * ca/next.crt, next.key     during a rotation: the CA that is trusted and will sign
  * ca/previous.crt           during a rotation: the CA that is still trusted
  * admin/                    an identity: ca.crt, tls.crt and tls.key
- * hosts/HOST/               what one host needs: master/, chunkserver/ and admin/
+ * hosts/HOST/               what one host needs: master/, chunkserver/, gateway/ and admin/
  * users/NAME/               an identity
  * </pre>
  */
 public final class PkiDirectory {
   public static final Duration LIFETIME = Duration.ofDays(365);
+
+  /** The name in the certificates of all S3 gateways. This user owns the access keys. */
+  public static final String GATEWAY_USER = "oncefs-gateway";
 
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rw-------");
@@ -84,6 +87,7 @@ public final class PkiDirectory {
     Path host = directory.resolve("hosts").resolve(name);
     issue(host.resolve("master"), Role.MASTER, name, List.of(), names, lifetime);
     issue(host.resolve("chunkserver"), Role.CHUNKSERVER, name, List.of(), names, lifetime);
+    issue(host.resolve("gateway"), Role.GATEWAY, GATEWAY_USER, List.of(), names, lifetime);
     issue(host.resolve("admin"), Role.ADMIN, "admin@" + name, List.of(), List.of(), lifetime);
     return host;
   }

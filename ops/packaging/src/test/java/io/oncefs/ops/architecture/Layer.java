@@ -101,6 +101,8 @@ enum Layer {
   OPS_TEXT("common"),
   OPS_CONFIG("*"),
   OPS_PKI("*"),
+  OPS_S3("*"),
+  OPS_GATEWAY("*"),
   OPS_DAEMON("*"),
   OPS_HISTORY("*"),
   OPS_CHECK("*"),

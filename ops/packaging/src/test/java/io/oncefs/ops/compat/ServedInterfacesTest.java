@@ -9,13 +9,18 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.chunk.DropwizardMeter;
 import io.oncefs.client.metrics.MeteredClient;
+import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.metrics.MetricDescriptions;
 import io.oncefs.ops.http.metrics.PrometheusFamilies;
+import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
@@ -70,6 +75,7 @@ class ServedInterfacesTest {
 
   @TempDir private static Path directory;
   private static LocalCluster cluster;
+  private static Gateway gateway;
   private static String local;
 
   private final AdminClient http = new AdminClient();
@@ -83,10 +89,31 @@ class ServedInterfacesTest {
     run("append /deleted LOCAL");
     run("rm /deleted");
     succeed("cluster health");
+    GatewaySettings settings =
+        GatewaySettings.onLoopback(
+            cluster.masters(), TlsSettings.PLAINTEXT, new Ports().freeRow(3));
+    gateway =
+        Gateway.provider().orElseThrow().start(settings, "", new AdminGuard("", any -> false));
+    AdminClient client = new AdminClient();
+    assertEquals(200, client.get(gateway.address(), "/").status());
+    // The request is counted after its response.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> gateway.metrics().getNames().contains("gateway.sent-bytes"));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> client.get(gateway.httpAddress(), "/readyz").status() == 200);
+  }
+
+  private static List<String> adminPorts() {
+    List<String> all = new ArrayList<>(List.of(gateway.httpAddress()));
+    cluster.endpoints().forEach(each -> all.add(each.http()));
+    return all;
   }
 
   @AfterAll
   static void stop() {
+    gateway.close();
     cluster.close();
   }
 
@@ -118,8 +145,8 @@ class ServedInterfacesTest {
   @Test
   void metrics() throws Exception {
     List<String> lines = new ArrayList<>();
-    for (LocalCluster.Endpoint server : cluster.endpoints()) {
-      http.get(server.http(), "/metrics")
+    for (String server : adminPorts()) {
+      http.get(server, "/metrics")
           .body()
           .lines()
           .filter(line -> !line.startsWith("#"))
@@ -146,8 +173,8 @@ class ServedInterfacesTest {
   @Test
   void everyMetricFamilyIsDescribedWithItsType() throws Exception {
     Map<String, String> exported = new TreeMap<>();
-    for (LocalCluster.Endpoint server : cluster.endpoints()) {
-      List<String> lines = http.get(server.http(), "/metrics").body().lines().toList();
+    for (String server : adminPorts()) {
+      List<String> lines = http.get(server, "/metrics").body().lines().toList();
       for (String line : lines) {
         if (line.startsWith("# TYPE oncefs_")) {
           String[] words = line.split(" ", -1);

@@ -79,7 +79,7 @@ class ReferencesTest {
             with `_` for each dot and hyphen: `ONCEFS_CLIENT_READ_AHEAD` sets `oncefs.client.read-ahead`.
             `oncefs config print` shows the effective values.
             """);
-    for (String section : List.of("Cluster", "Master", "Chunkserver", "Client")) {
+    for (String section : List.of("Cluster", "Master", "Chunkserver", "Gateway", "Client")) {
       table(page, section, "Key", "Default", "Description");
       keys.forEach(
           (key, value) -> {
@@ -101,6 +101,7 @@ class ReferencesTest {
     return switch (key.split("\\.", -1)[1]) {
       case "master" -> "Master";
       case "chunkserver" -> "Chunkserver";
+      case "gateway" -> "Gateway";
       case "client" -> "Client";
       default -> "Cluster";
     };
@@ -113,7 +114,7 @@ class ReferencesTest {
             """
             # HTTP reference
 
-            Every server has an admin HTTP port, two above its gRPC port. GET routes also answer HEAD, and need no token.
+            Every server has an admin HTTP port, two above its gRPC or S3 port. GET routes also answer HEAD, and need no token.
             Responses are JSON unless the route is a probe or says otherwise. An error is
             `{"error": {"code": "...", "message": "..."}}`.
 

@@ -30,6 +30,7 @@ class ArchiveIT {
     String out = installed.shell("oncefs quickstart --exit").ok();
 
     assertTrue(out.contains(installed.work().resolve("oncefs/quickstart").toString()), out);
+    assertTrue(out.contains("\ngateway "), out);
   }
 
   @Test
@@ -53,7 +54,7 @@ class ArchiveIT {
     String notice = Files.readString(installed.directory().resolve("NOTICE"));
     Set<String> words = Set.copyOf(List.of(notice.split("[\\s,]+", -1)));
 
-    try (Stream<Path> files = Files.list(installed.directory().resolve("lib"))) {
+    try (Stream<Path> files = Files.walk(installed.directory().resolve("lib"))) {
       List<String> missing =
           files
               .map(file -> file.getFileName().toString())

@@ -1,11 +1,13 @@
 package io.oncefs.ops.cli.bootstrap;
 
+import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.config.ConfigOptions;
 import io.oncefs.ops.cli.config.Section;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.s3.GatewaySettings;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -34,6 +36,19 @@ record LaunchSpec(String name, String flags, List<String> arguments, String http
         ConfigOptions.of(home.configuration(), Section.CHUNKSERVER).javaOptions("chunkserver"),
         arguments("chunkserver", home.configuration(), address, home.data(name)),
         ChunkserverPorts.http(address));
+  }
+
+  static LaunchSpec gateway(DeploymentHome home, String name, HostPort address)
+      throws CommandFailure {
+    return new LaunchSpec(
+        name,
+        ConfigOptions.of(home.configuration(), Section.GATEWAY).javaOptions("gateway"),
+        List.of(
+            "gateway",
+            "--config",
+            home.configuration().toString(),
+            "-Doncefs.gateway.address=" + address),
+        GatewaySettings.httpOf(address).toString());
   }
 
   private static List<String> arguments(

@@ -1,6 +1,7 @@
 package io.oncefs.ops.cli.bootstrap;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.admin.Masters;
 import io.oncefs.ops.cli.admin.QuorumChanges;
 import io.oncefs.ops.cli.command.CommandFailure;
@@ -97,6 +98,12 @@ public final class RollingRestartCommand implements Callable<Integer> {
       if (wanted.contains(each)) {
         awaitReplicas(masters, each, chunkservers.address(each));
         restart(home, chunkservers.launch(each), grid);
+      }
+    }
+    for (String each : home.gateways()) {
+      if (chosen.isEmpty() ? daemons.isRunning(each) : chosen.contains(each)) {
+        HostPort address = HostPort.parse(home.address(each).orElseThrow());
+        restart(home, LaunchSpec.gateway(home, each, address), grid);
       }
     }
     options.output().print(grid);

@@ -18,9 +18,9 @@ import picocli.CommandLine.Parameters;
     name = "stop",
     mixinStandardHelpOptions = true,
     description =
-        "Stops the servers on this machine and keeps their data. It stops what bootstrap-quorum and"
-            + " add-chunkserver started, chunkservers first. Only processes that were started on"
-            + " this very directory are stopped, so running it on a copy stops nothing.",
+        "Stops the servers on this machine and keeps their data. It stops what bootstrap-quorum,"
+            + " add-chunkserver and add-gateway started, masters last. Only processes that were"
+            + " started on this very directory are stopped, so running it on a copy stops nothing.",
     footer = {"oncefs stop", "oncefs stop --dir /data/oncefs master-9640"})
 public final class StopCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
@@ -58,8 +58,12 @@ public final class StopCommand implements Callable<Integer> {
     Grid grid = Grid.of("server", "done");
     List<String> ending = servers.isEmpty() ? started : servers;
     List<String> masters = ending.stream().filter(home.masters()::contains).toList();
-    List<String> chunkservers = ending.stream().filter(each -> !masters.contains(each)).toList();
-    for (List<String> together : List.of(chunkservers, masters)) {
+    List<String> gateways = ending.stream().filter(home.gateways()::contains).toList();
+    List<String> chunkservers =
+        ending.stream()
+            .filter(each -> !masters.contains(each) && !gateways.contains(each))
+            .toList();
+    for (List<String> together : List.of(gateways, chunkservers, masters)) {
       Map<String, String> done = daemons.stop(together, attempts);
       for (String each : together) {
         grid.row(each, done.get(each));

@@ -11,6 +11,7 @@ import io.oncefs.common.config.Validated;
 import io.oncefs.master.security.SecuritySettings;
 import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
+import io.oncefs.ops.s3.GatewaySettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ final class Rules {
     rules.putAll(TlsSettings.RULES);
     rules.putAll(SecuritySettings.RULES);
     rules.putAll(DaemonSettings.RULES);
+    rules.putAll(GatewaySettings.RULES);
     Rule path = Rule.text(text -> Path.of(text).getNameCount());
     Rule count = Rule.number(1, Integer.MAX_VALUE);
     Rule mebibyteOrMore = Rule.size(1 << 20, Long.MAX_VALUE);

@@ -6,6 +6,7 @@ public enum Section {
   CLIENT("oncefs\\.client\\..*"),
   MASTER("oncefs\\.master\\..*"),
   CHUNKSERVER("oncefs\\.chunkserver\\..*"),
+  GATEWAY("oncefs\\.(gateway|client)\\..*"),
   /** Only the shared keys. */
   SHARED(""),
   /** No key at all: the command only describes the configuration. */
@@ -18,7 +19,7 @@ public enum Section {
   }
 
   boolean uses(String key) {
-    boolean shared = !key.matches("oncefs\\.(client|master|chunkserver)\\..*");
+    boolean shared = !key.matches("oncefs\\.(client|master|chunkserver|gateway)\\..*");
     return key.matches(keys) || (shared && this != NONE);
   }
 }

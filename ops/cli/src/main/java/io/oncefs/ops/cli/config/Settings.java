@@ -20,6 +20,7 @@ import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
 import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.http.BuildVersion;
+import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,7 +129,7 @@ public final class Settings {
   /**
    * More flags for the Java VM of servers.
    *
-   * @param kind {@code master} or {@code chunkserver}
+   * @param kind {@code master}, {@code chunkserver} or {@code gateway}
    */
   public String javaOptions(String kind) throws CommandFailure {
     return text("oncefs." + kind + ".java-options");
@@ -160,6 +161,17 @@ public final class Settings {
   /** What each disk of a chunkserver is started with. */
   public List<ChunkConfig> disks() throws CommandFailure {
     return read(daemon()::disks);
+  }
+
+  /** What a gateway is started with. */
+  public GatewaySettings gateway() throws CommandFailure {
+    return read(() -> GatewaySettings.of(config));
+  }
+
+  /** Makes the client settings those of every client that this process creates. */
+  public void useClientSettings() {
+    changedForClients().forEach(System::setProperty);
+    ConfigFactory.invalidateCaches();
   }
 
   /** The settings of a server's process. */

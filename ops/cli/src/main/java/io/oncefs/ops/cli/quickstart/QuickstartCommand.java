@@ -38,9 +38,9 @@ import picocli.CommandLine.Option;
     name = "quickstart",
     mixinStandardHelpOptions = true,
     description =
-        "Starts a demonstration cluster and verifies it. It runs 3 masters and 3 chunkservers in"
-            + " this process, stores a file, kills the leader during appends, and checks the"
-            + " results. The cluster then stays up for you to try.",
+        "Starts a demonstration cluster and verifies it. It runs 3 masters, 3 chunkservers and an"
+            + " S3 gateway in this process, stores a file, kills the leader during appends, and"
+            + " checks the results. The cluster then stays up for you to try.",
     footer = "oncefs quickstart --exit")
 public final class QuickstartCommand implements Callable<Integer> {
   private static final String NAME = "quickstart";
@@ -123,14 +123,18 @@ public final class QuickstartCommand implements Callable<Integer> {
     CountDownLatch ended = new CountDownLatch(1);
     long start = clock.nanos();
     try (LocalCluster cluster = LocalCluster.start(home, MASTERS, CHUNKSERVERS);
-        OnceFs fs = OnceFs.connect(cluster.masters())) {
+        OnceFs fs = OnceFs.connect(cluster.masters());
+        QuickstartGateway gateway = QuickstartGateway.start(cluster.masters())) {
       options.say(String.format(Locale.ROOT, "up after %.1f s", (clock.nanos() - start) / 1e9));
       removeWhatAnEarlierRunLeft(fs);
       QuickstartChecks findings = new Demonstration(cluster, fs, clock, options).run();
       options.say("");
       options.output().print(findings.grid());
-      endpoints(cluster, home, log);
+      endpoints(cluster, gateway, home, log);
       if (!exit) {
+        if (gateway != null) {
+          options.say("  " + gateway.command(fs));
+        }
         options.say("stays up until you press Ctrl-C");
         ShutdownSignal.or(new CompletableFuture<>(), ended);
       }
@@ -148,7 +152,8 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
   }
 
-  private void endpoints(LocalCluster cluster, DeploymentHome home, Path log) {
+  private void endpoints(
+      LocalCluster cluster, @Nullable QuickstartGateway gateway, DeploymentHome home, Path log) {
     Grid grid = Grid.of("server", "grpc", "http", "data");
     cluster
         .endpoints()
@@ -156,6 +161,9 @@ public final class QuickstartCommand implements Callable<Integer> {
             each ->
                 grid.row(
                     each.name(), each.grpc(), AdminClient.url(each.http()) + "/", each.data()));
+    if (gateway != null) {
+      gateway.describe(grid);
+    }
     options.say("");
     options.output().print(grid);
     options.say("");

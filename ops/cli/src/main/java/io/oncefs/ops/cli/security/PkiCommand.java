@@ -116,7 +116,8 @@ public final class PkiCommand {
       }
       written = pki.issueHost(names, lifetime(days));
     } else {
-      if ((role == Role.MASTER || role == Role.CHUNKSERVER) && names.isEmpty()) {
+      if ((role == Role.MASTER || role == Role.CHUNKSERVER || role == Role.GATEWAY)
+          && names.isEmpty()) {
         throw new CommandFailure(ExitCode.USAGE, "a server's certificate needs --host");
       }
       written = out == null ? pki.user(name) : out;

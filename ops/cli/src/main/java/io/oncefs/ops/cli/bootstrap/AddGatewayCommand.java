@@ -1,0 +1,105 @@
+package io.oncefs.ops.cli.bootstrap;
+
+import io.oncefs.common.HostPort;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.config.ConfigOptions;
+import io.oncefs.ops.cli.config.Section;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.config.Quorum;
+import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.s3.GatewaySettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code add-gateway}. */
+@Command(
+    name = "add-gateway",
+    mixinStandardHelpOptions = true,
+    description =
+        "Starts an S3 gateway on this machine. It serves the cluster that bootstrap-quorum created"
+            + " in the directory. Without --port, it starts the gateways that were started here"
+            + " before, or else a first one.",
+    footer = {"oncefs add-gateway", "oncefs add-gateway --host host1 --port 9603"})
+public final class AddGatewayCommand implements Callable<Integer> {
+  @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private HomeOptions where = new HomeOptions();
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "The S3 port. Default: that of oncefs.gateway.address, which is 9600.")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description =
+          "Address to listen on. Anything but loopback needs an access key. Default: an existing"
+              + " gateway keeps its address, and a new one uses oncefs.gateway.address.")
+  private @Nullable String host;
+
+  @Override
+  public Integer call() throws Exception {
+    if (port != null) {
+      RangeCheck.check("--port", port, 1, LocalPorts.FIRST_MAX);
+    }
+    Quorum unused = where.quorum();
+    DeploymentHome home = where.home();
+    return HomeLock.in(home, () -> run(home));
+  }
+
+  private int run(DeploymentHome home) throws IOException, InterruptedException, CommandFailure {
+    HostPort usual = ConfigOptions.of(home.configuration(), Section.GATEWAY).gateway().address();
+    List<String> names =
+        port == null && !home.gateways().isEmpty()
+            ? home.gateways()
+            : List.of("gateway-" + (port == null ? usual.port() : port));
+    home.prepare();
+    Daemons daemons = new Daemons(home);
+    Grid grid = Grid.of("gateway", "endpoint", "http", "pid", "done");
+    for (String name : names) {
+      boolean runs = daemons.isRunning(name);
+      HostPort known =
+          home.address(name)
+              .map(HostPort::parse)
+              .orElse(new HostPort(usual.host(), port == null ? usual.port() : port));
+      HostPort address =
+          host == null
+              ? known
+              : new HostPort(OwnAddresses.advertised("--host", host), known.port());
+      if (runs && !address.equals(known)) {
+        throw new CommandFailure(
+            ExitCode.EXISTS,
+            name + " is running on " + known,
+            "oncefs stop --dir " + ShellQuote.of(home.directory()) + " " + name);
+      }
+      LaunchSpec launch = LaunchSpec.gateway(home, name, address);
+      if (!runs) {
+        Daemons.requireFree(
+            address.host(), List.of(address.port(), GatewaySettings.httpOf(address).port()));
+        daemons.start(launch);
+        home.noteAddress(name, address.toString());
+      }
+      grid.row(
+          name,
+          AdminClient.url(address.toString()),
+          launch.http(),
+          daemons.pid(name).orElse(null),
+          runs ? "nothing" : "started");
+    }
+    options.output().print(grid);
+    options.say("next:");
+    options.say("  oncefs access-key create USER --config " + ShellQuote.of(home.configuration()));
+    return ExitCode.OK.number();
+  }
+}

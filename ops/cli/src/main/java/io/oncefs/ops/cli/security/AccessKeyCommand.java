@@ -1,0 +1,100 @@
+package io.oncefs.ops.cli.security;
+
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.TokenInfo;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.s3.AccessKey;
+import io.oncefs.ops.s3.AccessKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code access-key}. */
+@Command(
+    name = "access-key",
+    mixinStandardHelpOptions = true,
+    description = "Manages the access keys of the S3 gateways. Only administrators may do this.")
+public final class AccessKeyCommand {
+  @Spec private CommandSpec command = CommandSpec.create();
+
+  @Command(
+      name = "create",
+      mixinStandardHelpOptions = true,
+      description =
+          "Creates a key and prints it as shell commands. From the first key on, gateways refuse"
+              + " requests without one. On a secure cluster, the key has the file permissions of"
+              + " its user. On a plaintext cluster, every key may do everything.",
+      footer = "oncefs access-key create alice --group dev")
+  int create(
+      @Mixin ClusterOptions cluster,
+      @Mixin OutputOptions options,
+      @Parameters(index = "0", paramLabel = "USER", description = "The user.") String user,
+      @Option(
+              names = "--group",
+              paramLabel = "NAME",
+              split = ",",
+              description = "The user's groups.")
+          @Nullable List<String> groups)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      AccessKey key = new AccessKeys(fs).create(user, groups == null ? List.of() : groups);
+      if (options.wantsJson()) {
+        options
+            .output()
+            .json(new TreeMap<>(Map.of("id", key.id(), "secret", key.secret(), "user", user)));
+      } else {
+        command.commandLine().getOut().println("export AWS_ACCESS_KEY_ID=" + key.id());
+        command.commandLine().getOut().println("export AWS_SECRET_ACCESS_KEY=" + key.secret());
+      }
+      if (key.token().isEmpty()) {
+        options.say("this is a plaintext cluster, so the key may use every bucket");
+      }
+    }
+    return 0;
+  }
+
+  @Command(name = "ls", mixinStandardHelpOptions = true, description = "Lists the keys.")
+  int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
+      throws CommandFailure, OnceFsException {
+    Grid grid = Grid.of("id", "user", "token");
+    try (OnceFs fs = cluster.connect()) {
+      for (AccessKey each : new AccessKeys(fs).list()) {
+        grid.row(
+            each.id(), each.user(), each.token().isEmpty() ? null : TokenInfo.idOf(each.token()));
+      }
+    }
+    options.output().print(grid);
+    return 0;
+  }
+
+  @Command(
+      name = "revoke",
+      mixinStandardHelpOptions = true,
+      description = "Ends a key. The gateways refuse it within a few seconds.")
+  int revoke(
+      @Mixin ClusterOptions cluster,
+      @Parameters(index = "0", paramLabel = "ID", description = "The id that access-key ls shows.")
+          String id)
+      throws CommandFailure, OnceFsException {
+    try (OnceFs fs = cluster.connect()) {
+      new AccessKeys(fs).revoke(id);
+    } catch (NotFound none) {
+      throw new CommandFailure(
+          ExitCode.NOT_FOUND, "no such access key: " + id, "oncefs access-key ls", none);
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,184 @@
+package io.oncefs.ops.gateway;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsBuilder;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.ops.gateway.protocol.Callers;
+import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.Staging;
+import io.oncefs.ops.s3.AccessKey;
+import io.oncefs.ops.s3.AccessKeys;
+import io.oncefs.runtime.Clock;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's clients of the cluster. Its own identity only reads the access keys. On a secure
+ * cluster, each key has a client with that key's bearer token, so the masters check and audit every
+ * request as its user. On a plaintext cluster, all requests share the gateway's client.
+ */
+final class ClusterClients implements Callers, AutoCloseable {
+  private static final Duration KEYS_CACHED = Duration.ofSeconds(2);
+  private static final Duration IDLE = Duration.ofMinutes(5);
+
+  /** Shorter than the minute after which SDKs give up on a response. */
+  private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(40);
+
+  private static final long UNACKED_BYTES_PER_UPLOAD = 4 << 20;
+
+  private final String masters;
+  private final @Nullable Path certificates;
+  private final Clock clock;
+  private final OnceFs own;
+  private final AccessKeys keys;
+  private final Cache<String, AccessKey> cached =
+      Caffeine.newBuilder().expireAfterWrite(KEYS_CACHED).build();
+  private final Map<AccessKey, Lease> leases = new HashMap<>();
+  private final Map<Caller, Lease> byCaller = new HashMap<>();
+  private volatile boolean keysRequired;
+
+  /** A user's client, which is closed when no request has used it for a while. */
+  private static final class Lease {
+    final Caller caller;
+    int requests;
+    long releasedNanos;
+
+    Lease(Caller caller) {
+      this.caller = caller;
+    }
+  }
+
+  /**
+   * Connects to a cluster.
+   *
+   * @param certificates the gateway's identity; null for plaintext
+   * @param loopback whether only this machine can reach the gateway
+   */
+  ClusterClients(String masters, @Nullable Path certificates, boolean loopback, Clock clock) {
+    this.masters = masters;
+    this.certificates = certificates;
+    this.clock = clock;
+    this.own = builder().connect();
+    this.keys = new AccessKeys(own);
+    this.keysRequired = certificates != null || !loopback;
+  }
+
+  private OnceFsBuilder builder() {
+    OnceFsBuilder builder =
+        OnceFs.builder(masters)
+            .deliveryTimeout(DELIVERY_TIMEOUT)
+            .maxUnacked(UNACKED_BYTES_PER_UPLOAD);
+    return certificates == null ? builder : builder.tls(certificates);
+  }
+
+  AccessKeys keys() {
+    return keys;
+  }
+
+  @Override
+  public boolean areAnonymous() throws OnceFsException {
+    if (!keysRequired && keys.areRequired()) {
+      keysRequired = true;
+    }
+    return !keysRequired;
+  }
+
+  @Override
+  public Optional<AccessKey> find(String id) throws OnceFsException {
+    AccessKey known = cached.getIfPresent(id);
+    if (known != null) {
+      return Optional.of(known);
+    }
+    Optional<AccessKey> found = keys.find(id).filter(this::isUsable);
+    found.ifPresent(key -> cached.put(id, key));
+    return found;
+  }
+
+  /** A key from before the move to TLS has no token, and must not get the gateway's identity. */
+  private boolean isUsable(AccessKey key) {
+    return certificates == null || !key.token().isEmpty();
+  }
+
+  @Override
+  public Caller acquire(@Nullable AccessKey key) {
+    if (certificates == null) {
+      return new Caller(own, key == null ? "anonymous" : key.user(), false);
+    }
+    synchronized (this) {
+      Lease lease = leases.computeIfAbsent(Objects.requireNonNull(key), this::connect);
+      lease.requests++;
+      return lease.caller;
+    }
+  }
+
+  private Lease connect(AccessKey key) {
+    Lease lease = new Lease(new Caller(builder().token(key.token()).connect(), key.user(), true));
+    byCaller.put(lease.caller, lease);
+    return lease;
+  }
+
+  @Override
+  public synchronized void release(Caller caller) {
+    Lease lease = byCaller.get(caller);
+    if (lease != null) {
+      lease.requests--;
+      lease.releasedNanos = clock.nanos();
+    }
+  }
+
+  void closeIdle() {
+    long now = clock.nanos();
+    close(lease -> lease.requests == 0 && now - lease.releasedNanos > IDLE.toNanos());
+  }
+
+  /** Removes every user's unfinished uploads that have not changed since a time. */
+  void expireUploads(long beforeMillis) throws OnceFsException {
+    if (certificates == null) {
+      for (FileInfo user :
+          own.exists(AccessKeys.UPLOADS) ? own.list(AccessKeys.UPLOADS) : List.<FileInfo>of()) {
+        new Staging(new Caller(own, user.name(), false)).expire(beforeMillis);
+      }
+      return;
+    }
+    Set<String> done = new HashSet<>();
+    for (AccessKey key : keys.list()) {
+      if (isUsable(key) && !done.contains(key.user())) {
+        try (OnceFs fs = builder().token(key.token()).connect()) {
+          new Staging(new Caller(fs, key.user(), true)).expire(beforeMillis);
+          done.add(key.user());
+        } catch (PermissionDenied revoked) {
+          // The user may have another key.
+        }
+      }
+    }
+  }
+
+  private void close(Predicate<Lease> which) {
+    List<Lease> closing;
+    synchronized (this) {
+      closing = leases.values().stream().filter(which).toList();
+      leases.values().removeAll(closing);
+      byCaller.values().removeAll(closing);
+    }
+    closing.forEach(each -> each.caller.fs().close());
+  }
+
+  @Override
+  public void close() {
+    close(any -> true);
+    own.close();
+  }
+}

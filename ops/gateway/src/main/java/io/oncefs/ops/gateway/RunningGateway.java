@@ -1,0 +1,226 @@
+package io.oncefs.ops.gateway;
+
+import com.codahale.metrics.MetricRegistry;
+import io.oncefs.client.ClientClosed;
+import io.oncefs.client.Interrupted;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.gateway.protocol.S3Server;
+import io.oncefs.ops.gateway.protocol.S3Servlet;
+import io.oncefs.ops.gateway.store.Appends;
+import io.oncefs.ops.http.AdminGuard;
+import io.oncefs.ops.http.AdminPages;
+import io.oncefs.ops.http.AdminServer;
+import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.ops.http.SecurityStatus;
+import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.protocol.CallContext.Role;
+import io.oncefs.runtime.Host;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import io.oncefs.runtime.real.Threads;
+import io.oncefs.wire.security.Authenticator;
+import io.oncefs.wire.security.Credentials;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A gateway with its S3 port, its admin HTTP and its background work. */
+final class RunningGateway implements Gateway {
+  private static final Logger LOG = LoggerFactory.getLogger(RunningGateway.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+  private static final Duration EXPIRY_INTERVAL_MAX = Duration.ofHours(1);
+
+  private final GatewaySettings settings;
+  private final String configuration;
+  private final Host host = new RealHost(new HaltOnFault());
+  private final long started = host.clock().nanos();
+  private final MetricRegistry metrics = new MetricRegistry();
+  private final Authenticator authenticator;
+  private final boolean loopback;
+  private final ClusterClients clients;
+  private final Appends appends;
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private volatile long answeredNanos = started - SILENCE_MAX.toNanos();
+  private volatile String problem = "the masters do not answer";
+
+  RunningGateway(GatewaySettings settings, String configuration) throws IOException {
+    this.settings = settings;
+    this.configuration = configuration;
+    this.loopback = InetAddress.getByName(settings.bind()).isLoopbackAddress();
+    Credentials credentials = credentials(settings);
+    this.authenticator = new Authenticator(credentials);
+    this.clients =
+        new ClusterClients(
+            settings.masters(),
+            credentials.connectsWithTls() ? identity(settings) : null,
+            loopback,
+            host.clock());
+    opened.push(clients);
+    this.appends = new Appends(host.entropy(), metrics.counter("gateway.duplicate-appends"));
+  }
+
+  private static Credentials credentials(GatewaySettings settings) {
+    try {
+      return Credentials.forServer(settings.tls(), Role.GATEWAY);
+    } catch (IOException unusable) {
+      throw new IllegalArgumentException(Credentials.explain(unusable), unusable);
+    }
+  }
+
+  /** A host's directory has an identity for each role. */
+  private static Path identity(GatewaySettings settings) {
+    Path top = Objects.requireNonNull(settings.tls().directory());
+    return Files.isDirectory(top.resolve("gateway")) ? top.resolve("gateway") : top;
+  }
+
+  void listen(AdminGuard guard) throws IOException {
+    if (!loopback && clients.keys().list().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a gateway listens only on loopback until the cluster has an access key; create one with"
+              + " `oncefs access-key create USER`");
+    }
+    S3Servlet servlet =
+        new S3Servlet(
+            settings.root(), clients, appends, host.clock(), metrics, authenticator.audit());
+    opened.push(
+        S3Server.start(
+            settings.bind(), settings.address().port(), authenticator.credentials(), servlet));
+    opened.push(
+        AdminServer.start(
+            settings.bind(),
+            GatewaySettings.httpOf(settings.address()).port(),
+            AdminPages.of(this),
+            AdminPages.actions(this),
+            guard,
+            authenticator));
+    SecurityStatus.publish(this, host.clock());
+    repeat("gateway-certificates", TICK, () -> authenticator.credentials().reload());
+    repeat("gateway-probe", TICK, this::probe);
+    repeat(
+        "gateway-expiry",
+        Collections.min(List.of(EXPIRY_INTERVAL_MAX, settings.uploadExpiry())),
+        this::expireUploads);
+    LOG.info("serving the buckets in {} on {}", settings.root(), endpoint());
+  }
+
+  private void repeat(String name, Duration interval, Runnable task) {
+    Thread thread =
+        Threads.start(
+            name,
+            () -> {
+              try {
+                while (true) {
+                  task.run();
+                  Threads.pause(interval);
+                }
+              } catch (InterruptedException closed) {
+                // The gateway is stopping.
+              }
+            });
+    opened.push(thread::interrupt);
+  }
+
+  private void probe() {
+    appends.closeIdle();
+    clients.closeIdle();
+    try {
+      clients.keys().checkReadable();
+      answeredNanos = host.clock().nanos();
+      problem = "the masters do not answer";
+    } catch (OnceFsException failed) {
+      problem = String.valueOf(failed.getMessage());
+    }
+  }
+
+  private void expireUploads() {
+    try {
+      clients.expireUploads(host.clock().wallMillis() - settings.uploadExpiry().toMillis());
+    } catch (Interrupted | ClientClosed stopping) {
+      // Another gateway, or the next start, does it.
+    } catch (OnceFsException | IllegalArgumentException failed) {
+      LOG.warn("cannot remove expired uploads: {}", failed.getMessage());
+    }
+  }
+
+  @Override
+  public String endpoint() {
+    return (authenticator.credentials().connectsWithTls() ? "https://" : "http://") + address();
+  }
+
+  @Override
+  public String kind() {
+    return "gateway";
+  }
+
+  @Override
+  public String id() {
+    return address();
+  }
+
+  /** A gateway stores nothing, so it belongs to whichever cluster its masters serve. */
+  @Override
+  public String clusterId() {
+    return "";
+  }
+
+  @Override
+  public String address() {
+    return settings.address().toString();
+  }
+
+  @Override
+  public String httpAddress() {
+    return GatewaySettings.httpOf(settings.address()).toString();
+  }
+
+  @Override
+  public long uptimeMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(host.clock().nanos() - started);
+  }
+
+  @Override
+  public List<ReadinessCheck> readiness() {
+    boolean answered = host.clock().nanos() - answeredNanos < SILENCE_MAX.toNanos();
+    return List.of(
+        new ReadinessCheck(
+            "masters", answered, answered ? "the access keys can be read" : problem));
+  }
+
+  @Override
+  public MetricRegistry metrics() {
+    return metrics;
+  }
+
+  @Override
+  public String configuration() {
+    return configuration;
+  }
+
+  @Override
+  public Authenticator authenticator() {
+    return authenticator;
+  }
+
+  @Override
+  public void close() {
+    while (!opened.isEmpty()) {
+      try {
+        opened.pop().close();
+      } catch (Exception failed) {
+        LOG.warn("a part of the gateway did not close", failed);
+      }
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.oncefs.ops.gateway.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.OnceFsException;
+import io.oncefs.common.Printable;
+import io.oncefs.ops.gateway.store.S3Error;
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import java.io.EOFException;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.HttpException;
+import org.eclipse.jetty.util.StringUtil;
+import org.gaul.s3proxy.blobstore.S3Exceptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+
+/** An S3 error document with its status. */
+record ErrorResponse(int status, String code, String message) {
+  private static final Logger LOG = LoggerFactory.getLogger(ErrorResponse.class);
+
+  /** Describes any failure of a request. */
+  static ErrorResponse of(Exception failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof S3Error error) {
+        return of(error.code(), String.valueOf(error.getMessage()));
+      } else if (each instanceof OnceFsException cluster) {
+        return of(S3Error.of(cluster));
+      } else if (each instanceof AwsServiceException proxy
+          && S3Exceptions.errorCode(proxy) != null) {
+        AwsErrorDetails details = proxy.awsErrorDetails();
+        return new ErrorResponse(proxy.statusCode(), details.errorCode(), details.errorMessage());
+      } else if (each instanceof HttpException || each instanceof IllegalArgumentException) {
+        return of(Code.InvalidRequest, "The request is malformed: " + each.getMessage());
+      } else if (each instanceof EOFException || each instanceof TimeoutException) {
+        return of(Code.RequestTimeout, "The client has stopped reading.");
+      }
+    }
+    LOG.error("a request failed", failure);
+    return of(Code.InternalError, "The request failed. The gateway's log says why.");
+  }
+
+  static ErrorResponse of(Code code, String message) {
+    return new ErrorResponse(code.status(), code.name(), message);
+  }
+
+  byte[] document() {
+    String text = StringUtil.sanitizeXmlString(Printable.of(message));
+    return ("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<Error><Code>"
+            + code
+            + "</Code><Message>"
+            + text
+            + "</Message></Error>")
+        .getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,120 @@
+package io.oncefs.ops.gateway.protocol;
+
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.wire.security.Credentials;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import org.eclipse.jetty.ee10.servlet.ServletContextHandler;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.server.handler.GracefulHandler;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The HTTP server of the S3 port. */
+public final class S3Server implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
+  private static final int THREADS_MAX = 200;
+  private static final int CONNECTIONS_MAX = 4_096;
+  private static final int HEADER_BYTES_MAX = 32 << 10;
+  private static final Duration IDLE = Duration.ofMinutes(1);
+  private static final Duration GRACE = Duration.ofSeconds(10);
+
+  private final Server server;
+
+  private S3Server(Server server) {
+    this.server = server;
+  }
+
+  /** Starts to listen, with HTTPS if the credentials have certificates. */
+  public static S3Server start(String host, int port, Credentials credentials, S3Servlet servlet)
+      throws IOException {
+    QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX);
+    threads.setName("s3");
+    Server server = new Server(threads);
+    HttpConnectionFactory http = new HttpConnectionFactory(configuration());
+    ServerConnector connector =
+        credentials.connectsWithTls()
+            ? new ServerConnector(server, tls(credentials), http)
+            : new ServerConnector(server, http);
+    connector.setHost(host);
+    connector.setPort(port);
+    connector.setIdleTimeout(IDLE.toMillis());
+    connector.setAcceptQueueSize(THREADS_MAX);
+    server.addConnector(connector);
+    server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
+
+    ServletContextHandler context = new ServletContextHandler();
+    context.getServletHandler().setDecodeAmbiguousURIs(true);
+    context.addServlet(servlet, "/*");
+    server.setHandler(new GracefulHandler(context));
+    server.setErrorHandler(S3Server::refuse);
+    server.setStopTimeout(GRACE.toMillis());
+    S3Server started = new S3Server(server);
+    try {
+      server.start();
+    } catch (Exception failed) {
+      started.close();
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      throw new IOException(
+          "cannot listen on " + host + ":" + port + " for S3: " + cause.getMessage(), cause);
+    }
+    return started;
+  }
+
+  private static HttpConfiguration configuration() {
+    HttpConfiguration configuration = new HttpConfiguration();
+    // A key can have any character, and nothing here maps the decoded path to a resource.
+    configuration.setUriCompliance(UriCompliance.UNSAFE);
+    // Signatures cover the exact spelling of header values.
+    configuration.setHeaderCacheCaseSensitive(true);
+    // A body is content, even if curl calls it a form.
+    configuration.setFormEncodedMethods();
+    configuration.setRequestHeaderSize(HEADER_BYTES_MAX);
+    configuration.setResponseHeaderSize(HEADER_BYTES_MAX);
+    configuration.setSendServerVersion(false);
+    configuration.addCustomizer(new SecureRequestCustomizer(false));
+    return configuration;
+  }
+
+  private static SslContextFactory.Server tls(Credentials credentials) {
+    SslContextFactory.Server tls = new SslContextFactory.Server();
+    tls.setSslContext(credentials.jdkContext(Set.of()));
+    tls.setIncludeProtocols(Credentials.PROTOCOL);
+    return tls;
+  }
+
+  /** Answers what Jetty refuses before the servlet sees it. */
+  private static boolean refuse(Request request, Response response, Callback callback) {
+    int status = response.getStatus();
+    Code code = status < 500 ? Code.InvalidRequest : Code.ServiceUnavailable;
+    Object reason = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
+    response.getHeaders().put("Content-Type", "application/xml");
+    byte[] document = new ErrorResponse(status, code.name(), String.valueOf(reason)).document();
+    response.write(true, ByteBuffer.wrap(document), callback);
+    return true;
+  }
+
+  @Override
+  public void close() {
+    try {
+      server.stop();
+    } catch (Exception late) {
+      LOG.warn("some S3 requests were cut off: {}", late.toString());
+    }
+  }
+}

@@ -1,0 +1,279 @@
+package io.oncefs.ops.gateway.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.codahale.metrics.Counter;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.RemovalCause;
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.AppendCondition;
+import io.oncefs.client.AppendResult;
+import io.oncefs.client.Appender;
+import io.oncefs.client.AppenderStopped;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.IsADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.Resolution;
+import io.oncefs.client.SequenceReused;
+import io.oncefs.client.WriterFenced;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.runtime.Entropy;
+import io.oncefs.runtime.real.DaemonPool;
+import io.oncefs.runtime.real.Threads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.gaul.s3proxy.blobstore.MD5;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends to objects exactly once, whichever gateway a retry reaches.
+ *
+ * <p>All gateways append to a file as the same named writer. The sequence number is the offset,
+ * followed by 30 bits of a hash of the request's id. So the file itself records which request wrote
+ * at an offset, in the same write as the bytes, and the gateways need no state. A request that
+ * finds its offset taken succeeds if that record has its sequence number and its bytes.
+ *
+ * <p>An earlier attempt may still be in flight on another gateway. Opening the writer fences it,
+ * and both attempts are conditional on the length, so only one can be written.
+ *
+ * <p>A file has a new writer name for every 4 GiB, which leaves the bits for the hash. After a
+ * truncate, a writer is past the end of the file. Then the next generation of its name is used.
+ */
+public final class Appends {
+  /** The largest append, which is one record. */
+  public static final int BYTES_MAX = Limits.RECORD_BYTES_MAX;
+
+  private static final int OFFSET_BITS = 32;
+  private static final int HASH_BITS = 30;
+  private static final int OPEN_FILES_MAX = 10_000;
+  private static final Duration IDLE = Duration.ofMinutes(1);
+
+  private record Key(Caller caller, ObjectPath object) {}
+
+  private final Entropy entropy;
+  private final Counter duplicates;
+
+  /** Open appenders save a round trip. They may have been fenced since their last use. */
+  private final Cache<Key, Writers> open;
+
+  public Appends(Entropy entropy, Counter duplicates) {
+    this.entropy = entropy;
+    this.duplicates = duplicates;
+    this.open =
+        Caffeine.newBuilder()
+            .maximumSize(OPEN_FILES_MAX)
+            .expireAfterAccess(IDLE)
+            .executor(DaemonPool.of("gateway-appenders", 1))
+            .removalListener(
+                (@Nullable Key key, @Nullable Writers writers, RemovalCause cause) ->
+                    Objects.requireNonNull(writers).close())
+            .build();
+  }
+
+  /** Closes the appenders that have been idle. */
+  public void closeIdle() {
+    open.cleanUp();
+  }
+
+  /**
+   * Appends at an offset. At offset 0 it creates the object if that is missing.
+   *
+   * @param requestId the same for all attempts of a request; null if the client sends none
+   * @param headers of an object that is created
+   * @return the digests of the object as of this append
+   */
+  public Digests append(
+      Caller caller,
+      ObjectPath object,
+      long offset,
+      byte[] bytes,
+      @Nullable String requestId,
+      Map<String, String> headers)
+      throws IOException {
+    if (object.isDirectory()) {
+      throw ObjectStore.directoryWithContent();
+    } else if (bytes.length == 0 && offset > 0) {
+      throw new S3Error(Code.EntityTooSmall, "An append needs at least one byte.");
+    }
+    long hash =
+        requestId == null
+            ? entropy.nextLong()
+            : ByteBuffer.wrap(MD5.hash(requestId.getBytes(UTF_8))).getLong();
+    long sequence = firstSequence(offset) + (hash >>> (Long.SIZE - HASH_BITS));
+    Request request = new Request(caller, object, offset, bytes, sequence, headers);
+    for (int attempt = 0; attempt < ObjectStore.ATTEMPTS; attempt++) {
+      Writers writers = open.get(new Key(caller, object), key -> new Writers());
+      synchronized (writers) {
+        try {
+          return Digests.derived(attempt(request, writers), offset + bytes.length);
+        } catch (WriterFenced | PreconditionFailed | AppenderStopped | NotFound | Moved raced) {
+          writers.close();
+        } catch (OnceFsException failed) {
+          writers.close();
+          throw failed;
+        }
+      }
+      backOff(attempt);
+    }
+    throw S3Error.contended(object.key());
+  }
+
+  /** Two gateways that retry in step would keep fencing each other. */
+  private void backOff(int attempt) throws S3Error {
+    try {
+      Threads.pause(Duration.ofMillis(Math.floorMod(entropy.nextLong(), 1 + 5L * attempt)));
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      throw new S3Error(Code.ServiceUnavailable, "The gateway is stopping.");
+    }
+  }
+
+  private static long firstSequence(long offset) {
+    return 1 + ((offset & ((1L << OFFSET_BITS) - 1)) << HASH_BITS);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Request(
+      Caller caller,
+      ObjectPath object,
+      long offset,
+      byte[] bytes,
+      long sequence,
+      Map<String, String> headers) {
+    Appender writer(Writers writers, FileInfo file, int generation) throws IOException {
+      // On a secure cluster, only this prefix lets a user have a writer in another user's file.
+      String owner = caller.secure() ? "@" + caller.user() + "/" : "";
+      return writers.get(
+          caller.fs(), file, owner + "s3-" + (offset >>> OFFSET_BITS) + "-" + generation);
+    }
+
+    AppendResult appendWith(Appender writer) throws OnceFsException {
+      return writer.append(sequence, bytes, AppendCondition.ifLength(offset));
+    }
+  }
+
+  /** Returns the id of the file that has the record. */
+  private long attempt(Request request, Writers writers) throws IOException {
+    FileInfo file = existingOrNew(request);
+    if (request.offset() == file.length()) {
+      if (request.bytes().length > 0) {
+        appendAtEnd(request, writers, file);
+      }
+    } else if (request.offset() < file.length() && isRecorded(request, writers, file)) {
+      duplicates.inc();
+    } else {
+      throw new S3Error(
+          Code.InvalidWriteOffset,
+          "The offset must be the size of the object, which is " + file.length() + ".");
+    }
+    return file.id();
+  }
+
+  private static FileInfo existingOrNew(Request request) throws IOException {
+    ObjectStore objects = new ObjectStore(request.caller());
+    ObjectPath object = request.object();
+    FileInfo file = objects.stat(object);
+    if (file != null) {
+      return file;
+    } else if (request.offset() > 0) {
+      throw objects.missing(object);
+    }
+    OnceFs fs = request.caller().fs();
+    try {
+      objects.withParent(
+          object,
+          () ->
+              ObjectInfo.withHeaders(fs.newFile(object.path()), request.headers())
+                  .parents(false)
+                  .create());
+    } catch (AlreadyExists created) {
+      // By another request, or as a directory.
+    }
+    file = fs.stat(object.path());
+    if (file.directory()) {
+      throw new IsADirectory(object.path() + " is a directory");
+    }
+    return file;
+  }
+
+  private static void appendAtEnd(Request request, Writers writers, FileInfo file)
+      throws IOException {
+    for (int generation = 0; ; generation++) {
+      Appender writer = request.writer(writers, file, generation);
+      if (writer.lastSequence() < firstSequence(request.offset())) {
+        request.appendWith(writer);
+        return;
+      }
+      // The writer has appended here: just now, or before a truncate.
+      if (request.caller().fs().stat(file.id()).length() != request.offset()) {
+        throw new Moved();
+      }
+    }
+  }
+
+  private static boolean isRecorded(Request request, Writers writers, FileInfo file)
+      throws IOException {
+    if (request.bytes().length == 0
+        || new ObjectStore(request.caller()).head(request.object()).digests().areOfContent(file)) {
+      // Nothing was appended since the upload, and opening a writer would change the ETag.
+      return false;
+    }
+    for (int generation = 0; ; generation++) {
+      Appender writer = request.writer(writers, file, generation);
+      // This also fails if the appender is stale, so its last sequence is current afterwards.
+      if (writer.resolve(request.sequence()) instanceof Resolution.Committed found
+          && !found.truncated()) {
+        try {
+          return request.appendWith(writer).offset() == request.offset();
+        } catch (SequenceReused otherBytes) {
+          return false;
+        }
+      }
+      if (writer.lastSequence() < firstSequence(request.offset())) {
+        return false;
+      }
+    }
+  }
+
+  /** The file has changed under an attempt, which has written nothing. */
+  private static final class Moved extends IOException {}
+
+  /** The open appenders of one path. */
+  private static final class Writers {
+    private final Map<String, Appender> byName = new HashMap<>();
+    private long fileId;
+
+    synchronized Appender get(OnceFs fs, FileInfo file, String name) throws IOException {
+      if (file.id() != fileId) {
+        close();
+        fileId = file.id();
+      }
+      Appender appender = byName.get(name);
+      if (appender == null) {
+        appender = fs.appender(file.id()).writer(name).open();
+        byName.put(name, appender);
+      }
+      return appender;
+    }
+
+    synchronized void close() {
+      for (Appender each : byName.values()) {
+        try {
+          each.close();
+        } catch (OnceFsException stopped) {
+          // Every append was waited for, so its request has seen the failure.
+        }
+      }
+      byName.clear();
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.oncefs.ops.gateway.store;
+
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.DirectoryNotEmpty;
+import io.oncefs.client.FileCondition;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PreconditionFailed;
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The buckets, which are the directories in the root. */
+public final class Buckets {
+  private static final int PRIVATE = Integer.parseInt("700", 8);
+
+  private final Caller caller;
+  private final OnceFs fs;
+
+  public Buckets(Caller caller) {
+    this.caller = caller;
+    this.fs = caller.fs();
+  }
+
+  /** Returns the directories whose names are valid for a bucket. */
+  public List<FileInfo> list(String root) throws OnceFsException {
+    List<FileInfo> buckets = new ArrayList<>();
+    try {
+      fs.forEachEntry(
+          root,
+          each -> {
+            if (each.directory() && ObjectPath.isBucketName(each.name())) {
+              buckets.add(each);
+            }
+          });
+    } catch (NotFound none) {
+      // The first bucket creates the root.
+    }
+    return buckets;
+  }
+
+  /** Checks that the bucket of a path exists. */
+  public void require(ObjectPath inside) throws IOException {
+    try {
+      if (fs.stat(inside.bucket()).directory()) {
+        return;
+      }
+    } catch (NotFound | NotADirectory none) {
+      // Reported below, like a file of that name.
+    }
+    throw missing();
+  }
+
+  /** Checks that a bucket exists and that the caller may list it. */
+  public void requireReadable(ObjectPath bucket) throws IOException {
+    require(bucket);
+    List<FileInfo> unused = fs.list(bucket.bucket(), "", 1);
+  }
+
+  static S3Error missing() {
+    return new S3Error(Code.NoSuchBucket, "The bucket does not exist.");
+  }
+
+  /** Creates a bucket that only the caller can use. */
+  public void create(ObjectPath bucket) throws IOException {
+    String path = bucket.bucket();
+    String root = path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    if (!fs.exists(root)) {
+      fs.mkdirs(root);
+    }
+    try {
+      if (!caller.secure()) {
+        fs.mkdir(path);
+        return;
+      }
+      // It is private before it has its name, so that a failure cannot leave it readable.
+      Staging staging = new Staging(caller);
+      String staged = staging.newPath();
+      try {
+        fs.mkdir(staged);
+        fs.chmod(staged, PRIVATE);
+        fs.rename(staged, path);
+      } catch (OnceFsException failed) {
+        staging.discard(staged);
+        throw failed;
+      }
+    } catch (AlreadyExists taken) {
+      boolean own =
+          fs.stat(path).directory()
+              && (!caller.secure() || fs.permissions(path).owner().equals(caller.user()));
+      throw own
+          ? new S3Error(Code.BucketAlreadyOwnedByYou, "You own this bucket already.")
+          : new S3Error(Code.BucketAlreadyExists, "The name belongs to another user or a file.");
+    }
+  }
+
+  /** Deletes an empty bucket. */
+  public void delete(ObjectPath bucket) throws IOException {
+    try {
+      FileInfo found = fs.stat(bucket.bucket());
+      if (!found.directory()) {
+        throw missing();
+      }
+      fs.delete(bucket.bucket(), false, FileCondition.ifId(found.id()));
+    } catch (NotFound | PreconditionFailed gone) {
+      throw missing();
+    } catch (DirectoryNotEmpty full) {
+      throw new S3Error(Code.BucketNotEmpty, "The bucket is not empty.");
+    }
+  }
+}

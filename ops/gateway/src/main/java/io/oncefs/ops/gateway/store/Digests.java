@@ -1,0 +1,60 @@
+package io.oncefs.ops.gateway.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ETag and the checksum of an object or a part.
+ *
+ * <p>An upload stores them in an attribute, after the file's id, length and modification time. They
+ * apply only while those are unchanged. Any other file gets an ETag that is derived from its id and
+ * length. That one has the form of a multipart ETag, so that no client takes it for an MD5 digest.
+ *
+ * @param etag without quotes
+ * @param algorithm of the checksum, such as {@code CRC32}; empty if there is none
+ * @param checksum as it is written in a header
+ */
+public record Digests(String etag, String algorithm, String checksum) {
+  static final String ATTRIBUTE = ObjectInfo.PREFIX + "digests";
+
+  private static final Pattern STORED = Pattern.compile("([0-9a-f-]+) (\\w*) (\\S*)");
+  private static final Digests EMPTY = new Digests("d41d8cd98f00b204e9800998ecf8427e", "", "");
+
+  static Digests of(FileInfo file, byte @Nullable [] attribute) {
+    String text = attribute == null ? "" : new String(attribute, UTF_8);
+    String version = versionOf(file);
+    Matcher stored =
+        STORED.matcher(text.startsWith(version) ? text.substring(version.length()) : "");
+    if (stored.matches()) {
+      return new Digests(stored.group(1), stored.group(2), stored.group(3));
+    }
+    return file.directory() ? EMPTY : derived(file.id(), file.length());
+  }
+
+  static Digests derived(long id, long length) {
+    return new Digests(
+        HexFormat.of().toHexDigits(id) + HexFormat.of().toHexDigits(length) + "-1", "", "");
+  }
+
+  /** Whether these were computed from the bytes of the file. */
+  boolean areOfContent(FileInfo file) {
+    return !equals(derived(file.id(), file.length()));
+  }
+
+  /** Stores them with a file that no one else is changing. */
+  void store(OnceFs fs, FileInfo file) throws OnceFsException {
+    String text = versionOf(file) + etag + " " + algorithm + " " + checksum;
+    fs.setAttribute(file.path(), ATTRIBUTE, text.getBytes(UTF_8));
+  }
+
+  private static String versionOf(FileInfo file) {
+    return file.id() + " " + file.length() + " " + file.modifiedMillis() + " ";
+  }
+}

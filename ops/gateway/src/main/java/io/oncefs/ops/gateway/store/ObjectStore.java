@@ -1,0 +1,283 @@
+package io.oncefs.ops.gateway.store;
+
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.FileCondition;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PreconditionFailed;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads, replaces, copies and deletes whole objects. */
+public final class ObjectStore {
+  /** How often an operation starts again because another request changed the same path. */
+  static final int ATTEMPTS = 50;
+
+  private final Caller caller;
+  private final OnceFs fs;
+  private final Staging staging;
+  private final Directories directories;
+
+  public ObjectStore(Caller caller) {
+    this.caller = caller;
+    this.fs = caller.fs();
+    this.staging = new Staging(caller);
+    this.directories = new Directories(caller);
+  }
+
+  /** Returns the file or directory that a key names; null if there is none of that kind. */
+  @Nullable FileInfo stat(ObjectPath object) throws OnceFsException {
+    try {
+      FileInfo file = fs.stat(object.path());
+      return file.directory() == object.isDirectory() ? file : null;
+    } catch (NotFound | NotADirectory none) {
+      return null;
+    }
+  }
+
+  private @Nullable ObjectInfo find(ObjectPath object) throws IOException {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      FileInfo file = stat(object);
+      if (file == null) {
+        return null;
+      }
+      try {
+        ObjectInfo info = ObjectInfo.of(file, fs.attributes(file.path()));
+        if (file.directory()) {
+          return directories.isMarked(file.path()) || directories.isEmpty(file.path())
+              ? info
+              : null;
+        }
+        // Stored digests name their file. Without them, the attributes may be of its successor.
+        if (info.digests().areOfContent(file) || fs.stat(file.path()).id() == file.id()) {
+          return info;
+        }
+      } catch (NotFound | NotADirectory deleted) {
+        return null;
+      }
+    }
+    throw S3Error.contended(object.key());
+  }
+
+  /** Returns an object, or fails with {@code NoSuchKey} or {@code NoSuchBucket}. */
+  public ObjectInfo head(ObjectPath object) throws IOException {
+    ObjectInfo info = find(object);
+    if (info == null) {
+      throw missing(object);
+    }
+    return info;
+  }
+
+  S3Error missing(ObjectPath object) throws IOException {
+    new Buckets(caller).require(object);
+    return new S3Error(Code.NoSuchKey, "The key does not exist.");
+  }
+
+  /** An object, and its file, which stays readable if the object is replaced. */
+  public record Opened(ObjectInfo info, @Nullable ReadChannel channel) {}
+
+  /** Opens an object for reading. A directory has no channel. */
+  public Opened open(ObjectPath object) throws IOException {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      ObjectInfo info = head(object);
+      try {
+        return new Opened(info, info.file().directory() ? null : fs.channel(info.file().id()));
+      } catch (NotFound replaced) {
+        // Look at its successor.
+      }
+    }
+    throw S3Error.contended(object.key());
+  }
+
+  /** Fails before an upload if it is clear that it could not be published. */
+  void checkWritable(ObjectPath object, Preconditions conditions) throws IOException {
+    new Buckets(caller).require(object);
+    // This also fails if the caller cannot reach the path, or a file is in the way.
+    boolean exists = fs.exists(object.path());
+    if (conditions.ifMatch() != null) {
+      conditions.require(head(object));
+    } else if (exists && conditions.ifNoneMatch() != null && find(object) != null) {
+      throw Preconditions.failed();
+    }
+  }
+
+  /** Creates or replaces an object atomically. */
+  public Digests put(
+      ObjectPath object, Content content, Map<String, String> headers, Preconditions conditions)
+      throws IOException {
+    checkWritable(object, conditions);
+    if (object.isDirectory()) {
+      if (content.length() > 0 || content.read() != -1) {
+        throw directoryWithContent();
+      }
+      withParent(object, () -> directories.mark(object, headers));
+    } else {
+      publish(staging.write(content, headers).path(), object, conditions);
+    }
+    return content.digests();
+  }
+
+  static S3Error directoryWithContent() {
+    return new S3Error(
+        Code.InvalidArgument, "A key that ends with a slash is a directory, and has no content.");
+  }
+
+  /** Moves a staged file to its key if the conditions hold, and otherwise discards it. */
+  void publish(String staged, ObjectPath object, Preconditions conditions) throws IOException {
+    try {
+      withParent(object, () -> move(staged, object, conditions));
+    } catch (IOException failed) {
+      staging.discard(staged);
+      throw failed;
+    }
+  }
+
+  private void move(String staged, ObjectPath object, Preconditions conditions) throws IOException {
+    if (conditions.ifMatch() != null) {
+      ObjectInfo current = head(object);
+      conditions.require(current);
+      fs.replace(staged, object.path(), unchanged(current.file()));
+    } else if (conditions.ifNoneMatch() == null) {
+      fs.replace(staged, object.path());
+    } else {
+      try {
+        fs.rename(staged, object.path());
+      } catch (AlreadyExists taken) {
+        throw Preconditions.failed();
+      }
+    }
+  }
+
+  private static FileCondition unchanged(FileInfo file) {
+    return FileCondition.ifIdAndLength(file.id(), file.length());
+  }
+
+  /** A change that throws {@link NotFound} if the parent directory is missing. */
+  interface Change {
+    void run() throws IOException;
+  }
+
+  /** Makes a change, and creates the object's directory if needed. Deletes may prune that again. */
+  void withParent(ObjectPath object, Change change) throws IOException {
+    boolean creating = false;
+    try {
+      for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        try {
+          if (creating) {
+            directories.create(object.parent());
+          }
+          change.run();
+          return;
+        } catch (NotFound noParent) {
+          creating = true;
+        } catch (PreconditionFailed changed) {
+          // The next attempt checks the conditions against what is there now.
+        }
+      }
+      throw S3Error.contended(object.key());
+    } catch (IOException failed) {
+      if (creating) {
+        directories.prune(object.parent());
+      }
+      throw failed;
+    }
+  }
+
+  /**
+   * Copies an object by cloning its file.
+   *
+   * @param headers null to keep those of the source
+   */
+  public ObjectInfo copy(
+      ObjectPath from,
+      Preconditions ofSource,
+      ObjectPath to,
+      @Nullable Map<String, String> headers,
+      Preconditions conditions)
+      throws IOException {
+    checkWritable(to, conditions);
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      ObjectInfo source = head(from);
+      ofSource.require(source);
+      Map<String, String> wanted = headers == null ? source.headers() : headers;
+      if (from.isDirectory() != to.isDirectory()) {
+        throw directoryWithContent();
+      } else if (to.isDirectory()) {
+        withParent(to, () -> directories.mark(to, wanted));
+        return head(to);
+      }
+      String staged = staging.newPath();
+      try {
+        FileInfo copy = cloneOf(source.file(), staged);
+        if (copy != null) {
+          boolean known = source.digests().areOfContent(source.file());
+          if (known) {
+            source.digests().store(fs, copy);
+          }
+          if (headers != null) {
+            ObjectInfo.replaceHeaders(fs, staged, headers);
+          }
+          publish(staged, to, conditions);
+          return new ObjectInfo(copy, known ? source.digests() : Digests.of(copy, null), wanted);
+        }
+      } catch (IOException failed) {
+        staging.discard(staged);
+        throw failed;
+      }
+      staging.discard(staged);
+    }
+    throw S3Error.contended(from.key());
+  }
+
+  /** Clones this version of a file; null if it was replaced or cut meanwhile. */
+  private @Nullable FileInfo cloneOf(FileInfo source, String staged) throws OnceFsException {
+    try {
+      FileInfo copy = fs.clone(source.path(), staged);
+      if (fs.stat(source.path()).id() != source.id() || copy.length() < source.length()) {
+        return null;
+      }
+      return copy.length() > source.length() ? fs.truncate(staged, source.length()) : copy;
+    } catch (NotFound sourceOrStaging) {
+      fs.mkdirs(staging.directory());
+      return null;
+    }
+  }
+
+  /** Moves an object to the trash. A key that does not exist is no error, unless it must match. */
+  public void delete(ObjectPath object, Preconditions conditions) throws IOException {
+    boolean conditional = !conditions.equals(Preconditions.NONE);
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      FileInfo file;
+      if (conditional) {
+        ObjectInfo current = head(object);
+        conditions.require(current);
+        file = current.file();
+      } else {
+        file = stat(object);
+      }
+      if (file == null) {
+        new Buckets(caller).require(object);
+        return;
+      }
+      try {
+        if (!file.directory()) {
+          fs.delete(
+              file.path(), false, conditional ? unchanged(file) : FileCondition.ifId(file.id()));
+        } else if (directories.isMarked(file.path()) || directories.isEmpty(file.path())) {
+          directories.unmark(object, file);
+        }
+        directories.prune(object.parent());
+        return;
+      } catch (NotFound | PreconditionFailed changed) {
+        // Look again.
+      }
+    }
+    throw S3Error.contended(object.key());
+  }
+}

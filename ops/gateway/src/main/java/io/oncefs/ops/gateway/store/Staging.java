@@ -1,0 +1,96 @@
+package io.oncefs.ops.gateway.store;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.gateway.store.S3Error.Code;
+import io.oncefs.ops.s3.AccessKeys;
+import io.oncefs.runtime.Entropy;
+import io.oncefs.runtime.real.SystemEntropy;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A user's private directory for unfinished uploads. It is outside the buckets, so nothing of an
+ * upload is visible until one rename publishes it.
+ */
+public final class Staging {
+  private static final Logger LOG = LoggerFactory.getLogger(Staging.class);
+  private static final Entropy ENTROPY = new SystemEntropy();
+
+  private final OnceFs fs;
+  private final String directory;
+
+  public Staging(Caller caller) {
+    this.fs = caller.fs();
+    this.directory = AccessKeys.UPLOADS + "/" + caller.user();
+  }
+
+  String directory() {
+    return directory;
+  }
+
+  /** Returns 32 random hexadecimal digits. */
+  static String newId() {
+    return HexFormat.of().toHexDigits(ENTROPY.nextLong())
+        + HexFormat.of().toHexDigits(ENTROPY.nextLong());
+  }
+
+  String newPath() {
+    return directory + "/new-" + newId();
+  }
+
+  /** Stores content with its headers and digests. The caller moves or discards the file. */
+  FileInfo write(Content content, Map<String, String> headers) throws IOException {
+    String path = newPath();
+    FileInfo file = ObjectInfo.withHeaders(fs.newFile(path), headers).put(content);
+    try {
+      requireWhole(file, content.length());
+      content.digests().store(fs, file);
+      return file;
+    } catch (IOException failed) {
+      discard(path);
+      throw failed;
+    }
+  }
+
+  /** A retention on the root directory also trims staged files. */
+  static void requireWhole(FileInfo file, long length) throws S3Error {
+    if (file.firstOffset() > 0 || file.length() != length) {
+      throw new S3Error(
+          Code.InvalidRequest,
+          "A retention has trimmed the upload. Exempt " + AccessKeys.HOME + " from it.");
+    }
+  }
+
+  /** Frees a staged file or directory. If that fails, it expires later. */
+  void discard(String path) {
+    try {
+      fs.delete(path, true);
+      fs.emptyTrash(path);
+    } catch (NotFound moved) {
+      // It was published, or another gateway was faster.
+    } catch (OnceFsException failed) {
+      LOG.warn("cannot remove {}: {}", path, failed.getMessage());
+    }
+  }
+
+  /** Removes what has not changed since a time: abandoned uploads, and those of killed gateways. */
+  public void expire(long beforeMillis) throws OnceFsException {
+    try {
+      fs.forEachEntry(
+          directory,
+          each -> {
+            if (each.modifiedMillis() < beforeMillis) {
+              discard(each.path());
+            }
+          });
+    } catch (NotFound none) {
+      // This user has not uploaded anything.
+    }
+  }
+}

@@ -1,0 +1,564 @@
+package io.oncefs.ops.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import com.google.common.hash.Hashing;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.common.config.TlsSettings;
+import io.oncefs.ops.cli.SharedCluster;
+import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.http.AdminGuard;
+import io.oncefs.ops.s3.AccessKey;
+import io.oncefs.ops.s3.AccessKeys;
+import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.runtime.real.HaltOnFault;
+import io.oncefs.runtime.real.RealHost;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.Part;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.services.s3.model.UploadPartResponse;
+
+/** The AWS SDK for Java, and requests that no SDK would send, against a gateway on loopback. */
+class GatewayTest {
+  @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster(2);
+
+  private static final AdminGuard GUARD = new AdminGuard("", caller -> false);
+  private static final String B = "bucket";
+  private static final byte[] PART = new byte[5 << 20];
+  private static Gateway gateway;
+  private static AccessKey key;
+  private static S3Client s3;
+  private static OnceFs fs;
+
+  @BeforeAll
+  static void start() throws Exception {
+    fs = CLUSTER.fs();
+    GatewaySettings settings =
+        GatewaySettings.onLoopback(
+            CLUSTER.masters(), TlsSettings.PLAINTEXT, new Ports().freeRow(3));
+    gateway = Gateway.provider().orElseThrow().start(settings, "", GUARD);
+    isOpenOnlyToThisMachineUntilThereIsAKey(settings);
+    s3 =
+        S3Client.builder()
+            .endpointOverride(URI.create(gateway.endpoint()))
+            .forcePathStyle(true)
+            .region(Region.US_EAST_1)
+            .credentialsProvider(() -> AwsBasicCredentials.create(key.id(), key.secret()))
+            .httpClient(UrlConnectionHttpClient.create())
+            .build();
+  }
+
+  private static void isOpenOnlyToThisMachineUntilThereIsAKey(GatewaySettings usual)
+      throws Exception {
+    GatewaySettings exposed =
+        new GatewaySettings(
+            usual.masters(), usual.tls(), usual.address(), "0.0.0.0", "/", usual.uploadExpiry());
+    assertThrows(
+        IllegalArgumentException.class, () -> new GatewayProvider().start(exposed, "", GUARD));
+    assertEquals("403 AccessDenied", send("PUT /bucket HTTP/1.1\r\nHost: site.example\r\n\r\n"));
+    String create = "PUT /bucket HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    assertEquals("200", send(create));
+
+    AccessKeys keys = new AccessKeys(fs);
+    keys.revoke(keys.create("bob", List.of()).id());
+    assertEquals("403 AccessDenied", send(create));
+    key = keys.create("alice", List.of());
+  }
+
+  @AfterAll
+  static void stop() {
+    s3.close();
+    gateway.close();
+  }
+
+  /** Sends text and no more, and returns the status and the error code. */
+  private static String send(String request) throws IOException {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), URI.create(gateway.endpoint()).getPort())) {
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      socket.shutdownOutput();
+      String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+      Matcher code = Pattern.compile("<Code>(.*)</Code>").matcher(response);
+      return response.substring(9, 12) + (code.find() ? " " + code.group(1) : "");
+    }
+  }
+
+  /** Signs a request for a path and query as they are, and sends it with its length. */
+  private static String signed(String method, String target, String body, String... headers)
+      throws Exception {
+    Map<String, String> all = new TreeMap<>();
+    all.put("host", gateway.address());
+    all.put("content-length", String.valueOf(body.length()));
+    all.put("x-amz-content-sha256", "UNSIGNED-PAYLOAD");
+    all.put(
+        "x-amz-date",
+        DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'")
+            .format(ZonedDateTime.now(ZoneOffset.UTC)));
+    for (int i = 0; i < headers.length; i += 2) {
+      all.put(headers[i], headers[i + 1]);
+    }
+    String lines =
+        all.entrySet().stream()
+            .map(each -> each.getKey() + ":" + each.getValue() + "\n")
+            .collect(Collectors.joining());
+    String names = String.join(";", all.keySet());
+    String scope = all.get("x-amz-date").substring(0, 8) + "/us-east-1/s3/aws4_request";
+    String canonical =
+        String.join(
+            "\n",
+            method,
+            (target + (target.contains("?") ? "" : "?")).replace('?', '\n'),
+            lines,
+            names,
+            all.get("x-amz-content-sha256"));
+    byte[] signature = ("AWS4" + key.secret()).getBytes(UTF_8);
+    for (String each : scope.split("/", -1)) {
+      signature = Hashing.hmacSha256(signature).hashString(each, UTF_8).asBytes();
+    }
+    String text =
+        String.join(
+            "\n",
+            "AWS4-HMAC-SHA256",
+            all.get("x-amz-date"),
+            scope,
+            Hashing.sha256().hashString(canonical, UTF_8).toString());
+    return send(
+        "%s %s HTTP/1.1\r\n%sauthorization: AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s\r\n\r\n%s"
+            .formatted(
+                method,
+                target,
+                lines.replace("\n", "\r\n"),
+                key.id(),
+                scope,
+                names,
+                Hashing.hmacSha256(signature).hashString(text, UTF_8),
+                body));
+  }
+
+  private static String put(String name, String text) {
+    return s3.putObject(put -> put.bucket(B).key(name), RequestBody.fromString(text)).eTag();
+  }
+
+  private static String get(String name) {
+    return s3.getObjectAsBytes(get -> get.bucket(B).key(name)).asUtf8String();
+  }
+
+  private static List<String> keys(String prefix) {
+    return s3.listObjectsV2(list -> list.bucket(B).prefix(prefix)).contents().stream()
+        .map(S3Object::key)
+        .toList();
+  }
+
+  private static void assertError(String code, Executable request) {
+    assertEquals(code, assertThrows(S3Exception.class, request).awsErrorDetails().errorCode());
+  }
+
+  private static List<FileInfo> staged() throws IOException {
+    fs.mkdirs("/.s3/uploads/alice");
+    return fs.list("/.s3/uploads/alice");
+  }
+
+  @Test
+  void anObjectKeepsItsHeadersAndDigestsUntilItsFileChanges() throws Exception {
+    s3.putObject(
+        put ->
+            put.bucket(B)
+                .key("meta")
+                .contentType("text/x-own")
+                .cacheControl("no-store")
+                .metadata(Map.of("colour", "dark  red")),
+        RequestBody.fromString("hello"));
+    s3.copyObject(
+        copy ->
+            copy.sourceBucket(B).sourceKey("meta").destinationBucket(B).destinationKey("meta2"));
+    for (String name : List.of("meta", "meta2")) {
+      HeadObjectResponse head = s3.headObject(it -> it.bucket(B).key(name).checksumMode("ENABLED"));
+      assertEquals("\"5d41402abc4b2a76b9719d911017c592\"", head.eTag());
+      assertEquals(
+          head.eTag(), s3.listObjects(it -> it.bucket(B).prefix(name)).contents().get(0).eTag());
+      assertEquals("NhCmhg==", head.checksumCRC32());
+      assertEquals(
+          List.of("text/x-own", "no-store"), List.of(head.contentType(), head.cacheControl()));
+      assertEquals(Map.of("colour", "dark  red"), head.metadata());
+      assertNull(head.contentEncoding());
+    }
+
+    fs.truncate("/bucket/meta", 4);
+    CLUSTER.write("/bucket/meta", "!");
+    assertTrue(s3.headObject(it -> it.bucket(B).key("meta")).eTag().endsWith("-1\""));
+    assertEquals(List.of("hell!", "hello"), List.of(get("meta"), get("meta2")));
+
+    s3.copyObject(
+        copy ->
+            copy.sourceBucket(B)
+                .sourceKey("meta2")
+                .destinationBucket(B)
+                .destinationKey("meta2")
+                .metadataDirective("REPLACE")
+                .metadata(Map.of("a", "b")));
+    assertEquals(Map.of("a", "b"), s3.headObject(it -> it.bucket(B).key("meta2")).metadata());
+  }
+
+  @Test
+  void ranges() throws Exception {
+    put("digits", "0123456789");
+    Map.of(
+            "2-4",
+            "234",
+            "7-",
+            "789",
+            "-2",
+            "89",
+            "-20",
+            "0123456789",
+            "8-9223372036854775807",
+            "89")
+        .forEach(
+            (range, text) ->
+                assertEquals(
+                    text,
+                    s3.getObjectAsBytes(it -> it.bucket(B).key("digits").range("bytes=" + range))
+                        .asUtf8String()));
+    assertEquals("416 InvalidRange", signed("GET", "/bucket/digits", "", "range", "bytes=10-"));
+    fs.trim("/bucket/digits", 5);
+    assertEquals("206", signed("GET", "/bucket/digits", "", "range", "bytes=5-"));
+    assertError("InvalidObjectState", () -> get("digits"));
+  }
+
+  @Test
+  void conditions() throws Exception {
+    String old = put("if", "old");
+    String failed = "412 PreconditionFailed";
+    assertEquals("304", signed("GET", "/bucket/if", "", "if-none-match", old));
+    assertEquals(
+        "304",
+        signed("HEAD", "/bucket/if", "", "if-modified-since", "Fri, 01 Jan 2100 00:00:00 GMT"));
+    assertEquals(
+        failed,
+        signed("GET", "/bucket/if", "", "if-unmodified-since", "Sat, 01 Jan 2000 00:00:00 GMT"));
+    assertEquals(failed, signed("PUT", "/bucket/if", "x", "if-none-match", "*"));
+    assertEquals("200", signed("PUT", "/bucket/if", "new", "if-match", old));
+    assertEquals(failed, signed("PUT", "/bucket/if", "x", "if-match", old));
+    assertEquals(failed, signed("GET", "/bucket/if", "", "if-match", old));
+    assertEquals(failed, signed("DELETE", "/bucket/if", "", "if-match", old));
+    assertEquals(
+        failed,
+        signed(
+            "PUT",
+            "/bucket/if2",
+            "",
+            "x-amz-copy-source",
+            "bucket/if",
+            "x-amz-copy-source-if-match",
+            old));
+    assertEquals("404 NoSuchKey", signed("PUT", "/bucket/if2", "x", "if-match", old));
+    assertEquals("new", get("if"));
+  }
+
+  @Test
+  void oneOfManyConditionalWritesWins() throws Exception {
+    String old = put("race/old", "old");
+    ExecutorService threads = Executors.newFixedThreadPool(12);
+    try {
+      List<Callable<String>> writes = new ArrayList<>();
+      for (int i = 0; i < 6; i++) {
+        writes.add(() -> signed("PUT", "/bucket/race/old", "new", "if-match", old));
+        writes.add(() -> signed("PUT", "/bucket/race/new/key", "new", "if-none-match", "*"));
+      }
+      List<String> results = new ArrayList<>();
+      for (Future<String> each : threads.invokeAll(writes)) {
+        results.add(each.get());
+      }
+      assertEquals(2, Collections.frequency(results, "200"), results::toString);
+      assertEquals(10, Collections.frequency(results, "412 PreconditionFailed"), results::toString);
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  @Test
+  void aFailedUploadLeavesNothing() throws Exception {
+    String path = "/bucket/failed/key";
+    assertEquals("400 RequestTimeout", signed("PUT", path, "half", "content-length", "8"));
+    assertEquals(
+        "400 RequestTimeout",
+        signed("PUT", path, "half", "content-length", "8", "x-amz-write-offset-bytes", "0"));
+    assertEquals(
+        "400 BadDigest", signed("PUT", path, "x", "content-md5", "1B2M2Y8AsgTpgAmY7PhCfg=="));
+    assertEquals("400 BadDigest", signed("PUT", path, "x", "x-amz-checksum-crc32", "NhCmhg=="));
+    assertEquals(
+        "400 XAmzContentSHA256Mismatch",
+        signed("PUT", path, "x", "x-amz-content-sha256", "0".repeat(64)));
+    String[] chunked = {
+      "x-amz-content-sha256", "STREAMING-UNSIGNED-PAYLOAD-TRAILER",
+      "x-amz-decoded-content-length", "5",
+      "x-amz-trailer", "x-amz-checksum-crc32"
+    };
+    String end = "\r\n0\r\nx-amz-checksum-crc32:NhCmhg==\r\n\r\n";
+    assertEquals("400 BadDigest", signed("PUT", path, "5\r\nhallo" + end, chunked));
+    assertEquals("400 BadDigest", signed("PUT", path, "5\r\nhello\r\n0\r\n\r\n", chunked));
+    assertEquals("400 IncompleteBody", signed("PUT", path, "4\r\nhell" + end, chunked));
+    chunked[1] = "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER";
+    assertEquals(
+        "403 SignatureDoesNotMatch",
+        signed("PUT", path, "5;chunk-signature=00\r\nhello" + end, chunked));
+    assertFalse(fs.exists("/bucket/failed"));
+    assertEquals(List.of(), staged());
+
+    chunked[1] = "STREAMING-UNSIGNED-PAYLOAD-TRAILER";
+    assertEquals("200", signed("PUT", path, "2\r\nhe\r\n3\r\nllo" + end, chunked));
+  }
+
+  @Test
+  void noKeyLeavesItsBucket() throws Exception {
+    CLUSTER.write("/outside", "secret");
+    for (String name :
+        List.of(
+            "../outside",
+            "%2e%2e/outside",
+            "..%2Foutside",
+            "a/../../outside",
+            "/outside",
+            "a//b",
+            "./a",
+            "a%0Ab",
+            "a%00",
+            "%ff",
+            "a".repeat(256))) {
+      for (String method : List.of("GET", "PUT", "DELETE")) {
+        assertTrue(
+            signed(method, "/bucket/" + name, "").startsWith("400 Invalid"), method + " " + name);
+      }
+      assertTrue(
+          signed("PUT", "/bucket/copy", "", "x-amz-copy-source", "bucket/" + name)
+              .startsWith("400 Invalid"),
+          name);
+    }
+    for (String source : List.of("../outside", "//outside", ".s3/keys/" + key.id())) {
+      assertEquals(
+          "400 InvalidBucketName", signed("PUT", "/bucket/copy", "", "x-amz-copy-source", source));
+    }
+    assertEquals("404 NoSuchBucket", signed("GET", "/.s3/keys/" + key.id(), ""));
+    assertEquals("404 NoSuchUpload", signed("DELETE", "/bucket/a?uploadId=..", ""));
+    assertEquals(
+        "InvalidArgument",
+        s3.deleteObjects(
+                it ->
+                    it.bucket(B)
+                        .delete(
+                            all ->
+                                all.objects(ObjectIdentifier.builder().key("../outside").build())))
+            .errors()
+            .get(0)
+            .code());
+    assertEquals("secret", CLUSTER.read("/outside"));
+  }
+
+  @Test
+  void whatIsNotImplementedChangesNothing() throws Exception {
+    put("kept", "kept");
+    String refused = "501 NotImplemented";
+    for (String query :
+        List.of(
+            "tagging=",
+            "acl=",
+            "renameObject=",
+            "versionId=1",
+            "partNumber=1",
+            "x-amz-tagging=a")) {
+      assertEquals(refused, signed("PUT", "/bucket/kept?" + query, ""), query);
+      assertEquals(refused, signed("DELETE", "/bucket/kept?" + query, ""), query);
+    }
+    assertEquals(refused, signed("DELETE", "/bucket?intelligent-tiering=", ""));
+    Map.of(
+            "x-amz-acl",
+            "public-read",
+            "x-amz-server-side-encryption",
+            "AES256",
+            "x-amz-storage-class",
+            "GLACIER",
+            "if-none-match",
+            "\"a\"",
+            "if-unmodified-since",
+            "0")
+        .forEach(
+            (name, value) ->
+                assertEquals(
+                    refused,
+                    assertDoesNotThrow(() -> signed("PUT", "/bucket/kept", "", name, value))));
+    assertEquals(
+        "403 RequestTimeTooSkewed",
+        signed("DELETE", "/bucket/kept", "", "x-amz-date", "20200101T000000Z"));
+    // A presigned URL can carry the offset of an append.
+    assertEquals("200", signed("PUT", "/bucket/kept?x-amz-write-offset-bytes=4", "!"));
+    assertEquals("kept!", get("kept"));
+  }
+
+  @Test
+  void directoriesGoWithTheirLastKeyUnlessTheyHaveSettings() throws Exception {
+    List<String> files = List.of("d/marked/a", "d/plain/deep/a", "d/private/a", "d/quota/a");
+    put("d/marked/", "");
+    files.forEach(each -> put(each, "x"));
+    fs.setQuota("/bucket/d/quota", 10, 1L << 30);
+    fs.chmod("/bucket/d/private", Integer.parseInt("700", 8));
+    assertError("InvalidRequest", () -> put("d/plain", "x"));
+    assertError("InvalidRequest", () -> put("d/quota/a/b", "x"));
+    assertError("NoSuchKey", () -> get("d/plain"));
+    assertError("BucketNotEmpty", () -> s3.deleteBucket(it -> it.bucket(B)));
+
+    files.forEach(each -> s3.deleteObject(it -> it.bucket(B).key(each)));
+    assertEquals(List.of("d/marked/", "d/private/", "d/quota/"), keys("d/"));
+    List<ObjectIdentifier> rest =
+        keys("d/").stream().map(each -> ObjectIdentifier.builder().key(each).build()).toList();
+    s3.deleteObjects(it -> it.bucket(B).delete(all -> all.objects(rest)));
+    assertFalse(fs.exists("/bucket/d"));
+    assertEquals("404 NoSuchBucket", signed("PUT", "/missing/a/b", "x"));
+    assertEquals("404 NoSuchBucket", signed("GET", "/healthz", ""));
+  }
+
+  private static CompletedPart part(String name, String id, int number, byte[] bytes) {
+    UploadPartResponse part =
+        s3.uploadPart(
+            it -> it.bucket(B).key(name).uploadId(id).partNumber(number),
+            RequestBody.fromBytes(bytes));
+    return CompletedPart.builder()
+        .partNumber(number)
+        .eTag(part.eTag())
+        .checksumCRC32(part.checksumCRC32())
+        .build();
+  }
+
+  @Test
+  void anUploadSurvivesAFailedCompletionAndARepeatedOne() throws Exception {
+    put("parts", "0123456789");
+    String id =
+        s3.createMultipartUpload(
+                it ->
+                    it.bucket(B)
+                        .key("parts")
+                        .contentType("a/b")
+                        .checksumAlgorithm("CRC32")
+                        .checksumType("FULL_OBJECT"))
+            .uploadId();
+    CompletedPart first = part("parts", id, 1, PART);
+    part("parts", id, 2, new byte[1]);
+    part("parts", id, 10, new byte[1]);
+    String copied =
+        s3.uploadPartCopy(
+                it ->
+                    it.sourceBucket(B)
+                        .sourceKey("parts")
+                        .copySourceRange("bytes=2-4")
+                        .destinationBucket(B)
+                        .destinationKey("parts")
+                        .uploadId(id)
+                        .partNumber(10))
+            .copyPartResult()
+            .eTag();
+    assertEquals(
+        List.of(1, 2, 10),
+        s3.listParts(it -> it.bucket(B).key("parts").uploadId(id)).parts().stream()
+            .map(Part::partNumber)
+            .toList());
+    CompleteMultipartUploadRequest complete =
+        CompleteMultipartUploadRequest.builder()
+            .bucket(B)
+            .key("parts")
+            .uploadId(id)
+            .multipartUpload(
+                it ->
+                    it.parts(
+                        first.toBuilder().checksumCRC32(null).build(),
+                        CompletedPart.builder().partNumber(10).eTag(copied).build()))
+            .build();
+    assertError(
+        "PreconditionFailed",
+        () -> s3.completeMultipartUpload(complete.toBuilder().ifNoneMatch("*").build()));
+    assertError(
+        "BadDigest",
+        () -> s3.completeMultipartUpload(complete.toBuilder().checksumCRC32("NhCmhg==").build()));
+    assertEquals("0123456789", get("parts"));
+
+    CompleteMultipartUploadResponse done = s3.completeMultipartUpload(complete);
+    assertEquals(gateway.endpoint() + "/bucket/parts", done.location());
+    assertEquals(done.eTag(), s3.completeMultipartUpload(complete).eTag());
+    // The SDK compares the bytes with the checksum of the whole object.
+    ResponseBytes<GetObjectResponse> whole =
+        s3.getObjectAsBytes(it -> it.bucket(B).key("parts").checksumMode("ENABLED"));
+    assertEquals("234", whole.asUtf8String().substring(PART.length));
+    assertEquals(
+        List.of(done.eTag(), "a/b"),
+        List.of(whole.response().eTag(), whole.response().contentType()));
+    assertNotNull(whole.response().checksumCRC32());
+    assertEquals(List.of(), staged());
+  }
+
+  @Test
+  void abortedAndExpiredUploadsAreFreed() throws Exception {
+    String aborted = s3.createMultipartUpload(it -> it.bucket(B).key("up/1")).uploadId();
+    String expired = s3.createMultipartUpload(it -> it.bucket(B).key("up/2")).uploadId();
+    part("up/1", aborted, 1, new byte[1]);
+    assertEquals(List.of(), keys("up"));
+    s3.abortMultipartUpload(it -> it.bucket(B).key("up/1").uploadId(aborted));
+    assertError("NoSuchUpload", () -> part("up/1", aborted, 2, new byte[1]));
+    assertError("NoSuchUpload", () -> part("up/1", expired, 1, new byte[1]));
+
+    long changed = staged().get(0).modifiedMillis();
+    try (ClusterClients clients =
+        new ClusterClients(
+            CLUSTER.masters(), null, true, new RealHost(new HaltOnFault()).clock())) {
+      clients.expireUploads(changed);
+      assertEquals(
+          expired, s3.listMultipartUploads(it -> it.bucket(B)).uploads().get(0).uploadId());
+      clients.expireUploads(changed + 1);
+    }
+    assertEquals(List.of(), staged());
+    fs.forEachDeleted("/.s3", each -> fail(each.path() + " is in the trash"));
+  }
+}

@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.oncefs</groupId>
+    <artifactId>oncefs-interop</artifactId>
+    <version>0.1.0</version>
+  </parent>
+
+  <artifactId>oncefs-interop-s3</artifactId>
+  <name>OnceFS with S3 clients</name>
+  <description>Runs the AWS command line, boto3, rclone, DuckDB, pyarrow and deltalake against the gateway.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-interop-cluster</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -56,7 +56,7 @@ public final class AdminClient {
           HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(PATIENCE);
       if (current.isEnabled()) {
         builder
-            .sslContext(current.jdkContext(Set.of(Role.MASTER, Role.CHUNKSERVER)))
+            .sslContext(current.jdkContext(Set.of(Role.MASTER, Role.CHUNKSERVER, Role.GATEWAY)))
             .sslParameters(new SSLParameters(null, new String[] {Credentials.PROTOCOL}));
       }
       client = builder.build();

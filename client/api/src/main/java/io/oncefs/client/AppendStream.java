@@ -69,9 +69,9 @@ public final class AppendStream extends OutputStream {
 
   /**
    * Sends what is buffered, and waits until everything that was written is durable and visible to
-   * readers.
+   * readers. Other threads can write meanwhile.
    */
-  public synchronized void sync() throws OnceFsException {
+  public void sync() throws OnceFsException {
     flush();
     appender.flush();
   }

@@ -657,6 +657,11 @@ public final class OnceFs implements AutoCloseable {
     return security.permissions(path);
   }
 
+  /** Returns the permissions of many paths, asking in parallel. Missing paths are left out. */
+  public Map<String, FilePermissions> permissionsOf(List<String> paths) throws OnceFsException {
+    return security.permissions(List.copyOf(paths));
+  }
+
   /**
    * Sets the mode of a file or directory, which only its owner and administrators may do.
    *

@@ -21,8 +21,8 @@ import java.util.Objects;
 
 /**
  * Configures and creates a {@link OnceFs} client. A setting that is not made here comes from the
- * keys under {@code oncefs.client}: system properties first, then {@code application.conf}, then
- * the defaults. A builder is not thread-safe.
+ * keys under {@code oncefs.client}: the map of settings first, then system properties, then {@code
+ * application.conf}, then the defaults. A builder is not thread-safe.
  */
 public final class OnceFsBuilder {
   private final List<String> masters;

@@ -14,13 +14,17 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Reads and sets permissions, and manages bearer tokens. */
 final class SecurityClient {
   private static final int SECRET_BYTES = 32;
+  private static final int REQUESTS_IN_FLIGHT = 64;
 
   private final ClusterSession session;
   private final NamespaceClient namespace;
@@ -39,10 +43,33 @@ final class SecurityClient {
   }
 
   FilePermissions permissions(String path) throws OnceFsException {
+    return ExceptionMapper.await(askPermissions(path));
+  }
+
+  Map<String, FilePermissions> permissions(List<String> paths) throws OnceFsException {
+    Map<String, FilePermissions> found = new HashMap<>();
+    for (int from = 0; from < paths.size(); from += REQUESTS_IN_FLIGHT) {
+      Map<String, CompletableFuture<FilePermissions>> asked = new HashMap<>();
+      for (String each : paths.subList(from, Math.min(paths.size(), from + REQUESTS_IN_FLIGHT))) {
+        asked.put(each, askPermissions(each));
+      }
+      for (Map.Entry<String, CompletableFuture<FilePermissions>> each : asked.entrySet()) {
+        try {
+          found.put(each.getKey(), ExceptionMapper.await(each.getValue()));
+        } catch (NotFound | NotADirectory missing) {
+          // It is left out.
+        }
+      }
+    }
+    return found;
+  }
+
+  private CompletableFuture<FilePermissions> askPermissions(String path) throws InvalidArgument {
     MasterRequest request = new MasterRequest.GetPermission(TextChecks.path(path));
-    Permission found =
-        ExceptionMapper.await(session.ask(request, MasterReply.Permissions.class)).permission();
-    return new FilePermissions(found.owner(), found.group(), found.mode());
+    return session
+        .ask(request, MasterReply.Permissions.class)
+        .thenApply(MasterReply.Permissions::permission)
+        .thenApply(found -> new FilePermissions(found.owner(), found.group(), found.mode()));
   }
 
   void setMode(String path, int mode) throws OnceFsException {

@@ -14,9 +14,12 @@ import org.apache.hadoop.conf.Configuration;
  * overrides it for {@code oncefs://NAME/}.
  */
 record ClusterSettings(String masters, Map<String, String> client) {
-  static final String TOKEN = "oncefs.token";
+  private static final String TOKEN = "oncefs.token";
   private static final String PREFIX = "fs.oncefs.";
   private static final String MASTERS = "masters";
+
+  /** Hadoop hides the values of keys that end like this on its pages and in job history. */
+  private static final String SECRET = "token.secret";
 
   static ClusterSettings of(URI uri, Configuration conf) throws IOException {
     String authority = uri.getAuthority();
@@ -36,10 +39,16 @@ record ClusterSettings(String masters, Map<String, String> client) {
     Map<String, String> client = new HashMap<>();
     keys.forEach(
         (key, value) -> {
-          if (key.startsWith("client.") || key.startsWith("tls.") || key.equals("token")) {
+          if (key.startsWith("client.") || key.startsWith("tls.")) {
             client.put("oncefs." + key, value);
           }
         });
+    char[] token =
+        authority == null ? null : conf.getPassword(PREFIX + "cluster." + authority + "." + SECRET);
+    token = token == null ? conf.getPassword(PREFIX + SECRET) : token;
+    if (token != null) {
+      client.put(TOKEN, new String(token));
+    }
     return new ClusterSettings(masters.strip(), Map.copyOf(client));
   }
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.io.Text;
+import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.SecretManager;
 import org.apache.hadoop.security.token.Token;
@@ -25,12 +26,19 @@ public final class DelegationTokens extends TokenRenewer {
   public DelegationTokens() {}
 
   /** Returns null unless the client has a certificate, because only that can issue tokens. */
-  static @Nullable Token<?> issue(OnceFs fs, String service, @Nullable String renewer)
-      throws OnceFsException {
-    Identity caller = fs.whoami();
+  static @Nullable Token<?> issue(Session session, @Nullable String renewer) throws IOException {
+    Identity caller = session.identity();
     if (!caller.method().equals("certificate")) {
       return null;
     }
+    if (session.user().getRealUser() != null) {
+      throw new AccessControlException(
+          "OnceFS has no proxy users: a token for "
+              + session.user().getUserName()
+              + " would act as "
+              + caller.user());
+    }
+    OnceFs fs = session.client();
     TokenRequest request = TokenRequest.forUser("");
     String secret = fs.issueToken(request);
     TokenInfo issued = describe(fs, secret);
@@ -43,12 +51,13 @@ public final class DelegationTokens extends TokenRenewer {
         identifier.getBytes(),
         secret.getBytes(UTF_8),
         OnceFsTokenIdentifier.KIND,
-        new Text(service));
+        new Text(session.uri().toString()));
   }
 
-  /** Adds the current user's delegation token for the service, if there is one. */
-  static ClusterSettings apply(ClusterSettings settings, String service) throws IOException {
-    for (Token<?> each : UserGroupInformation.getCurrentUser().getTokens()) {
+  /** Adds the user's delegation token for the service, if there is one. */
+  static ClusterSettings apply(
+      ClusterSettings settings, UserGroupInformation user, String service) {
+    for (Token<?> each : user.getTokens()) {
       if (OnceFsTokenIdentifier.KIND.equals(each.getKind())
           && service.equals(each.getService().toString())) {
         return settings.withToken(secret(each));

@@ -17,7 +17,7 @@ final class FileHandle {
 
   private FileHandle() {}
 
-  static PathHandle of(FileInfo file, Options.HandleOpt... options) {
+  static PathHandle of(OnceFsFileStatus file, Options.HandleOpt... options) {
     boolean mayChange =
         Options.HandleOpt.getOpt(Options.HandleOpt.Data.class, options)
             .map(Options.HandleOpt.Data::allowChange)
@@ -26,8 +26,8 @@ final class FileHandle {
         Options.HandleOpt.getOpt(Options.HandleOpt.Location.class, options)
             .map(Options.HandleOpt.Location::allowChange)
             .orElse(false);
-    String etag = mayChange ? ANY : OnceFsFileStatus.etag(file);
-    String text = file.id() + " " + etag + " " + (mayMove ? ANY : file.path());
+    String etag = mayChange ? ANY : file.getEtag();
+    String text = file.id() + " " + etag + " " + (mayMove ? ANY : file.getPath().toUri().getPath());
     return new RawPathHandle(ByteBuffer.wrap(text.getBytes(UTF_8)));
   }
 

@@ -15,7 +15,7 @@ import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 /** Gives renames, deletions and new directories the results that they have in HDFS. */
 final class Namespace {
   private static final String ROOT = "/";
-  private static final int NEW_DIRECTORY_MODE = 0b111_101_101;
+  static final int NEW_DIRECTORY_MODE = 0b111_101_101;
   private static final int OWNER_WRITE_TRAVERSE = 0b011_000_000;
 
   private Namespace() {}

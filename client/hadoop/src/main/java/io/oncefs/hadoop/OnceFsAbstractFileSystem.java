@@ -14,6 +14,7 @@ import org.apache.hadoop.fs.Options;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.fs.XAttrSetFlag;
+import org.apache.hadoop.fs.permission.FsAction;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code FileContext} view of OnceFS. Unlike its base class, it renames atomically. */
@@ -32,6 +33,11 @@ public final class OnceFsAbstractFileSystem extends DelegateToFileSystem {
   @Override
   public void renameInternal(Path from, Path to, boolean overwrite) throws IOException {
     delegate(from, to).rename(from, to, overwrite ? Options.Rename.OVERWRITE : Options.Rename.NONE);
+  }
+
+  @Override
+  public void access(Path path, FsAction action) throws IOException {
+    delegate(path).access(path, action);
   }
 
   @Override

@@ -42,6 +42,7 @@ import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.RemoteIterator;
 import org.apache.hadoop.fs.XAttrSetFlag;
 import org.apache.hadoop.fs.impl.FileSystemMultipartUploaderBuilder;
+import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.util.Progressable;
@@ -76,12 +77,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
           CommonPathCapabilities.LEASE_RECOVERABLE,
           WRITER_OPTION);
 
-  static {
-    // FileContext has no service loader, so its implementation is registered as a default setting.
-    Configuration.addDefaultResource("oncefs-default.xml");
-  }
-
-  private record Connection(URI uri, SharedClient client, OutputStreams outputs) {}
+  private record Connection(Session session, OutputStreams outputs) {}
 
   private interface PathCall<T> {
     T run(OnceFs fs, String path) throws IOException;
@@ -103,10 +99,8 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
     setConf(conf);
     String authority = name.getRawAuthority();
     URI uri = URI.create(SCHEME + "://" + (authority == null ? "/" : authority));
-    ClusterSettings settings =
-        DelegationTokens.apply(ClusterSettings.of(uri, conf), uri.toString());
-    SharedClient client = SharedClient.acquire(settings);
-    connection = new Connection(uri, client, new OutputStreams(client, statistics));
+    Session session = new Session(uri, conf);
+    connection = new Connection(session, new OutputStreams(session, statistics));
     workingDirectory = getHomeDirectory();
   }
 
@@ -117,7 +111,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
 
   @Override
   public URI getUri() {
-    return connection().uri();
+    return session().uri();
   }
 
   @Override
@@ -128,7 +122,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
   @Override
   public @Nullable Token<?> getDelegationToken(@Nullable String renewer) throws IOException {
     try {
-      return DelegationTokens.issue(client(), getCanonicalServiceName(), renewer);
+      return DelegationTokens.issue(session(), renewer);
     } catch (OnceFsException failed) {
       throw Errors.convert("/", failed);
     }
@@ -191,7 +185,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
     if (!(status instanceof OnceFsFileStatus own) || status.isDirectory()) {
       throw new IllegalArgumentException("not the status of a OnceFS file: " + status.getPath());
     }
-    return FileHandle.of(own.info(), options);
+    return FileHandle.of(own, options);
   }
 
   @Override
@@ -280,6 +274,13 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
   }
 
   FSDataOutputStream openOutput(Path path, OutputStreams.Request request) throws IOException {
+    FsPermission directories = withUmask(FsPermission.getDirDefault());
+    Path parent = makeQualified(path).getParent();
+    if (request.parents()
+        && parent != null
+        && directories.toShort() != Namespace.NEW_DIRECTORY_MODE) {
+      primitiveMkdir(parent, directories, true);
+    }
     return connection().outputs().open(name(path), request);
   }
 
@@ -361,7 +362,12 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
 
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
-    return status(read(path, Namespace::stat));
+    return read(path, (fs, at) -> session().status(at));
+  }
+
+  @Override
+  public void access(Path path, FsAction action) throws IOException {
+    Errors.run(name(path), () -> session().checkAccess(name(path), action));
   }
 
   @Override
@@ -371,7 +377,11 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
 
   @Override
   public RemoteIterator<FileStatus> listStatusIterator(Path path) throws IOException {
-    return RemoteIterators.mappingRemoteIterator(read(path, DirectoryIterator::new), this::status);
+    return RemoteIterators.typeCastingRemoteIterator(entries(path));
+  }
+
+  private DirectoryIterator entries(Path path) throws IOException {
+    return read(path, (fs, at) -> new DirectoryIterator(session(), at));
   }
 
   @Override
@@ -379,10 +389,9 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
       throws IOException {
     return RemoteIterators.mappingRemoteIterator(
         RemoteIterators.filteringRemoteIterator(
-            listStatusIterator(path), each -> filter.accept(each.getPath())),
+            entries(path), each -> filter.accept(each.getPath())),
         each ->
-            ((OnceFsFileStatus) each)
-                .withLocations(each.isDirectory() ? null : listedLocations(each)));
+            new OnceFsFileStatus.Located(each, each.isDirectory() ? null : listedLocations(each)));
   }
 
   /** A file that is deleted during a listing must not fail it. */
@@ -392,11 +401,6 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
     } catch (FileNotFoundException deleted) {
       return new BlockLocation[0];
     }
-  }
-
-  private OnceFsFileStatus status(FileInfo info) {
-    Path path = new Path(SCHEME, getUri().getAuthority(), info.path());
-    return new OnceFsFileStatus(connection().client(), info, path);
   }
 
   @Override
@@ -533,7 +537,7 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
       try {
         super.close();
       } finally {
-        open.client().close();
+        open.session().close();
       }
     }
   }
@@ -564,7 +568,11 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
   }
 
   private OnceFs client() throws IOException {
-    return connection().client().get();
+    return session().client();
+  }
+
+  private Session session() {
+    return connection().session();
   }
 
   private Connection connection() {

@@ -12,8 +12,10 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.WriterInfo;
 import java.io.Closeable;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.EnumSet;
@@ -46,12 +48,16 @@ final class OutputStreams implements Closeable {
 
   private static final Logger LOG = LoggerFactory.getLogger(OutputStreams.class);
   private static final String LEASE = "hadoop";
+
+  /** The writer that marks a file whose lease was recovered before its creator took it. */
+  private static final String RECOVERED = "hadoop-recovered";
+
   private static final int NEW_FILE_MODE = 0b110_100_100;
   private static final int OWNER_READ_WRITE = 0b110_000_000;
   private static final long CHUNK_BYTES_MIN = 64L << 10;
   private static final long CHUNK_BYTES_MAX = 1L << 30;
 
-  private final SharedClient client;
+  private final Session session;
   private final FileSystem.Statistics statistics;
   private final Set<OnceFsOutputStream> open = ConcurrentHashMap.newKeySet();
 
@@ -77,8 +83,8 @@ final class OutputStreams implements Closeable {
     }
   }
 
-  OutputStreams(SharedClient client, FileSystem.Statistics statistics) {
-    this.client = client;
+  OutputStreams(Session session, FileSystem.Statistics statistics) {
+    this.session = session;
     this.statistics = statistics;
   }
 
@@ -109,13 +115,22 @@ final class OutputStreams implements Closeable {
 
   /** Appends to or overwrites a file that must exist. */
   private FSDataOutputStream reuse(String path, Request request) throws IOException {
-    FileInfo file = client.get().stat(path);
+    FileInfo file = session.client().stat(path);
     return request.flags().contains(CreateFlag.OVERWRITE)
         ? overwrite(path, request)
-        : stream(file, request.writer(), () -> {});
+        : stream(file, writer(file, request), request, () -> {});
   }
 
   private FSDataOutputStream overwrite(String path, Request request) throws IOException {
+    OnceFs fs = session.client();
+    try {
+      FileInfo old = fs.stat(path);
+      if (old.open()) {
+        fenceAll(fs.writers(old.id()));
+      }
+    } catch (NotFound | PermissionDenied | QuotaExceeded notFenced) {
+      LOG.debug("a stream on the old {} will notice its deletion instead", path, notFenced);
+    }
     FileInfo file;
     try {
       file = builder(path, request).overwrite(true).put(InputStream.nullInputStream());
@@ -126,20 +141,31 @@ final class OutputStreams implements Closeable {
   }
 
   private FileBuilder builder(String path, Request request) throws IOException {
-    return client.get().newFile(path).parents(request.parents()).settings(request.settings());
+    return session.client().newFile(path).parents(request.parents()).settings(request.settings());
   }
 
   /** The owner needs to read and write the file until the stream is closed. */
   private FSDataOutputStream streamOfNew(FileInfo file, Request request) throws IOException {
-    OnceFs fs = client.get();
+    OnceFs fs = session.client();
     int mode = request.permission().toShort();
     int modeWhileOpen = mode | OWNER_READ_WRITE;
     if (modeWhileOpen != NEW_FILE_MODE) {
       fs.chmod(file.path(), modeWhileOpen);
     }
+    Appender appender = writer(file, request);
+    try {
+      if (fs.writers(file.id()).find(RECOVERED).isPresent()) {
+        throw new IOException(
+            "the lease of " + file.path() + " was recovered while it was created");
+      }
+    } catch (IOException failed) {
+      appender.abort();
+      throw failed;
+    }
     return stream(
         file,
-        request.writer(),
+        appender,
+        request,
         () -> {
           if (mode != modeWhileOpen) {
             fs.chmod(fs.stat(file.id()).path(), mode);
@@ -147,11 +173,9 @@ final class OutputStreams implements Closeable {
         });
   }
 
-  private FSDataOutputStream stream(FileInfo file, @Nullable String writer, Errors.Action last)
-      throws IOException {
-    OnceFs fs = client.get();
-    Appender appender =
-        writer == null ? lease(fs, file) : fs.appender(file.id()).writer(writer).open();
+  private FSDataOutputStream stream(
+      FileInfo file, Appender appender, Request request, Errors.Action last) throws IOException {
+    OnceFs fs = session.client();
     // The writer that was just fenced may have appended since the lookup.
     long length = appender.lastSequence() == 0 ? file.length() : fs.stat(file.id()).length();
     Errors.Action afterClose =
@@ -160,7 +184,7 @@ final class OutputStreams implements Closeable {
           last.run();
         };
     OnceFsOutputStream stream;
-    if (writer == null) {
+    if (request.writer() == null) {
       AppendStream out = appender.outputStream();
       stream = new OnceFsOutputStream(file.path(), out, out::sync, afterClose, open);
     } else {
@@ -172,23 +196,29 @@ final class OutputStreams implements Closeable {
     return new FSDataOutputStream(stream, statistics, length);
   }
 
+  private Appender writer(FileInfo file, Request request) throws IOException {
+    OnceFs fs = session.client();
+    String name = request.writer();
+    return name == null ? lease(fs, file) : fs.appender(file.id()).writer(name).open();
+  }
+
   /**
    * In a secure cluster a plain name belongs to the file's owner, so other users need their own.
    */
-  private static Appender lease(OnceFs fs, FileInfo file) throws OnceFsException {
+  private Appender lease(OnceFs fs, FileInfo file) throws IOException {
     try {
       return fs.appender(file.id()).writer(LEASE).open();
     } catch (PermissionDenied notTheOwner) {
-      return fs.appender(file.id()).writer("@" + fs.whoami().user() + "/" + LEASE).open();
+      return fs.appender(file.id()).writer("@" + session.identity().user() + "/" + LEASE).open();
     }
   }
 
-  /** The data is durable already. A failure here would make the caller write it again. */
-  private static void seal(OnceFs fs, FileInfo file) {
+  /** The data is durable already, so this fails only if the file is gone. */
+  private static void seal(OnceFs fs, FileInfo file) throws NotFound {
     try {
       fs.seal(file.id());
     } catch (NotFound deleted) {
-      LOG.debug("{} was deleted while it was open", file.path());
+      throw deleted;
     } catch (OnceFsException failed) {
       LOG.warn("{} is complete, but its last chunk stays open: {}", file.path(), failed.toString());
     }
@@ -196,19 +226,40 @@ final class OutputStreams implements Closeable {
 
   /** Fences every named writer of the file, and marks it as closed. */
   void recoverLease(String path) throws IOException {
-    OnceFs fs = client.get();
+    OnceFs fs = session.client();
     FileInfo file = fs.stat(path);
     if (file.directory()) {
       throw Errors.notAFile(path);
     }
-    if (!file.finished()) {
-      FileWriters writers = fs.writers(file.id());
-      for (WriterInfo each : writers.list()) {
-        if (each.named() && each.state() == WriterInfo.State.ACTIVE) {
+    if (file.finished()) {
+      return;
+    }
+    FileWriters writers = fs.writers(file.id());
+    if (file.length() == 0 && writers.list().stream().noneMatch(WriterInfo::named)) {
+      // The creator may be about to take the lease. It looks for this mark afterwards, so either it
+      // finds the mark, or the fence below finds it.
+      fs.appender(file.id()).writer(RECOVERED).open().close();
+    }
+    fenceAll(writers);
+    fs.seal(file.id());
+  }
+
+  /** Fences all that the user may fence, before it reports one that it may not. */
+  private static void fenceAll(FileWriters writers) throws OnceFsException {
+    PermissionDenied denied = null;
+    for (WriterInfo each : writers.list()) {
+      try {
+        if (each.named()
+            && each.state() == WriterInfo.State.ACTIVE
+            && !each.writer().equals(RECOVERED)) {
           writers.fence(each.writer());
         }
+      } catch (PermissionDenied anotherUsers) {
+        denied = anotherUsers;
       }
-      fs.seal(file.id());
+    }
+    if (denied != null) {
+      throw denied;
     }
   }
 
@@ -219,6 +270,8 @@ final class OutputStreams implements Closeable {
     for (OnceFsOutputStream each : open) {
       try {
         each.close();
+      } catch (FileNotFoundException deleted) {
+        LOG.debug("an open file was deleted", deleted);
       } catch (IOException failed) {
         first = first == null ? failed : first;
       }

@@ -16,7 +16,7 @@ final class SharedClient implements Closeable {
 
   private final ClusterSettings settings;
   private final Entry entry;
-  private volatile boolean closed;
+  private boolean closed;
 
   private static final class Entry {
     final OnceFs client;
@@ -52,10 +52,7 @@ final class SharedClient implements Closeable {
     }
   }
 
-  OnceFs get() throws IOException {
-    if (closed) {
-      throw new IOException("Filesystem closed");
-    }
+  OnceFs get() {
     return entry.client;
   }
 

@@ -1,6 +1,7 @@
 package io.oncefs.interop.hadoop;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.OnceFs;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -141,6 +144,59 @@ class FileSystemTest {
       next.writeBytes("next");
     }
     assertEquals("keptnext", read(file));
+  }
+
+  @Test
+  void aLeaseThatIsRecoveredDuringTheCreationIsLostToo() throws Exception {
+    ExecutorService creator = Executors.newSingleThreadExecutor();
+    for (int round = 0; round < 15; round++) {
+      Path path = new Path(directory, "log" + round);
+      Future<FSDataOutputStream> created = creator.submit(() -> fs.create(path));
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> fs.exists(path));
+      ((LeaseRecoverable) fs).recoverLease(path);
+      assertThrows(
+          Exception.class,
+          () -> {
+            try (FSDataOutputStream out = created.get()) {
+              out.write(1);
+            }
+          });
+      assertEquals(0, fs.getFileStatus(path).getLen());
+    }
+    creator.shutdown();
+  }
+
+  @Test
+  void aStreamFailsOnceItsFileIsOverwrittenOrDeleted() throws Exception {
+    FSDataOutputStream overwritten = fs.create(file);
+    FSDataOutputStream deleted = fs.create(file);
+    overwritten.write(1);
+    assertThrows(IOException.class, overwritten::hflush);
+    fs.delete(file, false);
+    assertThrows(FileNotFoundException.class, deleted::close);
+  }
+
+  @Test
+  void aStatusKeepsThePermissionsThatItWasTakenWith() throws Exception {
+    write(file, "private");
+    fs.setPermission(file, new FsPermission("600"));
+    List<FileStatus> taken = List.of(fs.getFileStatus(file), fs.listStatus(directory)[0]);
+    write(file, "public");
+    taken.forEach(each -> assertEquals(new FsPermission("600"), each.getPermission()));
+  }
+
+  @Test
+  void missingParentsFollowTheUmask() throws Exception {
+    Configuration conf = SharedCluster.configuration();
+    conf.set("fs.permissions.umask-mode", "077");
+    try (FileSystem strict = FileSystem.newInstance(SharedCluster.ROOT, conf)) {
+      strict.create(file).close();
+    }
+    assertEquals(new FsPermission("700"), fs.getFileStatus(directory).getPermission());
+    assertEquals(new FsPermission("600"), fs.getFileStatus(file).getPermission());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.oncefs.interop.hadoop;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,7 @@ import org.apache.hadoop.fs.FileStatus;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.LeaseRecoverable;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.AccessControlException;
 import org.apache.hadoop.security.Credentials;
@@ -55,6 +57,37 @@ class SecurityTest {
     assertThrows(AccessControlException.class, () -> bob.rename(file, new Path("/bob/taken")));
     assertThrows(AccessControlException.class, () -> alice.setOwner(file, "bob", null));
     assertEquals(1, alice.open(file).read());
+    alice.access(file, FsAction.READ);
+    assertThrows(AccessControlException.class, () -> bob.access(file, FsAction.READ));
+  }
+
+  @Test
+  void aFileSystemChangesToANewToken() throws Exception {
+    Configuration conf = SharedCluster.configuration(aliceTls);
+    UserGroupInformation task = UserGroupInformation.createRemoteUser("task");
+    Token<?> first = alice.getDelegationToken("yarn");
+    task.addToken(first);
+    PrivilegedExceptionAction<FileSystem> open =
+        () -> FileSystem.newInstance(SharedCluster.ROOT, conf);
+    try (FileSystem fs = task.doAs(open)) {
+      fs.mkdirs(new Path("/alice/first"));
+      task.addToken(bob.getDelegationToken("yarn"));
+      fs.mkdirs(new Path("/bob/second"));
+      assertEquals("bob", fs.getFileStatus(new Path("/bob/second")).getOwner());
+    }
+    try (FileSystem proxy = UserGroupInformation.createProxyUser("guest", task).doAs(open)) {
+      assertThrows(AccessControlException.class, () -> proxy.getDelegationToken("yarn"));
+    }
+  }
+
+  @Test
+  void aTokenCanBeConfigured() throws Exception {
+    Configuration conf = SharedCluster.configuration(aliceTls);
+    conf.set("fs.oncefs.token.secret", new String(bob.getDelegationToken("").getPassword(), UTF_8));
+    try (FileSystem fs = FileSystem.newInstance(SharedCluster.ROOT, conf)) {
+      fs.mkdirs(new Path("/bob/configured"));
+      assertEquals("bob", fs.getFileStatus(new Path("/bob/configured")).getOwner());
+    }
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.oncefs.interop.spark;
 
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -32,6 +34,9 @@ public final class SparkJob {
     print("delta", table);
     table.selectExpr("id", "id % 3 as part").write().partitionBy("part").parquet(ROOT + "/parquet");
     print("parquet", spark.read().parquet(ROOT + "/parquet"));
+    Path output = new Path(ROOT + "/parquet");
+    FileSystem fs = output.getFileSystem(spark.sparkContext().hadoopConfiguration());
+    System.out.println("owner " + fs.getFileStatus(output).getOwner());
     spark.stop();
   }
 

@@ -60,7 +60,10 @@ class SparkTest {
 
       String output = Processes.run(job(cluster), Duration.ofMinutes(10));
       assertEquals(
-          List.of("delta 10000 10000 0 9999", "parquet 10000 10000 0 9999"),
+          List.of(
+              "delta 10000 10000 0 9999",
+              "parquet 10000 10000 0 9999",
+              "owner " + System.getProperty("user.name")),
           output.lines().toList());
       assertTrue(fs.exists("/parquet/_SUCCESS"));
       assertFalse(

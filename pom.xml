@@ -32,6 +32,7 @@
     <module>storage-rocksdb</module>
     <module>ops/server</module>
     <module>ops/cli</module>
+    <module>ops/gateway</module>
     <module>ops/verify</module>
     <module>ops/bench</module>
     <module>ops/packaging</module>

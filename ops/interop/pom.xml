@@ -22,6 +22,7 @@
     <module>spark</module>
     <module>flink</module>
     <module>kafka</module>
+    <module>s3</module>
   </modules>
 
   <properties>

@@ -29,6 +29,13 @@
       <artifactId>oncefs-bench</artifactId>
     </dependency>
     <dependency>
+      <!-- What is in this scope goes to lib/gateway. -->
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-gateway</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.oncefs</groupId>
       <artifactId>oncefs-ops</artifactId>
       <type>test-jar</type>

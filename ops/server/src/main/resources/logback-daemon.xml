@@ -11,6 +11,7 @@
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
   <logger name="org.eclipse.jetty" level="WARN"/>
+  <logger name="org.gaul.s3proxy" level="WARN"/>
   <root level="${oncefs.log.level:-INFO}">
     <appender-ref ref="stdout"/>
   </root>

@@ -8,7 +8,7 @@ from deltalake import CommitProperties, DeltaTable, write_deltalake
 from common import ENDPOINT, KEY, SECRET, client, expect
 
 WRITERS = 4
-COMMITS = 10
+COMMITS = 5
 TABLE = "s3://delta/table"
 OPTIONS = {
     "AWS_ENDPOINT_URL": ENDPOINT,

@@ -63,7 +63,7 @@ class S3ClientsTest {
   void aTreeIsSynchronizedUpAndDown() throws Exception {
     Path root = Checkout.root();
     clients.shell(
-        "mkdir tree && cp -r '%s/ops/docs' '%s/client/api/src' tree".formatted(root, root)
+        "mkdir tree && cp -r '%s/ops/docs' '%s/ops/deploy' tree".formatted(root, root)
             + """
              && cd tree && mkdir 'a' 'd ü+%#?'
             for name in 'a b' 'a+b' '100%' '%2F' 'a#b' 'a?b=c&d' 'größe' '日本語' '😀' 'a;b' 'a-b' a/b 'd ü+%#?/x'; do

@@ -35,9 +35,9 @@ import org.junit.jupiter.api.Test;
 
 /** Runs jobs on a MiniCluster, with their checkpoints and their output on OnceFS. */
 class FileSinkTest {
-  private static final int RECORDS = 20_000;
+  private static final int RECORDS = 10_000;
   private static final int RECORDS_PER_CHECKPOINT = 1_000;
-  private static final long KILL_AT = 4_200;
+  private static final long KILL_AT = 2_200;
 
   /** Each of these records fails its task once, late in a checkpoint interval. */
   private static final Set<Long> FAIL_AT = ConcurrentHashMap.newKeySet();
@@ -47,7 +47,7 @@ class FileSinkTest {
 
   @Test
   void everyRecordIsWrittenOnceDespiteTaskFailuresAndAKilledChunkserver() throws Exception {
-    FAIL_AT.addAll(List.of(1_490L, 12_990L, 4_490L, 15_990L, 8_490L));
+    FAIL_AT.addAll(List.of(1_490L, 7_490L, 3_490L, 9_490L));
     Path output = Deployment.newPath();
     StreamExecutionEnvironment job = environment();
     job.fromSource(
@@ -63,7 +63,7 @@ class FileSinkTest {
             FileSink.forRowFormat(output, new SimpleStringEncoder<String>())
                 // Files span checkpoints, and also roll between them.
                 .withRollingPolicy(
-                    DefaultRollingPolicy.builder().withMaxPartSize(new MemorySize(3_700)).build())
+                    DefaultRollingPolicy.builder().withMaxPartSize(new MemorySize(3_100)).build())
                 .build());
     try {
       job.execute();

@@ -33,14 +33,14 @@ final class PartitionWriter {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
 
   private static final String OWNER_ATTRIBUTE = "kafka.connector";
-  private static final long WITNESS_INTERVAL_MILLIS = 60_000;
+  private static final long PROBE_INTERVAL_MILLIS = 60_000;
 
   /** What is known about the position of the consumer. */
   private enum Phase {
     /** Nothing. */
     UNKNOWN,
-    /** It was sent to the witness, and has delivered no record yet. */
-    AT_WITNESS,
+    /** It was sent to the probe, and has delivered no record yet. */
+    AT_PROBE,
     /** It was sent to the end of the files, and has delivered no record yet. */
     AT_END,
     /** It continues where the last batch ended. */
@@ -50,13 +50,13 @@ final class PartitionWriter {
   /**
    * @param offset the lowest offset that the consumer may deliver next
    * @param seek whether the consumer has yet to be sent there
-   * @param expected the record at that offset, if it is the witness
+   * @param expected the record at that offset, if it is the probe
    */
-  private record Position(Phase phase, long offset, boolean seek, @Nullable Witness expected) {
+  private record Position(Phase phase, long offset, boolean seek, @Nullable ProbeRecord expected) {
     static final Position UNKNOWN = new Position(Phase.UNKNOWN, 0, false, null);
 
-    static Position seekTo(Witness witness) {
-      return new Position(Phase.AT_WITNESS, witness.offset(), true, witness);
+    static Position seekTo(ProbeRecord probe) {
+      return new Position(Phase.AT_PROBE, probe.offset(), true, probe);
     }
 
     static Position seekTo(long end) {
@@ -82,9 +82,9 @@ final class PartitionWriter {
   private @Nullable Segment segment;
   private long baseOffset;
   private long durableOffset;
-  private @Nullable Witness witness;
+  private @Nullable ProbeRecord probe;
   private @Nullable SinkRecord lastAppended;
-  private long witnessDueMillis = Long.MIN_VALUE;
+  private long probeDueMillis = Long.MIN_VALUE;
 
   PartitionWriter(
       OnceFs client,
@@ -122,11 +122,11 @@ final class PartitionWriter {
     Segment current = Objects.requireNonNull(segment);
     current.sync();
     durableOffset = current.nextOffset();
-    if (lastAppended != null && nowMillis >= witnessDueMillis) {
-      witness = Witness.of(lastAppended);
-      client.setAttribute(directory, Witness.ATTRIBUTE, witness.encode());
+    if (lastAppended != null && nowMillis >= probeDueMillis) {
+      probe = ProbeRecord.of(lastAppended);
+      client.setAttribute(directory, ProbeRecord.ATTRIBUTE, probe.encode());
       lastAppended = null;
-      witnessDueMillis = nowMillis + WITNESS_INTERVAL_MILLIS;
+      probeDueMillis = nowMillis + PROBE_INTERVAL_MILLIS;
     }
   }
 
@@ -159,7 +159,7 @@ final class PartitionWriter {
     boolean wentBack = first != null && first.originalKafkaOffset() < position.offset();
     Phase phase = position.phase();
     if (end > 0 && (phase == Phase.UNKNOWN || (phase == Phase.FOLLOWING && wentBack))) {
-      return witness == null ? Position.seekTo(end) : Position.seekTo(witness);
+      return probe == null ? Position.seekTo(end) : Position.seekTo(probe);
     }
     if (first == null) {
       return phase == Phase.UNKNOWN
@@ -167,7 +167,7 @@ final class PartitionWriter {
           : new Position(phase, position.offset(), false, position.expected());
     }
     if (end > 0 && phase != Phase.FOLLOWING) {
-      Witness expected = position.expected();
+      ProbeRecord expected = position.expected();
       if (wentBack || (expected != null && expected.isContradictedBy(first))) {
         throw new ConnectException(
             partition
@@ -178,7 +178,7 @@ final class PartitionWriter {
                 + ": the topic was recreated or truncated. Move that directory away and reset the"
                 + " connector's offsets, or use another directory.");
       }
-      if (phase == Phase.AT_WITNESS) {
+      if (phase == Phase.AT_PROBE) {
         return Position.seekTo(end);
       }
     }
@@ -245,7 +245,7 @@ final class PartitionWriter {
     if (lost) {
       opened.abort();
       position = Position.UNKNOWN;
-      witnessDueMillis = Long.MIN_VALUE;
+      probeDueMillis = Long.MIN_VALUE;
       throw new NotFound("the last file was removed; resuming at offset " + durableOffset);
     }
     segment = opened;
@@ -271,6 +271,6 @@ final class PartitionWriter {
               + OWNER_ATTRIBUTE
               + "`");
     }
-    witness = Witness.from(attributes);
+    probe = ProbeRecord.from(attributes);
   }
 }

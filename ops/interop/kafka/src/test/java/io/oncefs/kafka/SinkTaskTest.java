@@ -140,7 +140,7 @@ class SinkTaskTest {
     produce(FIRST, 0, 1, 2, 3);
     produce(SECOND, 0, 1, 2, 3);
     worker(0).poll(1);
-    ADMIN.removeAttribute(directory, Witness.ATTRIBUTE);
+    ADMIN.removeAttribute(directory, ProbeRecord.ATTRIBUTE);
     String second = settings.get("directory") + "/t/1";
     ADMIN.chmod(second, 0);
     FakeWorker next = worker(3);
@@ -210,7 +210,7 @@ class SinkTaskTest {
   }
 
   @Test
-  void aCompactedWitnessIsNoError() throws Exception {
+  void aCompactedProbeIsNoError() throws Exception {
     produce(FIRST, 0, 1);
     worker(0).drain();
     logs.get(FIRST).remove(1L);

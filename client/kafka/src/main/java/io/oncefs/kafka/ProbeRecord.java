@@ -14,21 +14,21 @@ import org.jspecify.annotations.Nullable;
  * directory. If Kafka has another record at that offset, the topic was recreated, and resuming by
  * offset would skip records that were never stored.
  */
-record Witness(long offset, long timestamp) {
-  static final String ATTRIBUTE = "kafka.witness";
+record ProbeRecord(long offset, long timestamp) {
+  static final String ATTRIBUTE = "kafka.probe";
 
   private static final Pattern TEXT = Pattern.compile("(\\d{1,18}) (-?\\d{1,18})");
 
-  static Witness of(SinkRecord record) {
-    return new Witness(
+  static ProbeRecord of(SinkRecord record) {
+    return new ProbeRecord(
         record.originalKafkaOffset(), Objects.requireNonNullElse(record.timestamp(), -1L));
   }
 
-  /** Returns null if the attributes hold no witness. */
-  static @Nullable Witness from(Map<String, byte[]> attributes) {
+  /** Returns null if the attributes hold no probe. */
+  static @Nullable ProbeRecord from(Map<String, byte[]> attributes) {
     Matcher text = TEXT.matcher(new String(attributes.getOrDefault(ATTRIBUTE, new byte[0]), UTF_8));
     return text.matches()
-        ? new Witness(Long.parseLong(text.group(1)), Long.parseLong(text.group(2)))
+        ? new ProbeRecord(Long.parseLong(text.group(1)), Long.parseLong(text.group(2)))
         : null;
   }
 
@@ -37,11 +37,11 @@ record Witness(long offset, long timestamp) {
   }
 
   /**
-   * Returns whether the first record after a seek to the witness shows that the topic is another
-   * one. A later offset does not, because Kafka may have compacted or expired the witness.
+   * Returns whether the first record after a seek to the probe shows that the topic is another one.
+   * A later offset does not, because Kafka may have compacted or expired the probe.
    */
   boolean isContradictedBy(SinkRecord first) {
-    Witness found = of(first);
+    ProbeRecord found = of(first);
     return found.offset < offset || (found.offset == offset && found.timestamp != timestamp);
   }
 }

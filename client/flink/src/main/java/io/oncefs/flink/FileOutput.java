@@ -29,30 +29,35 @@ final class FileOutput extends FSDataOutputStream {
   private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
   private int buffered;
   private long sent;
-  private long sequence;
+  private long lastSequence;
+  private long nextSequence;
   private boolean closed;
   private volatile boolean stopped;
+  private volatile boolean waiting;
 
   /**
    * @param file the status of the file, with the length at which the stream starts
+   * @param lastSequence the sequence of the append that ends there, or 0
    */
-  FileOutput(OnceFs client, FileInfo file, Appender appender) {
+  FileOutput(OnceFs client, FileInfo file, Appender appender, long lastSequence) {
     this.client = client;
     this.file = file;
     this.appender = appender;
     this.recordBytes = (int) Math.min(RECORD_BYTES, file.chunkBytes());
     this.sent = file.length();
-    this.sequence = appender.lastSequence();
+    this.lastSequence = lastSequence;
+    this.nextSequence = appender.lastSequence() + 1;
   }
 
   /** Creates a file and its parent directories. */
   static FileOutput create(OnceFs client, String path) throws OnceFsException {
     FileInfo file = client.newFile(path).create();
-    return new FileOutput(client, file, client.appender(file.id()).writer(WRITER).open());
+    return new FileOutput(client, file, client.appender(file.id()).writer(WRITER).open(), 0);
   }
 
-  static Appender openAppender(OnceFs client, String path) throws OnceFsException {
-    return client.appender(path).create(false).writer(WRITER).open();
+  /** Returns the sequence of the last append that is part of the file. */
+  synchronized long lastSequence() {
+    return lastSequence;
   }
 
   @Override
@@ -93,14 +98,18 @@ final class FileOutput extends FSDataOutputStream {
       return;
     }
     checkOpen();
+    waiting = true;
     try {
       // sync() reports the outcome.
       var unused =
           appender.appendAsync(
-              ++sequence, Arrays.copyOf(buffer, buffered), AppendCondition.ifLength(sent));
+              nextSequence, Arrays.copyOf(buffer, buffered), AppendCondition.ifLength(sent));
     } catch (OnceFsException failed) {
       throw fail(failed);
+    } finally {
+      waiting = false;
     }
+    lastSequence = nextSequence++;
     sent += buffered;
     buffered = 0;
   }
@@ -109,16 +118,29 @@ final class FileOutput extends FSDataOutputStream {
   public synchronized void sync() throws IOException {
     checkOpen();
     flush();
+    waiting = true;
     try {
       appender.flush();
     } catch (OnceFsException failed) {
       throw fail(failed);
+    } finally {
+      waiting = false;
     }
   }
 
-  /** Syncs the file and seals its last chunk, which would count against quotas at its full size. */
+  /**
+   * Syncs the file and seals its last chunk, which would count against quotas at its full size. If
+   * another thread is waiting for the cluster, this cancels it and fails.
+   */
   @Override
-  public synchronized void close() throws IOException {
+  public void close() throws IOException {
+    if (waiting) {
+      abort();
+    }
+    syncAndSeal();
+  }
+
+  private synchronized void syncAndSeal() throws IOException {
     if (closed) {
       return;
     }

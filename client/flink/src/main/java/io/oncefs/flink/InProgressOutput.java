@@ -46,14 +46,14 @@ final class InProgressOutput extends RecoverableFsDataOutputStream {
   @Override
   public Recoverable persist() throws IOException {
     out.sync();
-    return new Recoverable(target, inProgress, out.getPos());
+    return new Recoverable(target, inProgress, out.getPos(), out.lastSequence());
   }
 
   /** Leaves the file unfinished, because a restore from an earlier checkpoint resumes it. */
   @Override
   public Committer closeForCommit() throws IOException {
     Recoverable recoverable = persist();
-    close();
+    out.close();
     return new RenameCommitter(client, recoverable);
   }
 

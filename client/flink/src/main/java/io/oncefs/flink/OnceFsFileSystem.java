@@ -158,7 +158,7 @@ final class OnceFsFileSystem extends FileSystem {
     }
   }
 
-  /** Returns false, as HDFS does, if the source is missing or the target exists. */
+  /** Returns false if the source is missing or the target exists. */
   @Override
   public boolean rename(Path source, Path target) throws IOException {
     String from = pathOf(source);

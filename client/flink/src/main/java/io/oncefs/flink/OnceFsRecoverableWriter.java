@@ -1,7 +1,5 @@
 package io.oncefs.flink;
 
-import io.oncefs.client.Appender;
-import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -47,16 +45,7 @@ final class OnceFsRecoverableWriter implements RecoverableWriter {
     Recoverable recoverable = (Recoverable) state;
     String path = recoverable.inProgress();
     try {
-      Appender appender = FileOutput.openAppender(client, path);
-      try {
-        // This fails if the file is shorter than the checkpoint says.
-        FileInfo file = client.truncate(path, recoverable.length());
-        return new InProgressOutput(
-            client, recoverable.target(), path, new FileOutput(client, file, appender));
-      } catch (OnceFsException failed) {
-        appender.abort();
-        throw failed;
-      }
+      return new InProgressOutput(client, recoverable.target(), path, recoverable.restore(client));
     } catch (NotFound missing) {
       throw new FileNotFoundException(
           "cannot resume "

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.apache.flink.core.fs.RecoverableWriter;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 
-/** Encodes a {@link Recoverable} as its two paths in modified UTF-8, followed by its length. */
+/** Encodes a {@link Recoverable} as its two paths in modified UTF-8, followed by two longs. */
 final class RecoverableSerializer<T extends RecoverableWriter.CommitRecoverable>
     implements SimpleVersionedSerializer<T> {
   private static final int VERSION = 1;
@@ -32,6 +32,7 @@ final class RecoverableSerializer<T extends RecoverableWriter.CommitRecoverable>
     out.writeUTF(recoverable.target());
     out.writeUTF(recoverable.inProgress());
     out.writeLong(recoverable.length());
+    out.writeLong(recoverable.sequence());
     return bytes.toByteArray();
   }
 
@@ -41,6 +42,6 @@ final class RecoverableSerializer<T extends RecoverableWriter.CommitRecoverable>
       throw new IOException("unknown version " + version + " of the OnceFS writer's state");
     }
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-    return type.cast(new Recoverable(in.readUTF(), in.readUTF(), in.readLong()));
+    return type.cast(new Recoverable(in.readUTF(), in.readUTF(), in.readLong(), in.readLong()));
   }
 }

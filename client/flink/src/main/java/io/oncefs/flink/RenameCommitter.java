@@ -31,8 +31,7 @@ final class RenameCommitter implements RecoverableFsDataOutputStream.Committer {
     try {
       FileInfo file = client.stat(path);
       if (!file.finished()) {
-        FileOutput.openAppender(client, path).abort();
-        client.truncate(path, recoverable.length());
+        recoverable.restore(client).abort();
         file = client.finish(path);
       }
       if (file.length() != recoverable.length()) {

@@ -15,8 +15,10 @@ class RecoverableSerializerTest {
 
   @Test
   void theFormatInSavepointsIsStable() throws IOException {
-    byte[] stored = HexFormat.of().parseHex("00022f61" + "00032f2e61" + "0000000000000005");
-    Recoverable state = new Recoverable("/a", "/.a", 5);
+    byte[] stored =
+        HexFormat.of()
+            .parseHex("00022f61" + "00032f2e61" + "0000000000000005" + "0000000000000002");
+    Recoverable state = new Recoverable("/a", "/.a", 5, 2);
     assertArrayEquals(stored, serializer.serialize(state));
     assertEquals(state, serializer.deserialize(1, stored));
     assertThrows(IOException.class, () -> serializer.deserialize(2, stored));

@@ -1,6 +1,7 @@
 package io.oncefs.interop.flink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,10 +14,12 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.flink.core.fs.BlockLocation;
 import org.apache.flink.core.fs.FSDataInputStream;
@@ -27,6 +30,7 @@ import org.apache.flink.core.fs.FileSystem.WriteMode;
 import org.apache.flink.core.fs.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** The operations and failures that Flink's suites do not cover. */
 class FileOperationsTest {
@@ -126,6 +130,24 @@ class FileOperationsTest {
     Deployment.ADMIN.chown(file.getPath(), "other", "");
     Deployment.ADMIN.chmod(file.getPath(), 0600);
     assertThrows(AccessDeniedException.class, () -> fs.open(file).read());
+  }
+
+  @Test
+  @Timeout(90)
+  void closeCancelsAThreadThatWaitsForTheCluster() throws Exception {
+    FSDataOutputStream out = fs.create(file, WriteMode.NO_OVERWRITE);
+    // The cluster has too few chunkservers for the next chunk.
+    Deployment.ADMIN.seal(Deployment.ADMIN.stat(file.getPath()).id());
+    Deployment.ADMIN.setReplication(file.getPath(), 7, 7);
+    out.write(1);
+    out.flush();
+    FutureTask<IOException> sync =
+        new FutureTask<>(() -> assertThrows(IOException.class, out::sync));
+    Thread writer = new Thread(sync);
+    writer.start();
+    await().atMost(Duration.ofMinutes(1)).until(() -> writer.getState() == Thread.State.WAITING);
+    assertThrows(IOException.class, out::close);
+    sync.get();
   }
 
   @Test

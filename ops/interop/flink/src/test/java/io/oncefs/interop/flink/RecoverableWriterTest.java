@@ -2,6 +2,7 @@ package io.oncefs.interop.flink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.oncefs.client.FileInfo;
@@ -69,11 +70,26 @@ class RecoverableWriterTest extends AbstractRecoverableWriterTest {
     ResumeRecoverable checkpoint = persist(first, "kept ");
     persist(first, "lost");
     first.closeForCommit();
+    assertFalse(Deployment.ADMIN.list(directory.getPath()).get(0).open());
     RecoverableFsDataOutputStream second = writer().recover(checkpoint);
     assertEquals(5, second.getPos());
     persist(second, "new");
     second.closeForCommit().commit();
     assertEquals("kept new", Deployment.read(file));
+  }
+
+  @Test
+  void aCheckpointWhoseBytesAnOlderRecoveryReplacedIsRefused() throws Exception {
+    RecoverableFsDataOutputStream out = writer().open(file);
+    ResumeRecoverable older = persist(out, "one ");
+    ResumeRecoverable newer = persist(out, "two");
+    RecoverableFsDataOutputStream late = writer().recover(older);
+    ResumeRecoverable unchanged = late.persist();
+    persist(late, "other");
+    assertThrows(IOException.class, () -> writer().recover(newer));
+    assertThrows(IOException.class, () -> writer().recoverForCommit(newer).commitAfterRecovery());
+    writer().recoverForCommit(unchanged).commit();
+    assertEquals("one ", Deployment.read(file));
   }
 
   @Test

@@ -2,6 +2,8 @@ package io.oncefs.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,9 +11,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkConnector;
 
 /** Copies each partition of the topics to a series of files, with every record exactly once. */
@@ -60,6 +64,25 @@ public final class OnceFsSinkConnector extends SinkConnector {
   @Override
   public List<Map<String, String>> taskConfigs(int maxTasks) {
     return Collections.nCopies(maxTasks, settings);
+  }
+
+  /**
+   * Skips to later offsets, and refuses earlier ones. Resetting an offset leaves the files alone,
+   * so the partition continues where they end.
+   */
+  @Override
+  public boolean alterOffsets(Map<String, String> settings, Map<TopicPartition, Long> offsets) {
+    SinkConfig config = new SinkConfig(settings);
+    try (OnceFs client = config.connect()) {
+      for (Map.Entry<TopicPartition, Long> each : offsets.entrySet()) {
+        if (each.getValue() != null) {
+          new PartitionDirectory(client, config, each.getKey()).skipTo(each.getValue());
+        }
+      }
+    } catch (OnceFsException failed) {
+      throw new ConnectException("cannot alter the offsets: " + failed.getMessage(), failed);
+    }
+    return offsets.values().stream().allMatch(Objects::nonNull);
   }
 
   @Override

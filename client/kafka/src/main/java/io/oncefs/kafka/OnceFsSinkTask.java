@@ -99,7 +99,8 @@ public final class OnceFsSinkTask extends SinkTask {
           try {
             step.run(partition, writer);
           } catch (OnceFsException failed) {
-            writer.release();
+            // An outage or a zombie affects all partitions, and one retry should repair them all.
+            writers.values().forEach(PartitionWriter::release);
             String message = "cannot write " + partition + " to OnceFS: " + failed.getMessage();
             if (!isTransient(failed)) {
               throw new ConnectException(message, failed);

@@ -1,14 +1,11 @@
 package io.oncefs.kafka;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
@@ -32,7 +29,6 @@ import org.slf4j.LoggerFactory;
 final class PartitionWriter {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
 
-  private static final String OWNER_ATTRIBUTE = "kafka.connector";
   private static final long PROBE_INTERVAL_MILLIS = 60_000;
 
   /** What is known about the position of the consumer. */
@@ -69,20 +65,17 @@ final class PartitionWriter {
   }
 
   private final OnceFs client;
-  private final SinkConfig config;
   private final SinkTaskContext context;
   private final RecordEncoder encoder;
   private final TopicPartition partition;
-  private final String directory;
+  private final PartitionDirectory directory;
   private final long rollBytes;
   private final long rollMillis;
 
   private Position position = Position.UNKNOWN;
   private Position afterBatch = Position.UNKNOWN;
   private @Nullable Segment segment;
-  private long baseOffset;
   private long durableOffset;
-  private @Nullable ProbeRecord probe;
   private @Nullable SinkRecord lastAppended;
   private long probeDueMillis = Long.MIN_VALUE;
 
@@ -93,11 +86,10 @@ final class PartitionWriter {
       RecordEncoder encoder,
       TopicPartition partition) {
     this.client = client;
-    this.config = config;
     this.context = context;
     this.encoder = encoder;
     this.partition = partition;
-    this.directory = config.directoryOf(partition);
+    this.directory = new PartitionDirectory(client, config, partition);
     this.rollBytes = config.rollBytes();
     this.rollMillis = config.rollMillis();
   }
@@ -105,7 +97,11 @@ final class PartitionWriter {
   /** Sends this partition's records of a batch, or drops them if the consumer has to seek. */
   void write(List<SinkRecord> records, long nowMillis) throws OnceFsException {
     Segment current = segment();
-    afterBatch = plan(records, current.nextOffset());
+    long resume = directory.resumeOffset(current);
+    afterBatch = plan(records, resume);
+    if (resume < 0 && !records.isEmpty()) {
+      directory.saveStartOffset(records.get(0).originalKafkaOffset());
+    }
     if (!afterBatch.seek()) {
       for (SinkRecord each : records) {
         if (each.originalKafkaOffset() >= current.nextOffset()) {
@@ -123,8 +119,7 @@ final class PartitionWriter {
     current.sync();
     durableOffset = current.nextOffset();
     if (lastAppended != null && nowMillis >= probeDueMillis) {
-      probe = ProbeRecord.of(lastAppended);
-      client.setAttribute(directory, ProbeRecord.ATTRIBUTE, probe.encode());
+      directory.saveProbe(ProbeRecord.of(lastAppended));
       lastAppended = null;
       probeDueMillis = nowMillis + PROBE_INTERVAL_MILLIS;
     }
@@ -153,12 +148,15 @@ final class PartitionWriter {
     lastAppended = null;
   }
 
-  /** Returns the consumer's position after these records, given the end of the files. */
+  /**
+   * Returns the consumer's position after these records, given where the files end, if anywhere.
+   */
   private Position plan(List<SinkRecord> records, long end) {
     SinkRecord first = records.isEmpty() ? null : records.get(0);
     boolean wentBack = first != null && first.originalKafkaOffset() < position.offset();
     Phase phase = position.phase();
-    if (end > 0 && (phase == Phase.UNKNOWN || (phase == Phase.FOLLOWING && wentBack))) {
+    if (end >= 0 && (phase == Phase.UNKNOWN || (phase == Phase.FOLLOWING && wentBack))) {
+      ProbeRecord probe = directory.probe();
       return probe == null ? Position.seekTo(end) : Position.seekTo(probe);
     }
     if (first == null) {
@@ -166,17 +164,15 @@ final class PartitionWriter {
           ? Position.following(0)
           : new Position(phase, position.offset(), false, position.expected());
     }
-    if (end > 0 && phase != Phase.FOLLOWING) {
+    if (end >= 0 && phase != Phase.FOLLOWING) {
       ProbeRecord expected = position.expected();
       if (wentBack || (expected != null && expected.isContradictedBy(first))) {
         throw new ConnectException(
             partition
                 + " no longer has the records that "
-                + directory
-                + " holds, up to offset "
-                + (end - 1)
-                + ": the topic was recreated or truncated. Move that directory away and reset the"
-                + " connector's offsets, or use another directory.");
+                + directory.path()
+                + " holds: the topic was recreated or truncated. Move that directory away and reset"
+                + " the connector's offsets, or use another directory.");
       }
       if (phase == Phase.AT_PROBE) {
         return Position.seekTo(end);
@@ -217,8 +213,16 @@ final class PartitionWriter {
     if (reporter == null) {
       throw failure;
     }
-    // The worker waits for the report before it commits the offset.
-    var unused = reporter.report(record, failure);
+    // Once a later record is stored, this one is never delivered again.
+    try {
+      reporter.report(record, failure).get();
+    } catch (ExecutionException failed) {
+      failure.addSuppressed(failed.getCause());
+      throw failure;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw failure;
+    }
   }
 
   private Segment rollIfDue(Segment current, long nowMillis) throws OnceFsException {
@@ -226,8 +230,8 @@ final class PartitionWriter {
       return current;
     }
     sync(nowMillis);
-    client.finish(current.path());
-    LOG.info("finished {}", current.path());
+    client.finish(current.file().path());
+    LOG.info("finished {}", current.file().path());
     current.abort();
     segment = null;
     return segment();
@@ -237,40 +241,16 @@ final class PartitionWriter {
     if (segment != null) {
       return segment;
     }
-    claimDirectory();
-    Segment opened = Segment.openLast(client, directory, config.format(), baseOffset);
-    baseOffset = opened.baseOffset();
+    Segment opened = directory.openLast();
     boolean lost = opened.nextOffset() < durableOffset;
     durableOffset = opened.nextOffset();
     if (lost) {
       opened.abort();
       position = Position.UNKNOWN;
       probeDueMillis = Long.MIN_VALUE;
-      throw new NotFound("the last file was removed; resuming at offset " + durableOffset);
+      throw new NotFound("the last file of " + directory.path() + " was removed");
     }
     segment = opened;
     return opened;
-  }
-
-  /** Two connectors in one directory would each skip the offsets that the other has written. */
-  private void claimDirectory() throws OnceFsException {
-    if (!client.exists(directory)) {
-      client.mkdirs(directory);
-    }
-    Map<String, byte[]> attributes = client.attributes(directory);
-    byte[] owner = attributes.get(OWNER_ATTRIBUTE);
-    if (owner == null) {
-      client.setAttribute(directory, OWNER_ATTRIBUTE, config.connectorName().getBytes(UTF_8));
-    } else if (!Arrays.equals(owner, config.connectorName().getBytes(UTF_8))) {
-      throw new ConnectException(
-          directory
-              + " belongs to another connector; use another directory, or take it over with"
-              + " `oncefs attr rm "
-              + directory
-              + " "
-              + OWNER_ATTRIBUTE
-              + "`");
-    }
-    probe = ProbeRecord.from(attributes);
   }
 }

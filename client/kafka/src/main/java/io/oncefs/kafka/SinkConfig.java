@@ -115,14 +115,21 @@ final class SinkConfig extends AbstractConfig {
   /** Returns every key with its problems. */
   static List<ConfigValue> validate(Map<String, String> settings) {
     Map<String, ConfigValue> values = new LinkedHashMap<>(definition().validateAll(settings));
+    settings.forEach(
+        (key, value) -> {
+          if (key.startsWith("oncefs.") && value != null) {
+            try {
+              var unused = OnceFs.builder("localhost", Map.of(key, value));
+            } catch (IllegalArgumentException invalid) {
+              values.computeIfAbsent(key, ConfigValue::new).addErrorMessage(invalid.getMessage());
+            }
+          }
+        });
     if (values.values().stream().allMatch(each -> each.errorMessages().isEmpty())) {
       try {
         new SinkConfig(settings).connect().close();
-      } catch (ConfigException invalid) {
-        // The worker reports problems only under keys that are defined.
-        String message = String.valueOf(invalid.getMessage());
-        String key = message.contains("oncefs.client.") ? MASTERS : TLS_DIR;
-        Objects.requireNonNull(values.get(key)).addErrorMessage(message);
+      } catch (ConfigException credentials) {
+        values.computeIfAbsent(TLS_DIR, ConfigValue::new).addErrorMessage(credentials.getMessage());
       }
     }
     return List.copyOf(values.values());

@@ -44,7 +44,7 @@ class OnceFsSinkConnectorTest {
     "roll.ms, 1h, roll.ms, Not a number",
     "oncefs.tls.dir, no-such-directory, oncefs.tls.dir, no-such-directory",
     "oncefs.token, secret, oncefs.tls.dir, token",
-    "oncefs.client.request-timeout, soon, oncefs.masters, oncefs.client.request-timeout"
+    "oncefs.client.request-timeout, soon, oncefs.client.request-timeout, soon"
   })
   void aBadValueIsReported(String key, String value, String reportedUnder, String hint) {
     Map<String, String> settings = new HashMap<>(VALID);

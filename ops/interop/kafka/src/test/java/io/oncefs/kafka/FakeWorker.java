@@ -13,6 +13,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
@@ -26,6 +27,7 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
   private final Map<TopicPartition, Long> positions = new HashMap<>();
   private final Map<TopicPartition, Long> seeks = new HashMap<>();
   private final List<SinkRecord> batch = new ArrayList<>();
+  private ErrantRecordReporter reporter;
 
   FakeWorker(
       Map<String, String> settings,
@@ -94,6 +96,15 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
   @Override
   public void offset(Map<TopicPartition, Long> offsets) {
     seeks.putAll(offsets);
+  }
+
+  void reportErrorsTo(ErrantRecordReporter deadLetterQueue) {
+    reporter = deadLetterQueue;
+  }
+
+  @Override
+  public ErrantRecordReporter errantRecordReporter() {
+    return reporter;
   }
 
   @Override

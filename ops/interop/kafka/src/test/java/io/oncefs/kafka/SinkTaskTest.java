@@ -2,6 +2,7 @@ package io.oncefs.kafka;
 
 import static io.oncefs.interop.kafka.Deployment.ADMIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +33,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -264,6 +267,59 @@ class SinkTaskTest {
     ADMIN.chown(file(0), "kafka", "");
     assertFails(worker(0), "did not write");
     assertEquals("0=[0]", files());
+
+    ADMIN.truncate(file(0), 0);
+    produce(FIRST, 1);
+    worker(1).drain();
+    assertEquals("0=[0, 1]", files());
+  }
+
+  @Test
+  void aDirectoryWithoutItsFilesFailsTheTaskUntilItIsDeleted() throws Exception {
+    produce(FIRST, 0, 1);
+    worker(0).drain();
+    ADMIN.delete(file(0), false);
+    assertFails(worker(1), "were removed");
+    ADMIN.delete(directory, false);
+    worker(1).drain();
+    assertEquals("0=[1]", files());
+  }
+
+  @Test
+  void oneRetryRecoversAllFencedPartitions() {
+    produce(FIRST, 0);
+    produce(SECOND, 0);
+    FakeWorker owner = worker(0);
+    owner.drain();
+    worker(0).poll(1);
+    produce(FIRST, 1);
+    produce(SECOND, 1);
+    assertFalse(owner.step(1));
+    assertTrue(owner.step(1));
+  }
+
+  @Test
+  void noRecordOvertakesOneThatHasNotReachedTheDeadLetterQueue() throws Exception {
+    produce(FIRST, 1);
+    logs.get(FIRST).put(0L, new SinkRecord("t", 0, null, null, null, 42, 0));
+    FakeWorker worker = worker(0);
+    worker.reportErrorsTo((record, error) -> CompletableFuture.failedFuture(new IOException()));
+    assertFails(worker, "offset 0");
+    assertEquals("0=[]", files());
+  }
+
+  @Test
+  void alteredOffsetsSkipRecordsButDoNotGoBack() throws Exception {
+    produce(FIRST, 0, 1, 2, 3);
+    worker(0).poll(1);
+    SinkConnector connector = new OnceFsSinkConnector();
+    assertTrue(connector.alterOffsets(settings, Map.of(FIRST, 2L, SECOND, 9L)));
+    assertTrue(connector.alterOffsets(settings, Map.of(FIRST, 3L)));
+    assertThrows(ConnectException.class, () -> connector.alterOffsets(settings, Map.of(FIRST, 0L)));
+    assertFalse(connector.alterOffsets(settings, Collections.singletonMap(FIRST, null)));
+    worker(0).drain();
+    assertEquals("0=[0] 3=[3]", files());
+    assertTrue(ADMIN.stat(file(0)).finished());
   }
 
   @Test

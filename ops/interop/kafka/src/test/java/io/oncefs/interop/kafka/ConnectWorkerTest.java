@@ -249,9 +249,9 @@ class ConnectWorkerTest {
 
   @Test
   void theWorkerRejectsAnInvalidConfiguration() throws Exception {
-    settings.put("oncefs.tls.dir", directory.resolve("missing").toString());
+    settings.put("oncefs.client.request-timeout", "soon");
     HttpResponse<String> answer = survivor.submit(settings);
     assertEquals(400, answer.statusCode());
-    assertTrue(answer.body().contains("missing"), answer.body());
+    assertTrue(answer.body().contains("soon"), answer.body());
   }
 }

@@ -1,0 +1,250 @@
+package io.oncefs.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.Appender;
+import io.oncefs.client.FileCondition;
+import io.oncefs.client.FileFinished;
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PreconditionFailed;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The chain of files of one Kafka partition, and the attributes of their directory.
+ *
+ * <p>A file is finished before its successor is created, and the successor is named after the
+ * finished file's last sequence. Every task therefore derives the same chain, whatever gaps the
+ * offsets have. A zombie task that opens the last file only fences its owner, who opens it again.
+ */
+final class PartitionDirectory {
+  private static final String WRITER = "kafka-connect";
+  private static final String OWNER_ATTRIBUTE = "kafka.connector";
+  private static final String START_ATTRIBUTE = "kafka.start-offset";
+  private static final Pattern NAME =
+      Pattern.compile("00\\d{18}\\.(jsonl|envelope\\.jsonl|log|bin)");
+  private static final int OFFSET_DIGITS = 20;
+
+  private final OnceFs client;
+  private final String path;
+  private final Format format;
+  private final byte[] owner;
+
+  /** The offset in the name of the file that was opened last. Listings start there. */
+  private long baseOffset;
+
+  private long startOffset = -1;
+  private @Nullable ProbeRecord probe;
+
+  PartitionDirectory(OnceFs client, SinkConfig config, TopicPartition partition) {
+    this.client = client;
+    this.path = config.directoryOf(partition);
+    this.format = config.format();
+    this.owner = config.connectorName().getBytes(UTF_8);
+  }
+
+  String path() {
+    return path;
+  }
+
+  /**
+   * Returns the offset at which the consumer must continue, or -1 if the connector has seen no
+   * record of the partition.
+   */
+  long resumeOffset(Segment last) {
+    return last.nextOffset() > 0 ? last.nextOffset() : startOffset;
+  }
+
+  /** Records where the copy starts, which the name of the first file does not say. */
+  void saveStartOffset(long offset) throws OnceFsException {
+    client.setAttribute(path, START_ATTRIBUTE, Long.toString(offset).getBytes(UTF_8));
+    startOffset = offset;
+  }
+
+  @Nullable ProbeRecord probe() {
+    return probe;
+  }
+
+  void saveProbe(ProbeRecord stored) throws OnceFsException {
+    client.setAttribute(path, ProbeRecord.ATTRIBUTE, stored.encode());
+    probe = stored;
+  }
+
+  /**
+   * Opens the last file and fences its previous writer. Creates the next file first if the last one
+   * is finished.
+   */
+  Segment openLast() throws OnceFsException {
+    claim();
+    FileInfo created = null;
+    while (true) {
+      FileInfo last = findLast(baseOffset);
+      last = last == null && baseOffset > 0 ? findLast(0) : last;
+      if (last == null && startOffset >= 0) {
+        throw new ConnectException(
+            "cannot tell where to resume, because all files of "
+                + path
+                + " were removed; restore the last one, or delete the directory to continue at the"
+                + " consumer's offset");
+      }
+      if (created != null && last != null && created.id() != last.id()) {
+        // A zombie task can recreate a file that was finished and removed while it was paused.
+        deleteIfEmpty(created);
+      }
+      long successor = 0;
+      if (last != null) {
+        Segment segment = open(last);
+        if (segment == null) {
+          continue;
+        } else if (!last.finished()) {
+          return segment;
+        }
+        segment.abort();
+        successor = segment.nextOffset();
+      }
+      created = create(successor);
+    }
+  }
+
+  /** Makes the next task continue at a later offset, by starting a file with that name. */
+  void skipTo(long offset) throws OnceFsException {
+    if (!client.exists(path)) {
+      return;
+    }
+    Segment last = openLast();
+    last.abort();
+    long resume = resumeOffset(last);
+    if (offset < resume) {
+      throw new ConnectException(
+          path
+              + " continues at offset "
+              + resume
+              + ", so it cannot go back to "
+              + offset
+              + "; use a new directory to copy records again");
+    }
+    if (offset > last.nextOffset()) {
+      create(offset);
+      if (!deleteIfEmpty(last.file())) {
+        client.finish(last.file().path());
+      }
+    }
+  }
+
+  /** Two connectors in one directory would each skip the offsets that the other has written. */
+  private void claim() throws OnceFsException {
+    if (!client.exists(path)) {
+      client.mkdirs(path);
+    }
+    Map<String, byte[]> attributes = client.attributes(path);
+    byte[] claimed = attributes.get(OWNER_ATTRIBUTE);
+    if (claimed == null) {
+      client.setAttribute(path, OWNER_ATTRIBUTE, owner);
+    } else if (!Arrays.equals(claimed, owner)) {
+      throw new ConnectException(
+          path
+              + " belongs to another connector; use another directory, or take it over with"
+              + " `oncefs attr rm "
+              + path
+              + " "
+              + OWNER_ATTRIBUTE
+              + "`");
+    }
+    String start = new String(attributes.getOrDefault(START_ATTRIBUTE, new byte[0]), UTF_8);
+    startOffset = start.matches("\\d{1,18}") ? Long.parseLong(start) : -1;
+    probe = ProbeRecord.from(attributes);
+  }
+
+  private @Nullable FileInfo findLast(long from) throws OnceFsException {
+    FileInfo last = null;
+    List<FileInfo> page = client.list(path, digits(from), Integer.MAX_VALUE);
+    while (!page.isEmpty()) {
+      for (FileInfo each : page) {
+        if (NAME.matcher(each.name()).matches()) {
+          if (!each.name().substring(OFFSET_DIGITS).equals(format.extension())) {
+            throw new ConnectException(
+                each.path()
+                    + " is not in the format "
+                    + format.setting()
+                    + "; use another directory for another format");
+          }
+          last = each;
+        }
+      }
+      page = client.list(path, page.get(page.size() - 1).name(), Integer.MAX_VALUE);
+    }
+    return last;
+  }
+
+  /** Returns null if the file was finished after it was listed. */
+  private @Nullable Segment open(FileInfo listed) throws OnceFsException {
+    Appender appender;
+    try {
+      appender = client.appender(listed.id()).writer(WRITER).open();
+    } catch (FileFinished unknownWriter) {
+      if (listed.finished()) {
+        throw foreign(listed);
+      }
+      return null;
+    }
+    Segment segment = null;
+    try {
+      FileInfo file = client.stat(listed.id());
+      if (file.finished() == listed.finished()) {
+        // Only the listed length is certain to exclude the appends of a later writer.
+        if (appender.lastSequence() == 0 && (listed.finished() || listed.length() > 0)) {
+          throw foreign(listed);
+        }
+        baseOffset = Long.parseLong(listed.name().substring(0, OFFSET_DIGITS));
+        segment = new Segment(file, baseOffset, appender);
+      }
+      return segment;
+    } finally {
+      if (segment == null) {
+        appender.abort();
+      }
+    }
+  }
+
+  private static ConnectException foreign(FileInfo file) {
+    return new ConnectException(
+        "cannot tell where to resume, because the connector did not write "
+            + file.path()
+            + "; to have its records written again, replace it with an empty file that belongs to"
+            + " the connector's user");
+  }
+
+  private @Nullable FileInfo create(long offset) throws OnceFsException {
+    try {
+      return client
+          .newFile(path + "/" + digits(offset) + format.extension())
+          .parents(false)
+          .create();
+    } catch (AlreadyExists byAnotherTask) {
+      return null;
+    }
+  }
+
+  private boolean deleteIfEmpty(FileInfo file) throws OnceFsException {
+    try {
+      client.delete(file.path(), false, FileCondition.ifIdAndLength(file.id(), 0));
+      return true;
+    } catch (PreconditionFailed | NotFound used) {
+      return false;
+    }
+  }
+
+  private static String digits(long offset) {
+    return String.format(Locale.ROOT, "%020d", offset);
+  }
+}

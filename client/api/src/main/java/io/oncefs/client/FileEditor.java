@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 /** Sends the changes that edit, share or atomically create the content of files. */
 final class FileEditor {
   private static final FileProperties.Retention KEEP_ALL = new FileProperties.Retention(0, 0);
+  private static final long CLOSE_PAUSE_MILLIS_MAX = 512;
 
   private final ClusterSession session;
   private final NamespaceClient namespace;
@@ -141,10 +142,18 @@ final class FileEditor {
       throws IOException {
     refuseEarly(path, overwrite);
     String temporary = temporaryBeside(path);
-    FileId file = new FileId(create(temporary, settings, parents, attributes).id());
+    FileInfo created = create(temporary, settings, parents, attributes);
+    FileId file = new FileId(created.id());
     try {
       long length = write(temporary, content);
+      if (length > 0) {
+        awaitWriterClose(file);
+      }
       sealTail(file, length);
+      if (length > created.chunkBytes()) {
+        // If the last record filled its chunk, the primary may have just opened the next one.
+        sealTail(file, length);
+      }
       FileStatus moved = shared.forgetAfter(() -> namespace.move(temporary, path, overwrite), path);
       return DirectoryLister.info(moved, length);
     } catch (IOException | RuntimeException failed) {
@@ -205,6 +214,20 @@ final class FileEditor {
   private long write(String path, InputStream content) throws IOException {
     try (AppendStream out = appenders.at(path).create(false).open().outputStream()) {
       return content.transferTo(out);
+    }
+  }
+
+  /**
+   * Waits briefly until the file has recorded that its only writer was closed, which happens in the
+   * background. A seal that interrupts that record makes the primary open another, empty chunk.
+   */
+  private void awaitWriterClose(FileId file) throws OnceFsException {
+    for (long millis = 1; millis <= CLOSE_PAUSE_MILLIS_MAX; millis *= 2) {
+      if (new FileWriters(session, file)
+          .list().stream().noneMatch(each -> each.state() == WriterInfo.State.ACTIVE)) {
+        return;
+      }
+      ExceptionMapper.await(session.pause(TimeUnit.MILLISECONDS.toNanos(millis)));
     }
   }
 

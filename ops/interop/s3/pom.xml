@@ -14,6 +14,10 @@
   <name>OnceFS with S3 clients</name>
   <description>Runs the AWS command line, boto3, rclone, DuckDB, pyarrow and deltalake against the gateway.</description>
 
+  <properties>
+    <hadoop.version>3.4.2</hadoop.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.oncefs</groupId>
@@ -23,7 +27,20 @@
     </dependency>
     <dependency>
       <groupId>io.oncefs</groupId>
-      <artifactId>oncefs-client</artifactId>
+      <artifactId>oncefs-hadoop</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-client-api</artifactId>
+      <version>${hadoop.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-client-runtime</artifactId>
+      <version>${hadoop.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -56,6 +56,16 @@ bob.put_object(Body=b"bob\n", WriteOffsetBytes=16, **log)
 bob.copy_object(Bucket="bobs", Key="log", CopySource=log)
 expect(bob.get_object(Bucket="bobs", Key="log")["Body"].read(), b"from Java\nalice\nbob\n")
 
+# Bob learns before he uploads anything that he may not write here.
+expect(error_of(bob.create_multipart_upload, Bucket="shared", Key="new/key"), DENIED)
+
+# The group of both users may write this bucket, and so the directories that either creates in it.
+alice.put_object(Bucket="team", Key="d/e/a", Body=b"x")
+bob.put_object(Bucket="team", Key="d/e/b", Body=b"x")
+alice.put_object(Bucket="team", Key="gone/a", Body=b"x")
+bob.delete_object(Bucket="team", Key="gone/a")
+expect([each["Key"] for each in bob.list_objects_v2(Bucket="team")["Contents"]], ["d/e/a", "d/e/b"])
+
 for signer in (alice, client(signature_version="s3v4")):
     upload = {"Bucket": "private", "Key": "by url +%"}
     put = signer.generate_presigned_url("put_object", upload)
@@ -63,6 +73,9 @@ for signer in (alice, client(signature_version="s3v4")):
     get = signer.generate_presigned_url("get_object", upload)
     expect(fetch(get), (200, b"a=b"))
     expect(fetch(get.replace("by%20url%20%2B%25", "secret")), (403, "SignatureDoesNotMatch"))
+    typed = signer.generate_presigned_url("put_object", {**upload, "ContentType": "image/png"})
+    expect(fetch(typed, "PUT", b"png", {"Content-Type": "image/png"}), (200, b""))
+    expect(alice.head_object(**upload)["ContentType"], "image/png")
     # A URL for an upload must not become one for a copy.
     expect(fetch(put, "PUT", b"", {"x-amz-copy-source": "private/secret"})[0], 403)
     expect(fetch(put + "&x-amz-copy-source=private%2Fsecret", "PUT", b"")[0], 403)

@@ -79,12 +79,15 @@ class Proxy(socketserver.StreamRequestHandler):
         while delayed:
             threading.Thread(target=replay, args=delayed.pop(), daemon=True).start()
         gateway.sendall(request)
+        if fault == "kill":
+            # The gateway dies with the append in progress, which may or may not be stored.
+            time.sleep(0.001)
+            gateways.remove(DOOMED)
+            os.kill(DOOMED_PID, signal.SIGKILL)
+            return False
         while (answer := read_head(answers)).startswith(b"HTTP/1.1 100"):
             pass
         answer += read_body(answers, answer)
-        if fault == "kill":
-            gateways.remove(DOOMED)
-            os.kill(DOOMED_PID, signal.SIGKILL)
         if not fault:
             self.wfile.write(answer)
         return not fault

@@ -38,6 +38,8 @@ class Content(io.BufferedIOBase):
             self.position += len(pieces[-1])
         return b"".join(pieces)
 
+    read1 = read
+
 
 def verify(key, size):
     expected = Content(size)

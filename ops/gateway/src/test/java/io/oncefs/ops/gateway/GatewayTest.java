@@ -1,6 +1,7 @@
 package io.oncefs.ops.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -33,6 +34,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -103,6 +105,8 @@ class GatewayTest {
         IllegalArgumentException.class, () -> new GatewayProvider().start(exposed, "", GUARD));
     assertEquals("403 AccessDenied", send("PUT /bucket HTTP/1.1\r\nHost: site.example\r\n\r\n"));
     String create = "PUT /bucket HTTP/1.1\r\nHost: localhost\r\n\r\n";
+    assertEquals(
+        "403 AccessDenied", send(create.replace("Host:", "Origin: http://site.example\r\nHost:")));
     assertEquals("200", send(create));
 
     AccessKeys keys = new AccessKeys(fs);
@@ -119,18 +123,30 @@ class GatewayTest {
 
   /** Sends text and no more, and returns the status and the error code. */
   private static String send(String request) throws IOException {
+    return statusOf(exchange(request));
+  }
+
+  private static String statusOf(String response) {
+    Matcher code = Pattern.compile("<Code>(.*)</Code>").matcher(response);
+    return response.substring(9, 12) + (code.find() ? " " + code.group(1) : "");
+  }
+
+  private static String exchange(String request) throws IOException {
     try (Socket socket =
         new Socket(InetAddress.getLoopbackAddress(), URI.create(gateway.endpoint()).getPort())) {
       socket.getOutputStream().write(request.getBytes(UTF_8));
       socket.shutdownOutput();
-      String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
-      Matcher code = Pattern.compile("<Code>(.*)</Code>").matcher(response);
-      return response.substring(9, 12) + (code.find() ? " " + code.group(1) : "");
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
   }
 
   /** Signs a request for a path and query as they are, and sends it with its length. */
   private static String signed(String method, String target, String body, String... headers)
+      throws Exception {
+    return statusOf(response(method, target, body, headers));
+  }
+
+  private static String response(String method, String target, String body, String... headers)
       throws Exception {
     Map<String, String> all = new TreeMap<>();
     all.put("host", gateway.address());
@@ -154,7 +170,7 @@ class GatewayTest {
             "\n",
             method,
             (target + (target.contains("?") ? "" : "?")).replace('?', '\n'),
-            lines,
+            lines.replaceAll(" +", " "),
             names,
             all.get("x-amz-content-sha256"));
     byte[] signature = ("AWS4" + key.secret()).getBytes(UTF_8);
@@ -168,7 +184,7 @@ class GatewayTest {
             all.get("x-amz-date"),
             scope,
             Hashing.sha256().hashString(canonical, UTF_8).toString());
-    return send(
+    return exchange(
         "%s %s HTTP/1.1\r\n%sauthorization: AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s\r\n\r\n%s"
             .formatted(
                 method,
@@ -560,5 +576,148 @@ class GatewayTest {
     }
     assertEquals(List.of(), staged());
     fs.forEachDeleted("/.s3", each -> fail(each.path() + " is in the trash"));
+  }
+
+  @Test
+  void aPutLeavesNoOpenChunkWhoseSealWouldChangeTheEtag() throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(8);
+    try {
+      List<Callable<String>> puts = new ArrayList<>();
+      for (int i = 0; i < 300; i++) {
+        String path = "/bucket/sealed/" + i;
+        puts.add(() -> signed("PUT", path, "x"));
+      }
+      for (Future<String> each : threads.invokeAll(puts)) {
+        assertEquals("200", each.get());
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+    assertEquals(
+        List.of(),
+        fs.list("/bucket/sealed").stream()
+            .filter(each -> each.open() || each.chunks() != 1)
+            .map(FileInfo::name)
+            .toList());
+  }
+
+  @Test
+  void headersComeBackAsTheyWereSent() throws Exception {
+    for (String header :
+        List.of(
+            "Content-Type: text/plain; charset=binary",
+            "Content-Type: text/csv; charset=utf-8-sig",
+            "Content-Type: text/plain; charset=UTF-8",
+            "Content-Type: Application/JSON",
+            "Content-Disposition: attachment; filename=\"größe 日本.txt\"",
+            "x-amz-meta-a: \"x  y\"")) {
+      String[] both = header.split(": ", 2);
+      assertEquals(
+          "200",
+          signed(
+              "PUT",
+              "/bucket/verbatim?x-id=PutObject",
+              "x",
+              both[0].toLowerCase(Locale.ROOT),
+              both[1]),
+          header);
+      for (String method : List.of("GET", "HEAD")) {
+        String response = response(method, "/bucket/verbatim", "");
+        assertTrue(response.contains("\r\n" + header + "\r\n"), response);
+      }
+    }
+    String named =
+        response("GET", "/bucket/verbatim?response-content-disposition=%E6%97%A5%20%C3%BC", "");
+    assertTrue(named.contains("Content-Disposition: 日 ü\r\n"), named);
+  }
+
+  @Test
+  void aListingMayAskForTheRestoreStatus() throws Exception {
+    assertEquals(
+        "200",
+        signed(
+            "GET", "/bucket?list-type=2", "", "x-amz-optional-object-attributes", "RestoreStatus"));
+  }
+
+  @Test
+  void aFailedFirstAppendLeavesNothing() throws Exception {
+    fs.mkdirs("/small");
+    fs.setQuota("/small", 10, 10 << 20);
+    assertEquals(
+        "403 QuotaExceeded", signed("PUT", "/small/d/log", "x", "x-amz-write-offset-bytes", "0"));
+    assertEquals(List.of(), fs.list("/small"));
+  }
+
+  @Test
+  void noPartOfARequestIsSilentlyIgnored() throws Exception {
+    put("whole/a", "whole");
+    fs.create("/bucket/whole/empty");
+    String offset = "x-amz-write-offset-bytes";
+    String id = s3.createMultipartUpload(it -> it.bucket(B).key("whole/parts")).uploadId();
+    CompletedPart first = part("whole/parts", id, 1, PART);
+    CompletedPart second = part("whole/parts", id, 2, new byte[1]);
+    assertAll(
+        () ->
+            assertEquals(
+                "501 NotImplemented",
+                signed(
+                    "PUT",
+                    "/tagged",
+                    "<CreateBucketConfiguration><Tags><Tag><Key>a</Key><Value>b</Value></Tag></Tags></CreateBucketConfiguration>")),
+        () ->
+            assertEquals(
+                "200",
+                signed(
+                    "PUT",
+                    "/located",
+                    "<CreateBucketConfiguration"
+                        + " xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\"><LocationConstraint>eu-west-1</LocationConstraint></CreateBucketConfiguration>")),
+        () -> assertEquals("200", signed("GET", "/located?location=", "")),
+        () -> assertEquals("404 NoSuchBucket", signed("GET", "/tagged?location=", "")),
+        () ->
+            assertEquals(
+                "501 NotImplemented",
+                signed(
+                    "PUT",
+                    "/bucket/whole/b",
+                    "",
+                    "x-amz-copy-source",
+                    "bucket/whole/a",
+                    "x-amz-checksum-algorithm",
+                    "SHA256")),
+        () ->
+            assertEquals(
+                "400 InvalidRequest",
+                signed("PUT", "/bucket/whole/empty", "x", offset, "0", "x-amz-meta-a", "b")),
+        () ->
+            assertEquals(
+                "200",
+                signed(
+                    "PUT",
+                    "/bucket/whole/empty",
+                    "x",
+                    offset,
+                    "0",
+                    "content-type",
+                    "application/octet-stream")),
+        () ->
+            assertEquals(
+                "400 InvalidRequest",
+                signed("PUT", "/bucket/whole/a", "x", "content-range", "bytes 0-0/5")),
+        () ->
+            assertEquals(
+                "400 InvalidRequest", signed("PUT", "/bucket/whole", "x", "if-none-match", "*")),
+        () ->
+            assertError(
+                "InvalidPartOrder",
+                () ->
+                    s3.completeMultipartUpload(
+                        it ->
+                            it.bucket(B)
+                                .key("whole/parts")
+                                .uploadId(id)
+                                .multipartUpload(all -> all.parts(second, first)))),
+        () -> s3.abortMultipartUpload(it -> it.bucket(B).key("whole/parts").uploadId(id)),
+        () -> assertEquals("whole", get("whole/a")));
   }
 }

@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Runs an S3 gateway in the foreground. It keeps no state, so several can serve one"
-            + " cluster. Until the first access key is created, it listens only on loopback, and"
-            + " that of a plaintext cluster accepts every request.",
+            + " cluster. Until you create the first access key, it listens only on loopback. On a"
+            + " plaintext cluster it then also accepts unsigned requests.",
     footer = "oncefs gateway -Doncefs.gateway.address=127.0.0.1:9600")
 public final class GatewayCommand implements Callable<Integer> {
   @Mixin private ConfigOptions configuration = new ConfigOptions();

@@ -83,7 +83,7 @@ public final class AccessKeyCommand {
   @Command(
       name = "revoke",
       mixinStandardHelpOptions = true,
-      description = "Ends a key. The gateways refuse it within a few seconds.")
+      description = "Revokes a key. The gateways refuse it within a few seconds.")
   int revoke(
       @Mixin ClusterOptions cluster,
       @Parameters(index = "0", paramLabel = "ID", description = "The id that access-key ls shows.")

@@ -330,12 +330,21 @@ final class FileBlobStore implements BlobStore {
             () ->
                 objects()
                     .copy(
-                        object(copy.sourceBucket(), copy.sourceKey()),
+                        requireSameChecksum(object(copy.sourceBucket(), copy.sourceKey())),
                         request.preconditions("x-amz-copy-source-"),
                         object(copy.destinationBucket(), copy.destinationKey()),
                         replaces ? request.storedHeaders() : null,
                         request.preconditions("")));
     return SdkResponses.copyResponse(info.digests().etag(), info.modified());
+  }
+
+  /** Refuses to change the checksum algorithm, because a copy does not read the content. */
+  private ObjectPath requireSameChecksum(ObjectPath source) throws IOException {
+    String wanted = exchange.request.header("x-amz-checksum-algorithm");
+    if (wanted != null && !wanted.equalsIgnoreCase(objects().head(source).digests().algorithm())) {
+      throw Operation.notImplemented("a copy with another checksum algorithm than its source");
+    }
+    return source;
   }
 
   /** S3Proxy also calls this for each key of a bulk delete, from several threads. */

@@ -28,7 +28,8 @@ enum Operation {
       "",
       "list-type prefix delimiter marker max-keys continuation-token start-after fetch-owner"
           + " encoding-type",
-      ""),
+      // It asks for the restore status, which only archived objects have.
+      "x-amz-optional-object-attributes"),
   HeadBucket("HEAD", Target.BUCKET, "", "", ""),
   CreateBucket("PUT", Target.BUCKET, "", "", "x-amz-acl x-amz-bucket-object-lock-enabled"),
   DeleteBucket("DELETE", Target.BUCKET, "", "", ""),
@@ -126,7 +127,10 @@ enum Operation {
   private void check(Map<String, String> sentParameters, Map<String, String> sentHeaders)
       throws S3Error {
     for (String name : sentParameters.keySet()) {
-      if (!parameters.matcher(name).matches()) {
+      // A version 2 URL repeats these headers, which its signature covers.
+      boolean repeated =
+          sentParameters.containsKey("AWSAccessKeyId") && name.matches("content-(type|md5)");
+      if (!repeated && !parameters.matcher(name).matches()) {
         throw notImplemented("the parameter " + name + " here");
       }
     }
@@ -135,6 +139,9 @@ enum Operation {
       if (matters && !headers.matcher(name).matches()) {
         throw notImplemented("the header " + name + " for " + this);
       }
+    }
+    if (uploads() && sentHeaders.containsKey("content-range")) {
+      throw new S3Error(Code.InvalidRequest, "An upload cannot have a Content-Range.");
     }
     requireOneOf(sentParameters, "versionId", "null");
     requireOneOf(sentHeaders, "x-amz-acl", "private", "bucket-owner-full-control");

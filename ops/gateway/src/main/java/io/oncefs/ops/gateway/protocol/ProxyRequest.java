@@ -32,7 +32,10 @@ final class ProxyRequest extends HttpServletRequestWrapper {
     headers.put(name, value);
   }
 
-  /** The slash keeps S3Proxy from taking the bucket "healthz" for its status page. */
+  /**
+   * Ends the path of a bucket with a slash, so that S3Proxy does not take "healthz" for its status
+   * page.
+   */
   @Override
   public String getRequestURI() {
     String uri = super.getRequestURI();

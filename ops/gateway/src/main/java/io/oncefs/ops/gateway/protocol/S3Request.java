@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpDateTime;
@@ -38,25 +39,35 @@ final class S3Request {
   private final Map<String, String> parameters = new TreeMap<>();
   private final Map<String, String> headers = new TreeMap<>();
 
-  S3Request(HttpServletRequest http) throws S3Error {
-    this.http = http;
+  S3Request(HttpServletRequest raw) throws S3Error {
+    this.http = new DecodedRequest(raw, parameters);
     requireUtf8(http.getRequestURI());
     for (String name : Collections.list(http.getHeaderNames())) {
       headers.put(
           name.toLowerCase(Locale.ROOT), String.join(",", Collections.list(http.getHeaders(name))));
     }
-    for (Map.Entry<String, String[]> each : http.getParameterMap().entrySet()) {
-      // S3Proxy signs only the first value.
-      if (each.getValue().length > 1) {
-        throw new S3Error(Code.InvalidArgument, "A parameter is repeated: " + each.getKey());
-      }
-      parameters.put(each.getKey(), each.getValue()[0]);
-      String name = each.getKey().toLowerCase(Locale.ROOT);
-      if (name.startsWith("x-amz-") && !SIGNATURE_PARAMETER.matcher(name).matches()) {
-        headers.put(name, each.getValue()[0]);
+    String query = Objects.requireNonNullElse(http.getQueryString(), "");
+    requireUtf8(query);
+    for (String pair : query.split("&", -1)) {
+      if (!pair.isEmpty()) {
+        String[] both = pair.split("=", 2);
+        addParameter(
+            URLDecoder.decode(both[0], UTF_8),
+            both.length == 1 ? "" : URLDecoder.decode(both[1], UTF_8));
       }
     }
     requireUtf8(headers.getOrDefault("x-amz-copy-source", ""));
+  }
+
+  private void addParameter(String name, String value) throws S3Error {
+    // S3Proxy signs only one value.
+    if (parameters.put(name, value) != null) {
+      throw new S3Error(Code.InvalidArgument, "A parameter is repeated: " + name);
+    }
+    String header = name.toLowerCase(Locale.ROOT);
+    if (header.startsWith("x-amz-") && !SIGNATURE_PARAMETER.matcher(header).matches()) {
+      headers.put(header, value);
+    }
   }
 
   /** S3Proxy would replace invalid bytes, and so give two keys the same file. */
@@ -72,7 +83,8 @@ final class S3Request {
     } catch (CharacterCodingException | IllegalArgumentException invalid) {
       // Reported below.
     }
-    throw new S3Error(Code.InvalidURI, "A key must be UTF-8, and percent-encoded in a URL.");
+    throw new S3Error(
+        Code.InvalidURI, "Keys and parameters must be UTF-8, and percent-encoded in a URL.");
   }
 
   HttpServletRequest http() {

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.codahale.metrics.MetricRegistry;
 import io.oncefs.ops.gateway.store.Appends;
+import io.oncefs.ops.gateway.store.Buckets;
 import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import io.oncefs.ops.s3.AccessKey;
@@ -106,7 +108,7 @@ public final class S3Servlet extends HttpServlet {
       Signature signature = null;
       AccessKey key = null;
       if (callers.areAnonymous()) {
-        requireLocalName(http);
+        refuseWebPages(http);
       } else {
         signature = Signature.of(request);
         key = authenticate(signature);
@@ -141,9 +143,15 @@ public final class S3Servlet extends HttpServlet {
     }
   }
 
-  /** A web page could otherwise reach an open gateway, by pointing its own name at loopback. */
-  private static void requireLocalName(HttpServletRequest http) throws S3Error {
-    if (!LOCAL_HOST.matcher(http.getServerName()).matches()) {
+  /**
+   * Keeps web pages from an open gateway, whether they address loopback or point their own name at
+   * it.
+   */
+  private static void refuseWebPages(HttpServletRequest http) throws S3Error {
+    if (http.getHeader("origin") != null) {
+      throw new S3Error(
+          Code.AccessDenied, "Without access keys, the gateway refuses requests from web pages.");
+    } else if (!LOCAL_HOST.matcher(http.getServerName()).matches()) {
       throw new S3Error(
           Code.AccessDenied,
           "Without access keys, address the gateway as localhost or by its IP address, with the"
@@ -172,6 +180,7 @@ public final class S3Servlet extends HttpServlet {
       }
       exchange.reserve(8 * length);
       byte[] document = exchange.payload.readWhole();
+      Documents.check(exchange.operation, document);
       body = new ByteArrayInputStream(document);
       // S3Proxy insists on a digest in a header, but it has been verified, or was signed.
       exchange.proxied.set("content-md5", Base64.getEncoder().encodeToString(MD5.hash(document)));
@@ -186,7 +195,16 @@ public final class S3Servlet extends HttpServlet {
         complete(exchange, body);
       } else if (exchange.operation == Operation.GetObjectTagging) {
         listNoTags(exchange);
+      } else if (exchange.operation == Operation.GetObject
+          || exchange.operation == Operation.HeadObject) {
+        proxy.doHandle(
+            exchange.proxied, exchange.proxied, new ObjectResponse(exchange.response), body, null);
       } else {
+        if (exchange.operation == Operation.GetBucketLocation) {
+          // S3Proxy answers without asking the store.
+          String name = URLDecoder.decode(exchange.proxied.getRequestURI(), UTF_8).split("/", 3)[1];
+          new Buckets(exchange.caller).require(ObjectPath.ofBucket(root, name));
+        }
         proxy.doHandle(exchange.proxied, exchange.proxied, exchange.response, body, null);
       }
     } finally {

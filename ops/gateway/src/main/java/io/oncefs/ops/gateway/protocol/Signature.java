@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.GeneralSecurityException;
@@ -16,6 +17,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Collections;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -151,7 +153,17 @@ final class Signature {
   }
 
   private String version4(String secret) throws IOException {
-    HttpServletRequest http = request.http();
+    HttpServletRequest http =
+        new HttpServletRequestWrapper(request.http()) {
+          /** Collapses whitespace, which S3Proxy omits for a value that starts with a quote. */
+          @Override
+          public Enumeration<String> getHeaders(String name) {
+            return Collections.enumeration(
+                Collections.list(super.getHeaders(name)).stream()
+                    .map(value -> value.replaceAll("\\s+", " "))
+                    .toList());
+          }
+        };
     // The body is compared with this hash while it is streamed.
     String bodyHash = http.getHeader("x-amz-content-sha256");
     if (bodyHash == null && !presigned) {
@@ -173,7 +185,10 @@ final class Signature {
     }
   }
 
-  /** Otherwise the holder of a URL for an upload could make it a copy of any other object. */
+  /**
+   * Refuses unsigned headers, with which the holder of a URL for an upload could make it a copy of
+   * any other object.
+   */
   private void requireSignedHeaders() throws S3Error {
     for (String sent : Collections.list(request.http().getHeaderNames())) {
       String name = sent.toLowerCase(Locale.ROOT);

@@ -84,7 +84,8 @@ final class UploadCompletion {
               each.checksumSHA1(),
               each.checksumSHA256())
           .anyMatch(sent -> sent != null && !sent.equals(own))) {
-        throw new S3Error(Code.InvalidPart, "Part " + each.partNumber() + " has another checksum.");
+        throw new S3Error(
+            Code.InvalidPart, "Part " + each.partNumber() + " does not match its checksum.");
       }
       parts.add(part);
       // Only the field of the upload's algorithm is read.

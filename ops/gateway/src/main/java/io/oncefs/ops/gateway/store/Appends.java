@@ -11,11 +11,13 @@ import io.oncefs.client.AppendCondition;
 import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.AppenderStopped;
+import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.OutcomeUnknown;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.Resolution;
 import io.oncefs.client.SequenceReused;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.gaul.s3proxy.blobstore.MD5;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +112,8 @@ public final class Appends {
             ? entropy.nextLong()
             : ByteBuffer.wrap(MD5.hash(requestId.getBytes(UTF_8))).getLong();
     long sequence = firstSequence(offset) + (hash >>> (Long.SIZE - HASH_BITS));
-    Request request = new Request(caller, object, offset, bytes, sequence, headers);
+    Request request =
+        new Request(caller, object, offset, bytes, sequence, headers, new AtomicLong());
     for (int attempt = 0; attempt < ObjectStore.ATTEMPTS; attempt++) {
       Writers writers = open.get(new Key(caller, object), key -> new Writers());
       synchronized (writers) {
@@ -119,12 +123,30 @@ public final class Appends {
           writers.close();
         } catch (OnceFsException failed) {
           writers.close();
+          removeIfCreated(request, failed);
           throw failed;
         }
       }
       backOff(attempt);
     }
     throw S3Error.contended(object.key());
+  }
+
+  /** Deletes the file that a failed request has created, unless it has content. */
+  private static void removeIfCreated(Request request, OnceFsException failed) {
+    long id = request.createdId().get();
+    if (id == 0 || failed instanceof OutcomeUnknown) {
+      return;
+    }
+    try {
+      request
+          .caller()
+          .fs()
+          .delete(request.object().path(), false, FileCondition.ifIdAndLength(id, 0));
+      new Directories(request.caller()).prune(request.object().parent());
+    } catch (OnceFsException stays) {
+      failed.addSuppressed(stays);
+    }
   }
 
   /** Two gateways that retry in step would keep fencing each other. */
@@ -148,7 +170,8 @@ public final class Appends {
       long offset,
       byte[] bytes,
       long sequence,
-      Map<String, String> headers) {
+      Map<String, String> headers,
+      AtomicLong createdId) {
     Appender writer(Writers writers, FileInfo file, int generation) throws IOException {
       // On a secure cluster, only this prefix lets a user have a writer in another user's file.
       String owner = caller.secure() ? "@" + caller.user() + "/" : "";
@@ -165,6 +188,9 @@ public final class Appends {
   private long attempt(Request request, Writers writers) throws IOException {
     FileInfo file = existingOrNew(request);
     if (request.offset() == file.length()) {
+      if (request.offset() == 0 && file.id() != request.createdId().get()) {
+        requireSameHeaders(request);
+      }
       if (request.bytes().length > 0) {
         appendAtEnd(request, writers, file);
       }
@@ -176,6 +202,18 @@ public final class Appends {
           "The offset must be the size of the object, which is " + file.length() + ".");
     }
     return file.id();
+  }
+
+  /** Refuses headers that an existing empty object lacks, because they would not be stored. */
+  private static void requireSameHeaders(Request request) throws IOException {
+    Map<String, String> sent = new HashMap<>(request.headers());
+    // SDKs send this type when the application names none.
+    sent.remove("content-type", "application/octet-stream");
+    Map<String, String> stored =
+        ObjectInfo.headersIn(request.caller().fs().attributes(request.object().path()));
+    if (!stored.entrySet().containsAll(sent.entrySet())) {
+      throw new S3Error(Code.InvalidRequest, "An append cannot change the metadata of an object.");
+    }
   }
 
   private static FileInfo existingOrNew(Request request) throws IOException {
@@ -192,9 +230,13 @@ public final class Appends {
       objects.withParent(
           object,
           () ->
-              ObjectInfo.withHeaders(fs.newFile(object.path()), request.headers())
-                  .parents(false)
-                  .create());
+              request
+                  .createdId()
+                  .set(
+                      ObjectInfo.withHeaders(fs.newFile(object.path()), request.headers())
+                          .parents(false)
+                          .create()
+                          .id()));
     } catch (AlreadyExists created) {
       // By another request, or as a directory.
     }

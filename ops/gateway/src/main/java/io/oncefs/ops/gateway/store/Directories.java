@@ -12,6 +12,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
+import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
 import java.util.Map;
 
@@ -24,6 +25,12 @@ import java.util.Map;
 final class Directories {
   private static final String MARKER = ObjectInfo.PREFIX + "directory";
   private static final int USUAL_MODE = Integer.parseInt("755", 8);
+  private static final int OWNER_WRITE = Integer.parseInt("200", 8);
+  private static final int GROUP_WRITE = Integer.parseInt("20", 8);
+  private static final int OTHERS_WRITE = 2;
+
+  /** The sticky bit, and the write permission of the group and of others. */
+  private static final int INHERITED_BITS = Integer.parseInt("1022", 8);
 
   private final Caller caller;
   private final OnceFs fs;
@@ -40,7 +47,7 @@ final class Directories {
       return;
     }
     try {
-      fs.mkdir(directory.path());
+      mkdir(directory);
     } catch (AlreadyExists there) {
       if (!fs.stat(directory.path()).directory()) {
         throw new NotADirectory(directory.path() + " is a file");
@@ -48,6 +55,78 @@ final class Directories {
     } catch (NotFound noParent) {
       create(directory.parent());
       create(directory);
+    }
+  }
+
+  /** Creates one directory. Whoever may write its parent may write it too. */
+  private void mkdir(ObjectPath directory) throws OnceFsException {
+    FilePermissions parent = caller.secure() ? fs.permissions(directory.parent().path()) : null;
+    if (parent == null || modeBelow(parent) == USUAL_MODE) {
+      fs.mkdir(directory.path());
+      return;
+    }
+    // It is shared before it has its name, so that another user's concurrent put is not refused.
+    Staging staging = new Staging(caller);
+    String staged = staging.newPath();
+    try {
+      fs.mkdir(staged);
+      // The group's write permission must not go to another group.
+      boolean sameGroup = takeGroup(staged, parent);
+      fs.chmod(staged, sameGroup ? modeBelow(parent) : modeBelow(parent) & ~GROUP_WRITE);
+      fs.rename(staged, directory.path());
+    } catch (OnceFsException failed) {
+      staging.discard(staged);
+      throw failed;
+    }
+  }
+
+  private static int modeBelow(FilePermissions parent) {
+    return USUAL_MODE | (parent.mode() & INHERITED_BITS);
+  }
+
+  /** Gives a staged file the group of the directory that it is going to. */
+  void inheritGroup(String staged, ObjectPath object) throws IOException {
+    if (caller.secure()) {
+      takeGroup(staged, nearestParent(object));
+    }
+  }
+
+  /** Returns false if the caller is not in the parent's group, and so cannot set it. */
+  private boolean takeGroup(String staged, FilePermissions parent) throws OnceFsException {
+    if (parent.group().isEmpty()) {
+      return true;
+    } else if (!fs.whoami().groups().contains(parent.group())) {
+      return false;
+    }
+    fs.chown(staged, "", parent.group());
+    return true;
+  }
+
+  /** Fails if the caller may not create an object. The masters check again when it is published. */
+  void requireWritableParent(ObjectPath object) throws IOException {
+    if (!caller.secure()) {
+      return;
+    }
+    FilePermissions parent = nearestParent(object);
+    int write =
+        parent.owner().equals(caller.user())
+            ? OWNER_WRITE
+            : fs.whoami().groups().contains(parent.group()) ? GROUP_WRITE : OTHERS_WRITE;
+    if ((parent.mode() & write) == 0 && !fs.whoami().role().equals("admin")) {
+      throw new S3Error(
+          Code.AccessDenied,
+          caller.user() + " may not write the directory of " + object.key() + ".");
+    }
+  }
+
+  private FilePermissions nearestParent(ObjectPath object) throws IOException {
+    try {
+      return fs.permissions(object.parent().path());
+    } catch (NotFound missing) {
+      if (object.parent().isBucket()) {
+        throw Buckets.missing();
+      }
+      return nearestParent(object.parent());
     }
   }
 
@@ -87,7 +166,7 @@ final class Directories {
         }
         // By id, because a file may take its place.
         FileInfo found = fs.stat(each.path());
-        if (!found.directory() || !isPlain(each.path())) {
+        if (!found.directory() || !isPlain(each)) {
           return;
         }
         fs.delete(each.path(), false, FileCondition.ifId(found.id()));
@@ -102,14 +181,19 @@ final class Directories {
     }
   }
 
-  private boolean isPlain(String path) throws OnceFsException {
+  private boolean isPlain(ObjectPath directory) throws OnceFsException {
+    String path = directory.path();
     if (!fs.attributes(path).isEmpty()
         || fs.quota(path).isPresent()
         || fs.retention(path).filter(each -> each.path().equals(path)).isPresent()) {
       return false;
     }
     FilePermissions permissions = fs.permissions(path);
-    return permissions.mode() == USUAL_MODE
-        && (!caller.secure() || permissions.owner().equals(caller.user()));
+    if (permissions.mode() == USUAL_MODE) {
+      return !caller.secure() || permissions.owner().equals(caller.user());
+    }
+    // Any user of a shared directory may have created it.
+    FilePermissions parent = fs.permissions(directory.parent().path());
+    return permissions.mode() == modeBelow(parent) && permissions.group().equals(parent.group());
   }
 }

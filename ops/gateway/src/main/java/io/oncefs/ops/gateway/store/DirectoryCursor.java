@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class DirectoryCursor {
   private final String path;
   private final String prefix;
   private final String from;
+  private final LongAdder cost;
   private final Deque<FileInfo> page = new ArrayDeque<>();
   private final Deque<FileInfo> waiting = new ArrayDeque<>();
   private String startAfter;
@@ -43,12 +45,15 @@ final class DirectoryCursor {
    * @param prefix of the names that are wanted
    * @param from a name, or a name and a slash. The cursor returns the entries with greater keys,
    *     and the directory that has this key.
+   * @param cost counts the requests to the masters and the entries that they return
    */
-  DirectoryCursor(OnceFs fs, String path, String prefix, String from) throws OnceFsException {
+  DirectoryCursor(OnceFs fs, String path, String prefix, String from, LongAdder cost)
+      throws OnceFsException {
     this.fs = fs;
     this.path = path;
     this.prefix = prefix;
     this.from = from;
+    this.cost = cost;
     String name = from.endsWith("/") ? from.substring(0, from.length() - 1) : from;
     // A dot is the last character before the slash.
     String afterFrom = nameAtMost(from.endsWith("/") ? name + "." + LAST : from);
@@ -66,6 +71,7 @@ final class DirectoryCursor {
 
   private void waitIfDirectory(String name) throws OnceFsException {
     try {
+      cost.increment();
       FileInfo found = fs.stat(path + "/" + name);
       if (found.directory()) {
         waiting.push(found);
@@ -132,6 +138,7 @@ final class DirectoryCursor {
   private @Nullable FileInfo peek() throws OnceFsException {
     while (page.isEmpty() && !exhausted) {
       List<FileInfo> entries = fetch();
+      cost.add(1L + entries.size());
       exhausted = entries.size() < pageSize;
       pageSize = Math.min(Limits.PAGE_MAX, 4 * pageSize);
       for (FileInfo each : entries) {

@@ -7,6 +7,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class KeyWalk {
   private final Directories directories;
   private final String bucket;
   private final boolean recursive;
+  private final LongAdder cost;
   private final Deque<Level> levels = new ArrayDeque<>();
   private @Nullable Entry first;
 
@@ -36,12 +38,14 @@ final class KeyWalk {
    *
    * @param recursive false to return the directories below the prefix instead of their keys
    */
-  KeyWalk(Caller caller, String bucket, String prefix, String after, boolean recursive)
+  KeyWalk(
+      Caller caller, String bucket, String prefix, String after, boolean recursive, LongAdder cost)
       throws OnceFsException {
     this.fs = caller.fs();
     this.directories = new Directories(caller);
     this.bucket = bucket;
     this.recursive = recursive;
+    this.cost = cost;
     String top = prefix.substring(0, prefix.lastIndexOf('/') + 1);
     boolean fromStart = DirectoryCursor.compare(after, top) < 0;
     if ((!top.isEmpty() && !ObjectPath.isKey(top)) || !(fromStart || after.startsWith(top))) {
@@ -61,7 +65,7 @@ final class KeyWalk {
       throws OnceFsException {
     String from = after.contains("/") ? after.substring(0, after.indexOf('/') + 1) : after;
     DirectoryCursor cursor =
-        new DirectoryCursor(fs, new ObjectPath(bucket, key).path(), namePrefix, from);
+        new DirectoryCursor(fs, new ObjectPath(bucket, key).path(), namePrefix, from, cost);
     levels.push(new Level(key, after, cursor));
     return cursor;
   }

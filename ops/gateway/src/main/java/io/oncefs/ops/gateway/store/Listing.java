@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +28,26 @@ public record Listing(
   public static Listing of(
       Caller caller, ObjectPath bucket, String prefix, String delimiter, String after, int max)
       throws IOException {
+    return of(caller, bucket, prefix, delimiter, after, max, new LongAdder());
+  }
+
+  /** Reads a page, and counts the directory reads and the entries that they return. */
+  static Listing of(
+      Caller caller,
+      ObjectPath bucket,
+      String prefix,
+      String delimiter,
+      String after,
+      int max,
+      LongAdder cost)
+      throws IOException {
     new Buckets(caller).require(bucket);
     boolean recursive = !delimiter.equals("/");
     Map<String, FileInfo> files = new LinkedHashMap<>();
     List<String> commonPrefixes = new ArrayList<>();
     String last = after;
     String next = null;
-    KeyWalk walk = new KeyWalk(caller, bucket.bucket(), prefix, after, recursive);
+    KeyWalk walk = new KeyWalk(caller, bucket.bucket(), prefix, after, recursive, cost);
     for (KeyWalk.Entry entry = walk.next(); entry != null && max > 0; entry = walk.next()) {
       String key = entry.key();
       int at = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
@@ -52,7 +66,7 @@ public record Listing(
       }
       String beyond = item + DirectoryCursor.LAST;
       if (at >= 0 && recursive && DirectoryCursor.compare(beyond, key) > 0) {
-        walk = new KeyWalk(caller, bucket.bucket(), prefix, beyond, true);
+        walk = new KeyWalk(caller, bucket.bucket(), prefix, beyond, true, cost);
       }
     }
     return new Listing(describe(caller.fs(), files), commonPrefixes, next);

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway.store;
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
@@ -100,6 +101,9 @@ public final class ObjectStore {
     new Buckets(caller).require(object);
     // This also fails if the caller cannot reach the path, or a file is in the way.
     boolean exists = fs.exists(object.path());
+    if (!object.isDirectory()) {
+      directories.requireWritableParent(object);
+    }
     if (conditions.ifMatch() != null) {
       conditions.require(head(object));
     } else if (exists && conditions.ifNoneMatch() != null && find(object) != null) {
@@ -131,6 +135,7 @@ public final class ObjectStore {
   /** Moves a staged file to its key if the conditions hold, and otherwise discards it. */
   void publish(String staged, ObjectPath object, Preconditions conditions) throws IOException {
     try {
+      directories.inheritGroup(staged, object);
       withParent(object, () -> move(staged, object, conditions));
     } catch (IOException failed) {
       staging.discard(staged);
@@ -149,6 +154,9 @@ public final class ObjectStore {
       try {
         fs.rename(staged, object.path());
       } catch (AlreadyExists taken) {
+        if (fs.stat(object.path()).directory()) {
+          throw new IsADirectory(object.path() + " is a directory");
+        }
         throw Preconditions.failed();
       }
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.AlreadyExists;
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.ops.cli.SharedCluster;
 import java.io.IOException;
@@ -12,6 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,5 +116,29 @@ class ListingTest {
       assertEquals(expected(odd, "", ""), listed(odd, "", "", 1_000), odd);
       assertEquals(expected("", "/", odd), listed("", "/", odd, 1_000), odd);
     }
+  }
+
+  @Test
+  void theCostOfAPageDoesNotDependOnItsPositionOrTheSizeOfTheBucket() throws Exception {
+    List<Callable<FileInfo>> files = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      String path = "/linear/" + (i % 2 == 0 ? "flat/" : "tree/" + i / 50 + "/") + i;
+      files.add(() -> CLUSTER.fs().newFile(path).create());
+    }
+    ExecutorService threads = Executors.newFixedThreadPool(32);
+    try {
+      threads.invokeAll(files);
+    } finally {
+      threads.shutdownNow();
+    }
+    int keys = 0;
+    for (String next = ""; next != null; ) {
+      LongAdder cost = new LongAdder();
+      Listing page = Listing.of(caller, new ObjectPath("/linear", ""), "", "", next, 50, cost);
+      assertTrue(cost.sum() <= 4 * 50, cost + " reads after " + next);
+      keys += page.objects().size();
+      next = page.next();
+    }
+    assertEquals(files.size(), keys);
   }
 }

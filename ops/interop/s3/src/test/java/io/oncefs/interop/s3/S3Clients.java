@@ -36,12 +36,12 @@ final class S3Clients {
   private final Path work;
   private final Map<String, String> environment = new HashMap<>();
 
-  /** Creates an access key for a user, and prepares the clients to use it. */
+  /** Creates an access key for a user in the group dev, and prepares the clients to use it. */
   S3Clients(LiveCluster cluster, String user, Path work) throws IOException, InterruptedException {
     assertTrue(
         Files.isDirectory(INSTALLED), "the S3 clients are not in " + INSTALLED + "; see .ci/run");
     this.work = work;
-    for (Matcher each = EXPORT.matcher(cluster.oncefs("access-key", "create", user));
+    for (Matcher each = EXPORT.matcher(cluster.oncefs("access-key", "create", user, "--group=dev"));
         each.find(); ) {
       environment.put(each.group(1), each.group(2));
     }

@@ -12,6 +12,7 @@ import io.oncefs.interop.cluster.LiveCluster;
 import io.oncefs.interop.cluster.Processes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.FileSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,9 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Unmodified S3 clients work with the gateways of a plaintext cluster. */
 class S3ClientsTest {
-  private static final int APPENDS = Integer.getInteger("oncefs.test.s3.appends", 20_000);
-  private static final int KEYS = Integer.getInteger("oncefs.test.s3.keys", 100_000);
-  private static final int MEBIBYTES = Integer.getInteger("oncefs.test.s3.mebibytes", 5 << 10);
+  /** The full sizes take about four minutes longer. */
+  private static final boolean FULL = Boolean.getBoolean("oncefs.test.s3.full");
+
+  private static final int APPENDS = FULL ? 20_000 : 2_000;
+  private static final int KEYS = FULL ? 100_000 : 10_000;
+  private static final int MEBIBYTES = FULL ? 5 << 10 : 512;
 
   @TempDir private static Path work;
   private static LiveCluster cluster;
@@ -164,5 +170,21 @@ class S3ClientsTest {
     restart.environment().put("ONCEFS_JAVA_OPTS", "-Xmx256m");
     assertTrue(Processes.run(restart, Duration.ofMinutes(5)).contains("restarted"));
     clients.shell("aws s3 ls");
+  }
+
+  @Test
+  void hadoopReadsWhatS3WroteAndTheReverse() throws Exception {
+    clients.shell("aws s3 mb s3://hadoop && echo -n 'from S3' | aws s3 cp - s3://hadoop/d/one");
+    Configuration conf = new Configuration();
+    conf.set("fs.oncefs.cluster.test.masters", cluster.masters());
+    try (FileSystem hadoop = FileSystem.newInstance(URI.create("oncefs://test/"), conf)) {
+      try (InputStream in = hadoop.open(new org.apache.hadoop.fs.Path("/hadoop/d/one"))) {
+        assertEquals("from S3", new String(in.readAllBytes(), UTF_8));
+      }
+      try (OutputStream out = hadoop.create(new org.apache.hadoop.fs.Path("/hadoop/d/two"))) {
+        out.write("from Hadoop".getBytes(UTF_8));
+      }
+    }
+    assertEquals("from Hadoop", clients.shell("aws s3 cp s3://hadoop/d/two -").strip());
   }
 }

@@ -31,10 +31,14 @@ class SecureGatewayTest {
       S3Clients bob = new S3Clients(cluster, "bob", work).at(endpoint);
       admin.append("/shared/log", "from Java\n".getBytes(UTF_8));
       admin.chmod("/shared/log", Integer.parseInt("666", 8));
+      admin.mkdirs("/team");
+      admin.chown("/team", "alice", "dev");
+      admin.chmod("/team", Integer.parseInt("770", 8));
 
       alice.python("access.py", bob.keyId(), bob.secret());
 
       assertEquals("alice", admin.permissions("/private/secret").owner());
+      assertEquals("dev", admin.permissions("/team/d/e/b").group());
       // Over HTTPS, the command line sends its checksums as trailers.
       alice.shell(
           "head -c 20000000 /dev/urandom > parts && aws s3 cp parts s3://private/"

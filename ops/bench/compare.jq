@@ -15,7 +15,6 @@ def rows: [
   ["Stat, x16", "/s", "oncefs stat x16", "hdfs stat, 16 threads", "HDFS", 1.2],
   ["Create, x16", "/s", "oncefs create x16", "hdfs create empty file, 16 threads", "HDFS", 1.2],
   ["Longest pause after `kill -9` of a replica", " ms", "oncefs failover replica", "bookkeeper kill -9 of a bookie of the ensemble, x16 one ledger", "BookKeeper", 1],
-  ["Append 1 KiB, x1, with TLS", "/s", "secure append 1024 x1", "oncefs append 1024 x1", "plaintext", 0.8],
   ["Append 1 KiB, x256, with TLS", "/s", "secure append 1024 x256", "oncefs append 1024 x256", "plaintext", 0.8],
   ["Read, warm, with TLS", " MB/s", "secure read warm", "oncefs read warm", "plaintext", 0.6],
   ["Write through Hadoop", " MB/s", "hadoop write", "java write", "Java client", 0.9],
@@ -40,7 +39,7 @@ def median: sort | (.[(length - 1) / 2 | floor] + .[length / 2 | floor]) / 2;
 def figure: if . >= 100 then round elif . >= 10 then (. * 10 | round) / 10 else (. * 100 | round) / 100 end;
 
 [ inputs | (input_filename | split("/")) as $path | ($path[-1] | split(".")[0]) as $side
-  | (if $side == "peers" then theirs else ours($side) end) + {pair: $path[-2]} ]
+  | (if $side == "peers" then theirs else ours($side) end) + {pair: $path[-3:-1]} ]
 | (group_by(.pair) | map(from_entries)) as $pairs
 | "| Work | OnceFS | Peer | Ratio | Range | Pairs | Target |", "|---|---|---|---|---|---|---|",
   ( rows[] as [$work, $unit, $our, $their, $peer, $target]

@@ -116,7 +116,7 @@ class SecurityCommandsTest {
             .uri());
     try (Stream<Path> files = Files.walk(Path.of(pki))) {
       List<Path> keys = files.filter(each -> each.toString().endsWith(".key")).toList();
-      assertEquals(12, keys.size());
+      assertEquals(15, keys.size());
       for (Path key : keys) {
         assertEquals(
             "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));

@@ -105,7 +105,11 @@ class LauncherTest {
     let(
         """
         for each in "$@"; do
-          case $each in -XX:ArchiveClassesAtExit=*) echo classes >"${each#*=}" ;; esac
+          case $each in
+            -XX:DumpLoadedClassList=*) echo classes >"${each#*=}" ;;
+            -XX:SharedClassListFile=*) list=${each#*=} ;;
+            -XX:SharedArchiveFile=*) [ -z "$list" ] || cp "$list" "${each#*=}" ;;
+          esac
         done
         echo "$@" >>"$TOLD"
         """);

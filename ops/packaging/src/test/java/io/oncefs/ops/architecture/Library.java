@@ -37,6 +37,7 @@ enum Library {
   HDR_HISTOGRAM("org.HdrHistogram", "ops.bench"),
   XCHART("org.knowm.xchart", "ops.bench.curves"),
   JACKSON("com.fasterxml.jackson", "ops"),
+  JACKSON_3("tools.jackson", "ops.gateway.protocol"),
   PROMETHEUS("io.prometheus", "ops.http"),
   LOGBACK("ch.qos.logback", "ops"),
   JDK_HTTP_SERVER("com.sun.net.httpserver", "ops.http"),

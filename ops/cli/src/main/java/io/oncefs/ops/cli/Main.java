@@ -28,7 +28,17 @@ public final class Main {
   public static void main(String[] args) {
     // What gRPC has to say goes past our logging; a command speaks for itself.
     Logger.getLogger("").setLevel(Level.SEVERE);
+    Thread.currentThread().setUncaughtExceptionHandler(Main::exitAfterCrash);
     System.exit(run(new StandardOutput(), args));
+  }
+
+  /** Without this, threads that a crashed command started would keep the process alive. */
+  private static void exitAfterCrash(Thread main, Throwable crash) {
+    try {
+      main.getThreadGroup().uncaughtException(main, crash);
+    } finally {
+      System.exit(ExitCode.FAILED.number());
+    }
   }
 
   /** A command whose result did not get out has failed, whatever it came to. */

@@ -5,6 +5,8 @@ def rows: [
   ["Append 1 KiB, x1", "/s", "oncefs append 1024 x1", "bookkeeper 1024 B x1 one ledger", "BookKeeper", 1.2],
   ["Append 1 KiB, x16", "/s", "oncefs append 1024 x16", "bookkeeper 1024 B x16 one ledger", "BookKeeper", 1.5],
   ["Append 1 KiB, x256", "/s", "oncefs append 1024 x256", "bookkeeper 1024 B x256 one ledger", "BookKeeper", 2],
+  ((1, 16, 256) as $n | ["Append 1 KiB, x\($n)", "/s", "oncefs append 1024 x\($n)", "nowait 1024 B x\($n) one ledger", "BookKeeper, no wait", "-"]),
+  ((1, 16, 256) as $n | ["Append 1 KiB, x\($n)", "/s", "oncefs append 1024 x\($n)", "floor x\($n)", "disk and loopback alone", "-"]),
   ["Append 1 KiB, x256", "/s", "oncefs append 1024 x256", "kafka 1024 B x256 one partition", "Kafka, not synced", 1],
   ["Append 1 KiB, x16, to 16 files", "/s", "oncefs append 1024 x16 files 16", "bookkeeper 1024 B x16 16 ledgers", "BookKeeper", 1.2],
   ["Write a large file", " MB/s", "oncefs write", "hdfs write", "HDFS", 2],
@@ -27,11 +29,17 @@ def rows: [
   ["`oncefs ls /`", " ms", "oncefs ls", "release ls", "earlier release", 2]
 ];
 
-def ours($side): fromjson | {key: "\($side) \(.key)", value}, (select(.cpu) | {key: "\($side) \(.key) cpu", value: .cpu});
+# A round of "bench machine" stands for as many 1 KiB appends as it syncs at once. One append takes a whole block.
+def floor_of_appends:
+  {"machine overwrite 4096 x1": 1, "machine overwrite 16384 x1": 16, "machine overwrite 262144 x1": 256}[.key] as $appends
+  | select($appends) | {key: "floor x\($appends)", value: (.value * $appends)};
+
+def ours($side):
+  fromjson | {key: "\($side) \(.key)", value}, (select(.cpu) | {key: "\($side) \(.key) cpu", value: .cpu}), floor_of_appends;
 
 def theirs:
   split("\t") | map(capture("(?<key>[^=]*)=(?<value>.*)")) | from_entries | select(.error | not)
-  | "\(.peer) \(if .wl == "W2" then "write" else .case end)" as $key
+  | "\(if .variant == "aq3-nowait" then "nowait" else .peer end) \(if .wl == "W2" then "write" else .case end)" as $key
   | {$key, value: (.recs_s // .ops_s // .gap_ms // .MB_s | tonumber)},
     (select(.cpu_s_per_GiB) | {key: "\($key) cpu", value: (.cpu_s_per_GiB | tonumber)});
 

@@ -15,6 +15,7 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Usage;
@@ -147,7 +148,9 @@ public final class Namespace {
   public void put(FileRow row) {
     FileId parent = row.parent();
     FileRow before =
-        parent == null || row.directory() || !counters.isFormat2() ? null : files.get(row.id());
+        parent == null || row.directory() || !counters.supports(FeatureLevel.V2)
+            ? null
+            : files.get(row.id());
     if (parent != null && before != null && before.chargedBytes() != row.chargedBytes()) {
       usage.add(parent, row.name(), new Usage(0, row.chargedBytes() - before.chargedBytes()));
     }
@@ -229,7 +232,7 @@ public final class Namespace {
   }
 
   public void discard(FileRow row, FilePath path, Stamp now) {
-    if (counters.isFormat3()) {
+    if (counters.supports(FeatureLevel.V3)) {
       set(NamespaceTables.DELETED_FROM, row.id(), parentOf(row));
     }
     cutOff(row, now.wallMillis());
@@ -256,7 +259,7 @@ public final class Namespace {
   /** Takes a deletion out of the trash. Its old directory no longer guards what was deleted. */
   public void restore(Trash.Deletion deletion) {
     trash.remove(deletion);
-    if (counters.isFormat3()) {
+    if (counters.supports(FeatureLevel.V3)) {
       set(NamespaceTables.DELETED_FROM, deletion.row().file(), null);
     }
   }
@@ -303,7 +306,7 @@ public final class Namespace {
   public int forget(FileRow row) {
     files.delete(row.id());
     detached.delete(row.id());
-    if (counters.isFormat2()) {
+    if (counters.supports(FeatureLevel.V2)) {
       for (TableSpec<FileId, ?> each :
           List.of(
               NamespaceTables.ATTRIBUTES,

@@ -6,6 +6,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
@@ -107,12 +108,12 @@ public final class NamespaceOperations {
   public static Result apply(
       Change change, @Nullable User user, OperationContext context, Stamp now) {
     if (user != null) {
-      context.counters().useFormat3();
+      context.counters().raiseTo(FeatureLevel.V3);
       Refused denied = ChangeAccess.refusal(change, user, context.namespace());
       if (denied != null) {
         return denied;
       }
-    } else if (!context.counters().isFormat3()) {
+    } else if (!context.counters().supports(FeatureLevel.V3)) {
       return apply(change, context, now);
     }
     long firstId = context.counters().get(Counter.NEXT_FILE);
@@ -125,8 +126,8 @@ public final class NamespaceOperations {
   public static Result apply(Change change, OperationContext context, Stamp now) {
     NamespaceOperation<Change> operation = of(change);
     if (change instanceof FileChange) {
-      context.counters().useFormat2();
-    } else if (!context.counters().isFormat2()) {
+      context.counters().raiseTo(FeatureLevel.V2);
+    } else if (!context.counters().supports(FeatureLevel.V2)) {
       return operation.apply(change, context, now);
     }
     for (String path : operation.modifiedPaths(change)) {

@@ -5,6 +5,7 @@ import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange.SetPermission;
 import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.User;
@@ -30,7 +31,7 @@ final class SetPermissionOperation implements PathOperation<SetPermission> {
 
   @Override
   public Result apply(SetPermission change, FileRow found, OperationContext context, Stamp now) {
-    context.counters().useFormat3();
+    context.counters().raiseTo(FeatureLevel.V3);
     Permission before = new PermissionIndex(context.namespace().tables()::table).of(found);
     Permission after =
         new Permission(

@@ -5,6 +5,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.Stamp;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.User;
@@ -31,7 +32,7 @@ final class SetRetentionOperation implements PathOperation<SetRetention> {
             NamespaceTables.RETENTION,
             found.id(),
             retention == null ? null : new RetentionRow(retention, now.ledMillis()));
-    if (context.counters().isFormat3()) {
+    if (context.counters().supports(FeatureLevel.V3)) {
       User user = context.user();
       boolean limited = retention != null && user != null && !user.superuser();
       context.namespace().set(NamespaceTables.RETENTION_USERS, found.id(), limited ? user : null);

@@ -8,6 +8,7 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TokenRow;
 import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.BearerToken;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.SecurityChange.IssueToken;
@@ -36,7 +37,7 @@ final class TokenOperations {
 
     @Override
     default Result apply(C change, OperationContext context, Stamp now) {
-      context.counters().useFormat3();
+      context.counters().raiseTo(FeatureLevel.V3);
       return apply(change, context.namespace().tables(), now.wallMillis());
     }
 

@@ -5,32 +5,30 @@ import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
+import io.oncefs.protocol.FeatureLevel;
 
 /** Numbers that live in the state, so that every master gives the same ids. */
 public final class Counters {
   /**
-   * The value of {@link Counter#VALID_KNOWN} in tables of format 2. It is stored in one byte. A
-   * master of format 1 reads that counter before it applies any entry, so it stops instead of
-   * freeing shared chunks.
+   * From feature level 2 on, {@link Counter#VALID_KNOWN} is this number plus the level, and is
+   * stored in one byte. Every master reads that counter before it applies an entry, so one that
+   * does not know the level stops instead of misreading the tables.
    */
-  private static final long FORMAT_2 = Long.MAX_VALUE - 1;
-
-  /** The same for format 3, which stops masters of formats 1 and 2. */
-  private static final long FORMAT_3 = Long.MAX_VALUE;
+  private static final long LEVEL_BASE = Long.MAX_VALUE - Byte.MAX_VALUE;
 
   private static final Codec<Long> VALUE =
       new Codec<>() {
         @Override
         public byte[] encode(Long value) {
-          return value >= FORMAT_2
-              ? new byte[] {(byte) (2 + (value - FORMAT_2))}
+          return value > LEVEL_BASE
+              ? new byte[] {(byte) (value - LEVEL_BASE)}
               : Keys.NUMBER.encode(value);
         }
 
         @Override
         public Long decode(byte[] bytes) {
-          return bytes.length == 1 && (bytes[0] == 2 || bytes[0] == 3)
-              ? Long.valueOf(FORMAT_2 + (bytes[0] - 2))
+          return bytes.length == 1
+              ? Long.valueOf(LEVEL_BASE + FeatureLevel.of(bytes[0]).number())
               : Keys.NUMBER.decode(bytes);
         }
       };
@@ -117,24 +115,25 @@ public final class Counters {
     return value;
   }
 
-  /** Marks the tables as format 2, before the first row that format 1 does not have. */
-  public void useFormat2() {
-    raise(Counter.VALID_KNOWN, FORMAT_2);
+  /** Returns the feature level of the tables. */
+  public static FeatureLevel level(RowSource source) {
+    return levelOf(read(source, Counter.VALID_KNOWN));
   }
 
-  /** Whether there may be rows that format 1 does not have. */
-  public boolean isFormat2() {
-    return get(Counter.VALID_KNOWN) >= FORMAT_2;
+  private static FeatureLevel levelOf(long marker) {
+    return marker > LEVEL_BASE ? FeatureLevel.of((int) (marker - LEVEL_BASE)) : FeatureLevel.V1;
   }
 
-  /** Marks the tables as format 3, before the first row that format 2 does not have. */
-  public void useFormat3() {
-    raise(Counter.VALID_KNOWN, FORMAT_3);
+  /** Whether the tables are at this feature level or a later one. */
+  public boolean supports(FeatureLevel level) {
+    return levelOf(get(Counter.VALID_KNOWN)).includes(level);
   }
 
-  /** Whether there may be rows that format 2 does not have. */
-  public boolean isFormat3() {
-    return get(Counter.VALID_KNOWN) == FORMAT_3;
+  /** Raises the tables to at least this level, before the first row that needs it. */
+  public void raiseTo(FeatureLevel level) {
+    if (!supports(level)) {
+      raise(Counter.VALID_KNOWN, LEVEL_BASE + level.number());
+    }
   }
 
   /** Moves the counter by a difference. */

@@ -14,6 +14,7 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.master.model.TransactionRow;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.TransactionChange;
@@ -138,7 +139,7 @@ public final class Transactions {
   /** Applies a valid step. */
   public Result apply(TransactionChange change, Stamp now) {
     if (change instanceof BeginTransaction begin) {
-      counters.useFormat3();
+      counters.raiseTo(FeatureLevel.V3);
       return begin(begin, now);
     } else if (change instanceof AddTransactionParts add) {
       return ifUndecided(add.transaction(), now, row -> addParts(row, add.parts(), now));

@@ -1,0 +1,55 @@
+package io.oncefs.protocol;
+
+import io.oncefs.common.Checks;
+
+/**
+ * Says which log entries, rows and requests a cluster may use. The number of a level is also the
+ * format version of the masters' data. A cluster's level never decreases, and a server that does
+ * not support it cannot take part.
+ */
+public enum FeatureLevel {
+  /** Files, appends and the trash. */
+  V1,
+  /** Adds extents, shared chunks, snapshots and file properties. */
+  V2,
+  /** Adds transactions, permissions and tokens. The newest level of version 0.1.0. */
+  V3,
+  /** The newest level of version 0.2.0. */
+  V4;
+
+  /** The newest level that this build supports. */
+  public static final FeatureLevel LATEST = V4;
+
+  /**
+   * Returns the level with a number.
+   *
+   * @throws IllegalArgumentException if this build does not know it
+   */
+  public static FeatureLevel of(int number) {
+    Checks.argument(
+        number >= 1 && number <= LATEST.number(),
+        "feature level %s is unknown; this version supports 1 to %s",
+        number,
+        LATEST.number());
+    return values()[number - 1];
+  }
+
+  @SuppressWarnings("EnumOrdinal") // Levels are consecutive by definition.
+  public int number() {
+    return ordinal() + 1;
+  }
+
+  /** Whether a cluster at this level may use what the other level brings. */
+  public boolean includes(FeatureLevel other) {
+    return compareTo(other) >= 0;
+  }
+
+  /**
+   * Whether a cluster reaches this level with the first call that needs it, provided that every
+   * master supports it. Such a level needs nothing new of the chunkservers. The other levels are
+   * raised by an administrator.
+   */
+  public boolean isAutomatic() {
+    return V3.includes(this);
+  }
+}

@@ -144,6 +144,7 @@ public final class MasterServer implements AutoCloseable {
                   settings(config, storage.self().id(), log),
                   host,
                   calls,
+                  asking,
                   log,
                   tables,
                   new MasterMetrics(metrics)));

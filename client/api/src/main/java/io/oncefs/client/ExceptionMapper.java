@@ -44,6 +44,7 @@ final class ExceptionMapper {
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message);
       case FINISHED -> new FileFinished(message);
       case PERMISSION_DENIED -> new PermissionDenied(message);
+      case UPGRADE_REQUIRED -> new UpgradeRequired(message);
       case READ_ONLY -> new ReadOnly(message);
       case QUOTA_EXCEEDED -> new QuotaExceeded(message, detail);
       case TRUNCATED -> new Truncated(message, detail);

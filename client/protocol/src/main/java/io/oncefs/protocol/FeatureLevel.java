@@ -20,6 +20,9 @@ public enum FeatureLevel {
   /** The newest level that this build supports. */
   public static final FeatureLevel LATEST = V4;
 
+  /** What a server of version 0.1.0 reports as its newest level. */
+  public static final int NOT_REPORTED = 0;
+
   /**
    * Returns the level with a number.
    *

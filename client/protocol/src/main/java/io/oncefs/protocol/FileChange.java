@@ -17,6 +17,11 @@ public sealed interface FileChange extends MasterRequest.Change {
   /** The file or directory that is changed or created. */
   String path();
 
+  @Override
+  default FeatureLevel level() {
+    return FeatureLevel.V2;
+  }
+
   /** Shortens a file. */
   @SentBy(CLIENT)
   record Truncate(RequestId request, String path, long length) implements FileChange {}
@@ -121,6 +126,11 @@ public sealed interface FileChange extends MasterRequest.Change {
   record SetPermission(RequestId request, String path, String owner, String group, int mode)
       implements FileChange {
     public static final int SAME_MODE = -1;
+
+    @Override
+    public FeatureLevel level() {
+      return FeatureLevel.V3;
+    }
   }
 
   /** Like {@link MasterRequest.Delete}, if the path meets the condition. */

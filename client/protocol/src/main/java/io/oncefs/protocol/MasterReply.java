@@ -170,8 +170,8 @@ public sealed interface MasterReply {
   record CopyOrder(long number, ChunkInfo chunk) {}
 
   /**
-   * To SettleOrders, AssignDuty and SwitchBalancing: it is logged. To ReportDamage: it is looked
-   * into.
+   * To SettleOrders, AssignDuty, SwitchBalancing and RaiseFeatureLevel: it is logged. To
+   * ReportDamage: it is looked into.
    */
   record Noted() implements MasterReply {}
 
@@ -231,6 +231,7 @@ public sealed interface MasterReply {
    * @param term the node has not voted in a later one when it answers; -1 if it does not say
    * @param orphanedAt the last index of its log while it finds the leader of that term gone; else
    *     -1
+   * @param supportedLevel the number of the newest {@link FeatureLevel} that the master supports
    */
   record Identity(
       ClusterId cluster,
@@ -239,8 +240,21 @@ public sealed interface MasterReply {
       boolean room,
       String version,
       long term,
-      long orphanedAt)
-      implements MasterReply {}
+      long orphanedAt,
+      int supportedLevel)
+      implements MasterReply {
+    /** Creates the reply of a master of this build. */
+    public Identity(
+        ClusterId cluster,
+        String nodeId,
+        boolean leader,
+        boolean room,
+        String version,
+        long term,
+        long orphanedAt) {
+      this(cluster, nodeId, leader, room, version, term, orphanedAt, FeatureLevel.LATEST.number());
+    }
+  }
 
   /** To Witnessed: the reply is linearizable only if the claim is borne out. */
   record Claimed(MasterReply reply, LeaderClaim claim) implements MasterReply {}
@@ -256,6 +270,14 @@ public sealed interface MasterReply {
   record Failed(Code code, String message, long detail) implements MasterReply {
     public Failed(Code code, String message) {
       this(code, message, 0);
+    }
+
+    /**
+     * Whether the master did not recognize the request. Every version says so in the same words,
+     * and version 0.1.0 has no code for it.
+     */
+    public boolean isUnknownRequest() {
+      return code == Code.INVALID && message.contains("is missing or newer than this process");
     }
 
     /** Why. */
@@ -285,7 +307,9 @@ public sealed interface MasterReply {
       /** The detail is the length of the file at the path, or -1 if it is another file or none. */
       PRECONDITION_FAILED,
       /** The caller lacks a role or a file permission. */
-      PERMISSION_DENIED
+      PERMISSION_DENIED,
+      /** A server is too old for the request, or the cluster's feature level is too low. */
+      UPGRADE_REQUIRED
     }
   }
 }

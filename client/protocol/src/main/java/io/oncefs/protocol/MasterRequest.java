@@ -33,6 +33,11 @@ public sealed interface MasterRequest {
           TransactionChange,
           SecurityChange {
     RequestId request();
+
+    /** The feature level that a cluster needs to log this change. */
+    default FeatureLevel level() {
+      return FeatureLevel.V1;
+    }
   }
 
   /**
@@ -229,6 +234,7 @@ public sealed interface MasterRequest {
    *     have not given it out yet have forgotten something
    * @param startId random bits of this start: a copy of the store's directory may come with the
    *     same generation; null if it does not say
+   * @param supportedLevel the number of the newest {@link FeatureLevel} that the server supports
    */
   @SentBy(CHUNKSERVER)
   record RegisterServer(
@@ -239,13 +245,37 @@ public sealed interface MasterRequest {
       String address,
       String httpAddress,
       String rack,
-      @Nullable Id128 startId)
-      implements MasterRequest {}
+      @Nullable Id128 startId,
+      int supportedLevel)
+      implements MasterRequest {
+    /** Creates the request of a server of this build. */
+    public RegisterServer(
+        ClusterId cluster,
+        StoreId store,
+        Generation generation,
+        long highestChunk,
+        String address,
+        String httpAddress,
+        String rack,
+        @Nullable Id128 startId) {
+      this(
+          cluster,
+          store,
+          generation,
+          highestChunk,
+          address,
+          httpAddress,
+          rack,
+          startId,
+          FeatureLevel.LATEST.number());
+    }
+  }
 
   /**
    * To every master, leader or not; renews the lease.
    *
    * @param sealedHere chunks whose seal this server has carried out, named by the last answer
+   * @param supportedLevel the number of the newest {@link FeatureLevel} that the server supports
    */
   @SentBy(CHUNKSERVER)
   record Heartbeat(
@@ -255,10 +285,31 @@ public sealed interface MasterRequest {
       long capacityBytes,
       long freeBytes,
       long chunks,
-      List<ChunkId> sealedHere)
+      List<ChunkId> sealedHere,
+      int supportedLevel)
       implements MasterRequest {
     public Heartbeat {
       sealedHere = List.copyOf(sealedHere);
+    }
+
+    /** Creates the heartbeat of a server of this build. */
+    public Heartbeat(
+        ClusterId cluster,
+        StoreId store,
+        Generation generation,
+        long capacityBytes,
+        long freeBytes,
+        long chunks,
+        List<ChunkId> sealedHere) {
+      this(
+          cluster,
+          store,
+          generation,
+          capacityBytes,
+          freeBytes,
+          chunks,
+          sealedHere,
+          FeatureLevel.LATEST.number());
     }
   }
 
@@ -314,6 +365,10 @@ public sealed interface MasterRequest {
   /** Whether replicas are moved to other racks and emptier servers; answered when it is logged. */
   @SentBy(ADMIN)
   record SwitchBalancing(boolean on) implements MasterRequest {}
+
+  /** Raises the cluster to at least this level, if every server supports it. */
+  @SentBy(ADMIN)
+  record RaiseFeatureLevel(FeatureLevel level) implements MasterRequest {}
 
   /**
    * A replica was read and is not what was written. The leader has it read once more before it

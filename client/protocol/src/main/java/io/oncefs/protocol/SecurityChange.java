@@ -8,6 +8,11 @@ import java.util.List;
 
 /** A change to the masters' bearer tokens or token keys. */
 public sealed interface SecurityChange extends MasterRequest.Change {
+  @Override
+  default FeatureLevel level() {
+    return FeatureLevel.V3;
+  }
+
   /**
    * Registers a bearer token. The caller chooses the secret and sends only its hash.
    *

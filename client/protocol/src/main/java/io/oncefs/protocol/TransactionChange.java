@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
  * transaction was decided before. See ops/docs/protocol.md.
  */
 public sealed interface TransactionChange extends MasterRequest.Change {
+  @Override
+  default FeatureLevel level() {
+    return FeatureLevel.V3;
+  }
 
   /**
    * Opens a transaction, and aborts an open one with the same name. If the sequence was prepared or

@@ -45,6 +45,7 @@ import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.IdempotencyRecord;
@@ -245,6 +246,7 @@ public final class SampleMessages {
       all.add(new MasterRequest.AssignDuty(STORE, duty, MAX_LONG));
     }
     all.add(new MasterRequest.SwitchBalancing(true));
+    all.add(new MasterRequest.RaiseFeatureLevel(FeatureLevel.V4));
     all.add(new MasterRequest.ListTrash(null, 1));
     all.add(
         new MasterRequest.ListTrash(

@@ -214,6 +214,12 @@ public final class MasterState {
     }
 
     @Override
+    public Result raiseFeatureLevel(Command.RaiseFeatureLevel command) {
+      counters.raiseTo(command.level());
+      return new Result.Cleared(1);
+    }
+
+    @Override
     public Result confirmSeals(Command.ConfirmSeals command) {
       return seals.confirm(command);
     }

@@ -7,6 +7,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
@@ -27,6 +28,13 @@ public sealed interface Command {
     /** A change without a user, to which no permissions apply. */
     public Change(MasterRequest.Change change) {
       this(change, null);
+    }
+
+    /** The feature level that a cluster needs to log this command. */
+    public FeatureLevel level() {
+      return user == null || change.level().includes(FeatureLevel.V3)
+          ? change.level()
+          : FeatureLevel.V3;
     }
 
     @Override
@@ -127,6 +135,14 @@ public sealed interface Command {
     @Override
     public <R> R choose(Cases<R> cases) {
       return cases.switchBalancing(this);
+    }
+  }
+
+  /** Raises the cluster to at least this feature level. */
+  record RaiseFeatureLevel(FeatureLevel level) implements Command {
+    @Override
+    public <R> R choose(Cases<R> cases) {
+      return cases.raiseFeatureLevel(this);
     }
   }
 
@@ -287,6 +303,8 @@ public sealed interface Command {
     R assignDuty(AssignDuty command);
 
     R switchBalancing(SwitchBalancing command);
+
+    R raiseFeatureLevel(RaiseFeatureLevel command);
 
     R confirmSeals(ConfirmSeals command);
 

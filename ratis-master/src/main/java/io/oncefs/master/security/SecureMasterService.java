@@ -158,6 +158,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
     return request instanceof MasterRequest.Change
         || request instanceof MasterRequest.AssignDuty
         || request instanceof MasterRequest.SwitchBalancing
+        || request instanceof MasterRequest.RaiseFeatureLevel
         || request instanceof MasterRequest.RegisterServer
         || request instanceof MasterRequest.OpenTail
         || (request instanceof MasterRequest.SealChunk && caller.roles().contains(Role.CLIENT));

@@ -65,6 +65,7 @@ final class HeartbeatHandler {
   private final MasterMetrics metrics;
   private final AdminStateValidator duties;
   private final DuplicateStoreDetector whereabouts;
+  private final FeatureLevelGate levels;
 
   HeartbeatHandler(
       NodeSettings settings,
@@ -73,6 +74,7 @@ final class HeartbeatHandler {
       Clock clock,
       Proposer proposer,
       Leader leader,
+      FeatureLevelGate levels,
       MasterMetrics metrics) {
     this.settings = settings;
     this.views = views;
@@ -80,6 +82,7 @@ final class HeartbeatHandler {
     this.clock = clock;
     this.proposer = proposer;
     this.leader = leader;
+    this.levels = levels;
     this.replies = new ReplyFactory(settings);
     this.metrics = metrics;
     this.duties = new AdminStateValidator(views, liveness, leader, clock);
@@ -99,6 +102,12 @@ final class HeartbeatHandler {
       answer.accept(refusal);
       return;
     }
+    levels.admitChunkserver(
+        request.supportedLevel(), () -> proposeRegistration(request, answer), answer);
+  }
+
+  private void proposeRegistration(
+      MasterRequest.RegisterServer request, Consumer<MasterReply> answer) {
     proposer.propose(
         new Command.RegisterServer(
             request.store(),
@@ -320,7 +329,8 @@ final class HeartbeatHandler {
         request.generation(),
         request.capacityBytes(),
         request.freeBytes(),
-        request.chunks());
+        request.chunks(),
+        request.supportedLevel());
   }
 
   List<ServerInfo> servers() {

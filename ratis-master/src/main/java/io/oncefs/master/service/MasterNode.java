@@ -23,6 +23,7 @@ import io.oncefs.master.seal.SealOutcome;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkCalls;
+import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -61,6 +62,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final Liveness liveness;
   private final Proposer proposer;
   private final Leader leader;
+  private final FeatureLevelGate levels;
   private final NamespaceChangeHandler changes;
   private final HeartbeatHandler servers;
   private final ReadHandler reads;
@@ -75,6 +77,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
       NodeSettings settings,
       Host host,
       ChunkCalls calls,
+      MasterCalls peers,
       CommandLog log,
       TableStore tables,
       MasterMetrics metrics) {
@@ -102,10 +105,17 @@ public final class MasterNode implements MasterService, AutoCloseable {
             proposer,
             calls,
             metrics);
+    this.levels =
+        new FeatureLevelGate(
+            new ServerLevels(settings, log, peers, loop, views, liveness, clock),
+            views,
+            proposer,
+            replies);
     this.changes =
-        new NamespaceChangeHandler(proposer, loop, views, leader, settings.defaults(), replies);
+        new NamespaceChangeHandler(
+            proposer, loop, views, leader, levels, settings.defaults(), replies);
     this.servers =
-        new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, metrics);
+        new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, levels, metrics);
     this.reads = new ReadHandler(settings, host, log, views, replies);
     this.freshReads = new LinearizableReads(log, loop);
     this.sampled = sample();
@@ -134,6 +144,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     long now = clock.nanos();
     liveness.tick(now);
     leader.tick();
+    levels.tick();
     room = log.hasRoom();
     if (now - sampleDueNanos >= 0) {
       sampleDueNanos = now + SAMPLE_NANOS;
@@ -197,6 +208,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
       servers.assign(assign, answer);
     } else if (request instanceof MasterRequest.SwitchBalancing balancing) {
       servers.note(new Command.SwitchBalancing(balancing.on()), answer);
+    } else if (request instanceof MasterRequest.RaiseFeatureLevel raise) {
+      levels.raise(raise.level(), answer);
     } else if (request instanceof MasterRequest.ReportDamage report) {
       reportDamage(report, answer);
     } else if (request instanceof MasterRequest.SettleOrders settle) {
@@ -304,7 +317,8 @@ public final class MasterNode implements MasterService, AutoCloseable {
         leader.hasCounted(),
         leader.repairs(),
         leader.openChunks().shortOnes(),
-        views.look(this::transactions));
+        views.look(this::transactions),
+        views.look(Counters::level));
   }
 
   private TransactionSummary transactions(RowSource rows) {

@@ -43,6 +43,7 @@ final class NamespaceChangeHandler {
   private final EventLoop loop;
   private final TableViews views;
   private final Leader leader;
+  private final FeatureLevelGate levels;
   private final FileOptions defaults;
   private final ReplyFactory replies;
 
@@ -51,12 +52,14 @@ final class NamespaceChangeHandler {
       EventLoop loop,
       TableViews views,
       Leader leader,
+      FeatureLevelGate levels,
       FileOptions defaults,
       ReplyFactory replies) {
     this.proposer = proposer;
     this.loop = loop;
     this.views = views;
     this.leader = leader;
+    this.levels = levels;
     this.defaults = defaults;
     this.replies = replies;
   }
@@ -75,7 +78,8 @@ final class NamespaceChangeHandler {
     if (problem != null) {
       answer.accept(new Failed(Code.INVALID, problem));
     } else {
-      new PendingChange(new Command.Change(change, user), answer).propose();
+      Command.Change command = new Command.Change(change, user);
+      levels.require(command.level(), new PendingChange(command, answer)::propose, answer);
     }
   }
 

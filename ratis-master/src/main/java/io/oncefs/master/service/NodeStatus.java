@@ -5,6 +5,7 @@ import io.oncefs.master.core.transactions.TransactionSummary;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.policy.RepairSummary;
 import io.oncefs.master.seal.SealStatus;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.ServerInfo;
 import java.util.List;
 
@@ -26,7 +27,8 @@ public record NodeStatus(
     boolean counted,
     RepairSummary repair,
     long shortTails,
-    TransactionSummary transactions) {
+    TransactionSummary transactions,
+    FeatureLevel featureLevel) {
   public NodeStatus {
     servers = List.copyOf(servers);
     seals = List.copyOf(seals);

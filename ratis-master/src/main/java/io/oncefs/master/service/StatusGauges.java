@@ -16,6 +16,7 @@ final class StatusGauges {
     gauge(metrics, status, "leader-known", each -> flag(each.log().leader() != null));
     gauge(metrics, status, "leader-ready", each -> flag(each.log().leaderReady()));
     gauge(metrics, status, "term", each -> each.log().term());
+    gauge(metrics, status, "feature-level", each -> each.featureLevel().number());
     gauge(metrics, status, "apply-lag", each -> each.log().log().applyLag());
     gauge(metrics, status, "has-room", each -> flag(each.log().hasRoom()));
     gauge(metrics, status, "counted", each -> flag(each.counted()));

@@ -114,7 +114,7 @@ class LivenessTest {
   }
 
   private void heard(long now) {
-    liveness.heard(new HeartbeatReport(STORE, new Generation(1), 100, 50, 2), now);
+    liveness.heard(new HeartbeatReport(STORE, new Generation(1), 100, 50, 2, 4), now);
   }
 
   private void run(long from, long to) {

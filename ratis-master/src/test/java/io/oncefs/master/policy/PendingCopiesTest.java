@@ -50,7 +50,7 @@ class PendingCopiesTest {
   private void beat() {
     now++;
     for (StoreId each : List.of(FROM, TO)) {
-      liveness.heard(new HeartbeatReport(each, new Generation(1), 100, 50, 1), now);
+      liveness.heard(new HeartbeatReport(each, new Generation(1), 100, 50, 1, 4), now);
     }
   }
 

@@ -181,7 +181,21 @@ public final class FakeQuorum {
           members.size(),
           members.size() / 2 + 1,
           null,
-          List.of());
+          members.stream()
+              .filter(each -> each != this)
+              .map(
+                  each ->
+                      new LogStatus.Peer(
+                          each.id,
+                          "raft:" + each.id,
+                          LogStatus.Role.FOLLOWER,
+                          true,
+                          null,
+                          null,
+                          null,
+                          null,
+                          null))
+              .toList());
     }
 
     @Override

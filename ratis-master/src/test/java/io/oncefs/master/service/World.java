@@ -15,7 +15,10 @@ import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.MasterMetrics;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -27,8 +30,11 @@ import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -47,6 +53,13 @@ public final class World {
   public final List<FakeQuorum.Member> members = new ArrayList<>();
   public final List<MasterNode> nodes = new ArrayList<>();
   public final List<MetricRegistry> metrics = new ArrayList<>();
+
+  /** The masters that the others cannot ask for their version. */
+  final Set<Integer> unreachable = new HashSet<>();
+
+  /** The newest levels of the masters that answer like version 0.1.0. */
+  final Map<Integer, FeatureLevel> levels;
+
   private long requests;
   private final Map<NodeId, String> addresses =
       Map.of(
@@ -64,7 +77,12 @@ public final class World {
   }
 
   public World(MaintenanceSettings upkeep) {
+    this(upkeep, Map.of());
+  }
+
+  World(MaintenanceSettings upkeep, Map<Integer, FeatureLevel> oldMasters) {
     this.upkeep = upkeep;
+    this.levels = new HashMap<>(oldMasters);
     for (int i = 1; i <= 3; i++) {
       members.add(quorum.join("m" + i));
     }
@@ -82,9 +100,47 @@ public final class World {
             member.id(), CLUSTER, addresses::get, "0.1", DEFAULTS, LEASE_MILLIS, 1_000, upkeep),
         host(),
         servers,
+        this::callMaster,
         member,
         member.tables(),
         new MasterMetrics(registry));
+  }
+
+  private void callMaster(
+      String address,
+      MasterRequest request,
+      long timeoutNanos,
+      CallListener<MasterReply> listener) {
+    int number = address.charAt("host".length()) - '0';
+    if (unreachable.contains(number)) {
+      listener.onFailure(CallFailure.UNREACHABLE, "connection refused");
+    } else {
+      nodes
+          .get(number - 1)
+          .handle(
+              CallContext.UNAUTHENTICATED,
+              request,
+              reply -> listener.onReply(asVersion(levels.get(number), reply)));
+    }
+  }
+
+  /** Returns what a master of version 0.1.0 with this newest level would have answered. */
+  private static MasterReply asVersion(FeatureLevel level, MasterReply reply) {
+    if (level != null && reply instanceof MasterReply.Identity it) {
+      return new MasterReply.Identity(
+          it.cluster(),
+          it.nodeId(),
+          it.leader(),
+          it.room(),
+          "0.1.0",
+          it.term(),
+          it.orphanedAt(),
+          FeatureLevel.NOT_REPORTED);
+    }
+    return level == FeatureLevel.V1
+        ? new MasterReply.Failed(
+            MasterReply.Failed.Code.INVALID, "the request is missing or newer than this process")
+        : reply;
   }
 
   public SimHost host() {

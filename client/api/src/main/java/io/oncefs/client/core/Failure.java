@@ -71,6 +71,8 @@ public record Failure(
     RECORD_TRIMMED,
     /** The caller was not authenticated, or lacks a role or a permission. */
     PERMISSION_DENIED,
+    /** Not done, because a server is too old or the feature level is too low. */
+    UPGRADE_REQUIRED,
     /** This client or appender was closed. */
     CLOSED
   }

@@ -18,7 +18,8 @@ final class IdentityCodec {
             .setNodeId(identity.nodeId())
             .setLeader(identity.leader())
             .setHasRoom(identity.room())
-            .setVersion(identity.version());
+            .setVersion(identity.version())
+            .setSupportedLevel(identity.supportedLevel());
     if (identity.term() >= 0) {
       message.setTerm(identity.term());
     }
@@ -39,7 +40,8 @@ final class IdentityCodec {
         identity.hasTerm() ? FieldChecks.notNegative("identity.term", identity.getTerm()) : -1,
         identity.hasOrphanedAt()
             ? FieldChecks.notNegative("identity.orphaned_at", identity.getOrphanedAt())
-            : -1);
+            : -1,
+        identity.getSupportedLevel());
   }
 
   static ClaimProto write(LeaderClaim claim) {

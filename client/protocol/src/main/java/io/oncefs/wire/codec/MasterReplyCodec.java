@@ -270,7 +270,7 @@ public final class MasterReplyCodec {
         switch (failed.code()) {
           case FINISHED, READ_ONLY, PRECONDITION_FAILED -> Failed.Code.INVALID;
           case QUOTA_EXCEEDED -> Failed.Code.LIMIT;
-          case PERMISSION_DENIED -> Failed.Code.INVALID;
+          case PERMISSION_DENIED, UPGRADE_REQUIRED -> Failed.Code.INVALID;
           default -> failed.code();
         };
     FailedReply.Builder message =

@@ -9,6 +9,7 @@ import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.AssignDuty;
 import io.oncefs.protocol.MasterRequest.Change;
@@ -110,6 +111,8 @@ public final class MasterRequestCodec {
               .setForMillis(assign.forMillis()));
     } else if (request instanceof SwitchBalancing balancing) {
       call.setSwitchBalancing(SwitchBalancingRequest.newBuilder().setOn(balancing.on()));
+    } else if (request instanceof MasterRequest.RaiseFeatureLevel raise) {
+      call.setRaiseFeatureLevel(raise.level().number());
     } else if (request instanceof ReportDamage report) {
       call.setReportDamage(
           ReportDamageRequest.newBuilder()
@@ -176,6 +179,8 @@ public final class MasterRequestCodec {
       case DRAIN_SERVER -> read(call.getDrainServer());
       case ASSIGN_DUTY -> read(call.getAssignDuty());
       case SWITCH_BALANCING -> new SwitchBalancing(call.getSwitchBalancing().getOn());
+      case RAISE_FEATURE_LEVEL ->
+          new MasterRequest.RaiseFeatureLevel(FeatureLevel.of(call.getRaiseFeatureLevel()));
       case REPORT_DAMAGE -> read(call.getReportDamage());
       case LIST_TRASH -> TrashCodec.read(call.getListTrash());
       case GET_PROPERTIES ->
@@ -303,7 +308,8 @@ public final class MasterRequestCodec {
             .setHighestChunk(register.highestChunk())
             .setAddress(register.address())
             .setHttpAddress(register.httpAddress())
-            .setRack(register.rack());
+            .setRack(register.rack())
+            .setSupportedLevel(register.supportedLevel());
     Id128 startId = register.startId();
     if (startId != null) {
       message.setStartId(ValueCodec.write(startId));
@@ -325,7 +331,8 @@ public final class MasterRequestCodec {
         FieldChecks.text(Limits.NAME_BYTES_MAX, "rack", register.getRack()),
         register.hasStartId()
             ? ValueCodec.readId("register_server.start_id", true, register.getStartId())
-            : null);
+            : null,
+        register.getSupportedLevel());
   }
 
   private static AssignDuty read(DrainServerRequest drain) {
@@ -357,7 +364,8 @@ public final class MasterRequestCodec {
             .setGeneration(heartbeat.generation().value())
             .setCapacityBytes(heartbeat.capacityBytes())
             .setFreeBytes(heartbeat.freeBytes())
-            .setChunks(heartbeat.chunks());
+            .setChunks(heartbeat.chunks())
+            .setSupportedLevel(heartbeat.supportedLevel());
     heartbeat.sealedHere().forEach(chunk -> message.addSealedHere(chunk.value()));
     return message.build();
   }
@@ -372,6 +380,7 @@ public final class MasterRequestCodec {
         FieldChecks.notNegative("heartbeat.capacity_bytes", heartbeat.getCapacityBytes()),
         FieldChecks.notNegative("heartbeat.free_bytes", heartbeat.getFreeBytes()),
         FieldChecks.notNegative("heartbeat.chunks", heartbeat.getChunks()),
-        heartbeat.getSealedHereList().stream().map(ChunkId::new).toList());
+        heartbeat.getSealedHereList().stream().map(ChunkId::new).toList(),
+        heartbeat.getSupportedLevel());
   }
 }

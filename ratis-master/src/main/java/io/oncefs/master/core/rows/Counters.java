@@ -99,6 +99,11 @@ public final class Counters {
     return valueIn(source.rows(TABLE), counter);
   }
 
+  /** Whether the counter still has its first value. */
+  public static boolean isUnused(RowSource source, Counter counter) {
+    return read(source, counter) == counter.first;
+  }
+
   private static long valueIn(Rows<String, Long> rows, Counter counter) {
     Long value = rows.get(counter.key);
     return value == null ? counter.first : value;

@@ -89,6 +89,11 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   }
 
   @Override
+  public Entries.Entry.Builder raiseFeatureLevel(Command.RaiseFeatureLevel from) {
+    return entry.setRaiseFeatureLevel(from.level().number());
+  }
+
+  @Override
   public Entries.Entry.Builder confirmSeals(Command.ConfirmSeals from) {
     Entries.ConfirmSeals.Builder confirm = Entries.ConfirmSeals.newBuilder();
     for (var each : from.confirmations()) {

@@ -12,6 +12,7 @@ import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 
@@ -62,6 +63,8 @@ public final class EntryCodec {
               0);
       case ASSIGN_DUTY -> OrderCodec.read(entry.getAssignDuty());
       case SWITCH_BALANCING -> new Command.SwitchBalancing(entry.getSwitchBalancing().getOn());
+      case RAISE_FEATURE_LEVEL ->
+          new Command.RaiseFeatureLevel(FeatureLevel.of(entry.getRaiseFeatureLevel()));
       case UNDELETE -> ChangeEntries.read(entry.getUndelete());
       case EXPUNGE -> ChangeEntries.read(entry.getExpunge());
       case CHANGE -> new Command.Change(NamespaceChangeCodec.decode(entry.getChange()));

@@ -43,7 +43,7 @@ class OpenChunkMonitorTest {
     for (int number = 1; number <= 3; number++) {
       world.startServer(number, 1);
       liveness.heard(
-          new HeartbeatReport(store(number), new Generation(1), 1L << 40, 1L << 39, 0),
+          new HeartbeatReport(store(number), new Generation(1), 1L << 40, 1L << 39, 0, 4),
           host.clock().nanos());
     }
     for (int i = 0; i < 10; i++) {

@@ -27,6 +27,7 @@ import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkDescription.Predecessor;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -63,6 +64,7 @@ class EntryCodecTest {
         new Command.Change(new MasterRequest.Expunge(REQUEST, List.of(1L, Long.MAX_VALUE))),
         new Command.AssignDuty(STORE, AdminState.MAINTENANCE, 60_000),
         new Command.SwitchBalancing(true),
+        new Command.RaiseFeatureLevel(FeatureLevel.V4),
         new Command.EmptyTrash(86_400_000, 100),
         new Command.PlanCopies(List.of(new CopyPlan(new ChunkId(2), CANDIDATES.get(1)))),
         new Command.SettleOrders(

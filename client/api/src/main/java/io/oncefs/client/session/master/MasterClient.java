@@ -217,6 +217,12 @@ public final class MasterClient {
     }
 
     private void onFailed(String address, MasterReply.Failed failed) {
+      if (failed.isUnknownRequest()) {
+        String message = "master " + address + " is too old for this operation: upgrade it";
+        answer.completeExceptionally(
+            new OperationFailed(Failure.of(Failure.Kind.UPGRADE_REQUIRED, message)));
+        return;
+      }
       switch (failed.code()) {
         case UNAVAILABLE, OUTCOME_UNKNOWN -> {
           mayHaveHappened |= failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;

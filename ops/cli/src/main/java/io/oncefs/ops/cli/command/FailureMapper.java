@@ -25,6 +25,7 @@ import io.oncefs.client.TransactionCommitted;
 import io.oncefs.client.Trimmed;
 import io.oncefs.client.Truncated;
 import io.oncefs.client.Unavailable;
+import io.oncefs.client.UpgradeRequired;
 import io.oncefs.client.WriterExpired;
 import io.oncefs.client.WriterFenced;
 import io.oncefs.master.ratis.storage.StorageRefused;
@@ -83,6 +84,7 @@ public final class FailureMapper {
     CODES.put(FileFinished.class, ExitCode.EXISTS);
     CODES.put(TransactionAborted.class, ExitCode.EXISTS);
     CODES.put(TransactionCommitted.class, ExitCode.EXISTS);
+    CODES.put(UpgradeRequired.class, ExitCode.EXISTS);
     CODES.put(Trimmed.class, ExitCode.EXISTS);
     CODES.put(Truncated.class, ExitCode.EXISTS);
     CODES.put(RecordTrimmed.class, ExitCode.EXISTS);

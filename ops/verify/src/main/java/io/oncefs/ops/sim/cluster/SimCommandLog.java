@@ -254,7 +254,20 @@ final class SimCommandLog implements CommandLog {
         raft.voters,
         raft.voters / 2 + 1,
         null,
-        List.of());
+        raft.votersBut(id).stream()
+            .map(
+                each ->
+                    new LogStatus.Peer(
+                        each,
+                        each.value(),
+                        LogStatus.Role.FOLLOWER,
+                        true,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null))
+            .toList());
   }
 
   @Override

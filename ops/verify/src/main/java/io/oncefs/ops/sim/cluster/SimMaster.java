@@ -65,6 +65,7 @@ public final class SimMaster extends SimNode {
             settings,
             started.host(),
             network.chunkCalls(started),
+            network.masterCalls(started),
             opened,
             tables,
             new MasterMetrics(metrics));

@@ -1,0 +1,143 @@
+package io.oncefs.master.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.oncefs.common.Generation;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterReply.Failed;
+import io.oncefs.protocol.MasterReply.Failed.Code;
+import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.TransactionChange;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FeatureLevelGateTest {
+  private static final MasterRequest RAISE = new MasterRequest.RaiseFeatureLevel(FeatureLevel.V4);
+
+  private World world;
+
+  @Test
+  void aNewClusterStartsAtTheNewestLevel() {
+    world = new World();
+
+    assertEquals(FeatureLevel.LATEST, level());
+  }
+
+  @Test
+  void anOldMasterKeepsEvenAnEmptyClusterAtItsLevel() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+
+    assertEquals(FeatureLevel.V1, level());
+  }
+
+  @Test
+  void aChangeThatAMasterCannotApplyIsRefusedUntilThatMasterIsUpgraded() {
+    startWithOldThirdMaster(FeatureLevel.V1);
+
+    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", setModified());
+    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3 at host3:9640", begin());
+    assertEquals(FeatureLevel.V1, level());
+
+    world.levels.clear();
+    world.ask(1, setModified(), MasterReply.Status.class);
+    assertEquals(FeatureLevel.V2, level());
+  }
+
+  @Test
+  void levelThreeSwitchesOnWithAMasterThatSupportsItButDoesNotReportIt() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+
+    world.ask(1, begin(), MasterReply.Transaction.class);
+
+    assertEquals(FeatureLevel.V3, level());
+    assertRefused(Code.UPGRADE_REQUIRED, "upgrade master m3", RAISE);
+  }
+
+  @Test
+  void aSilentMasterDelaysOnlyTheFirstUseOfALevel() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+    world.ask(1, setModified(), MasterReply.Status.class);
+    world.unreachable.add(2);
+
+    world.ask(1, setModified(), MasterReply.Status.class);
+    assertRefused(Code.UNAVAILABLE, "start or remove master m2", begin());
+  }
+
+  @Test
+  void raisingNeedsEveryChunkserverAndThenKeepsOldOnesOut() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+    world.levels.clear();
+    world.ask(1, oldRegistration(1), MasterReply.Registered.class);
+    assertRefused(Code.UPGRADE_REQUIRED, "start or remove chunkserver server1:9650", RAISE);
+
+    world.ask(
+        1,
+        new MasterRequest.Heartbeat(
+            World.CLUSTER,
+            World.store(1),
+            new Generation(1),
+            0,
+            0,
+            0,
+            List.of(),
+            FeatureLevel.NOT_REPORTED));
+    assertRefused(Code.UPGRADE_REQUIRED, "upgrade chunkserver server1:9650", RAISE);
+
+    world.startServer(1, 2);
+    world.ask(1, RAISE, MasterReply.Noted.class);
+    assertEquals(FeatureLevel.V4, level());
+    assertRefused(Code.UPGRADE_REQUIRED, "feature level 4", oldRegistration(3));
+  }
+
+  @Test
+  void anUpgradedClusterIsNotRaisedByANewLeader() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+    world.levels.clear();
+
+    world.lead(2);
+    world.pass(5_000);
+
+    assertEquals(FeatureLevel.V1, level());
+  }
+
+  private void startWithOldThirdMaster(FeatureLevel level) {
+    world = new World(World.UPKEEP, Map.of(3, level));
+    world.create("/file");
+  }
+
+  private FeatureLevel level() {
+    world.pass(1_500);
+    return world.nodes.get(0).status().featureLevel();
+  }
+
+  private MasterRequest setModified() {
+    return new FileChange.SetModified(world.freshRequest(), "/file", 1);
+  }
+
+  private MasterRequest begin() {
+    return new TransactionChange.BeginTransaction(world.freshRequest(), "name", 1, 60_000);
+  }
+
+  private static MasterRequest oldRegistration(long generation) {
+    return new MasterRequest.RegisterServer(
+        World.CLUSTER,
+        World.store(1),
+        new Generation(generation),
+        0,
+        "server1:9650",
+        "",
+        "",
+        null,
+        FeatureLevel.NOT_REPORTED);
+  }
+
+  private void assertRefused(Code code, String words, MasterRequest request) {
+    Failed failed = world.ask(1, request, Failed.class);
+    assertEquals(code, failed.code(), failed.message());
+    assertTrue(failed.message().contains(words), failed.message());
+  }
+}

@@ -84,6 +84,7 @@ public final class MetadataRestore {
     Path work = MasterDirectory.scratch(target, "work");
     DurableFiles.deleteTree(work);
     try {
+      DataDirectory.create(work);
       return MasterStorage.identityIn(source).isPresent()
           ? fromMaster(source, work, target)
           : fromSnapshot(source, work, target);

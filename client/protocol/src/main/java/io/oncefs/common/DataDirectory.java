@@ -4,10 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +31,10 @@ public final class DataDirectory {
 
   private static final List<String> IGNORED = List.of(LOST_AND_FOUND, QUARANTINE);
   private static final Path LINUX_MOUNTS = Path.of("/proc/self/mounts");
+  private static final Set<PosixFilePermission> OTHERS =
+      PosixFilePermissions.fromString("------rwx");
+  private static final Set<PosixFilePermission> GROUP_AND_OTHERS =
+      PosixFilePermissions.fromString("---rwxrwx");
 
   private DataDirectory() {}
 
@@ -48,14 +59,59 @@ public final class DataDirectory {
   }
 
   /**
-   * Creates the directory and its parents, unless it exists or is a link to a directory.
+   * Creates the directory and its parents, unless it exists or is a link to a directory. Only its
+   * owner can use a new directory; the parents get the usual mode.
    *
    * @throws IOException if it is a {@linkplain #requireNoDanglingLink dangling link}
    */
   public static Path create(Path directory) throws IOException {
     requireNoDanglingLink(directory);
     // Some releases of Java 17 refuse a link to a directory here.
-    return Files.isDirectory(directory) ? directory : Files.createDirectories(directory);
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+      withhold(directory, GROUP_AND_OTHERS);
+    }
+    return directory;
+  }
+
+  /**
+   * Closes a directory that an operator provided to the accounts outside its group. Does nothing if
+   * this process may not change the mode, as on a volume that belongs to root.
+   */
+  public static void closeToOthers(Path directory) throws IOException {
+    withhold(directory, OTHERS);
+  }
+
+  /** Leaves every file and directory of a tree to its owner alone. */
+  public static void makeTreePrivate(Path root) throws IOException {
+    try (Stream<Path> tree = Files.walk(root)) {
+      for (Path each : tree.toList()) {
+        withhold(each, GROUP_AND_OTHERS);
+      }
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
+    }
+  }
+
+  /** Returns whether the mode gives any right to accounts outside the owner and the group. */
+  public static boolean isOpenToOthers(Path path) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+    return view != null && !Collections.disjoint(view.readAttributes().permissions(), OTHERS);
+  }
+
+  private static void withhold(Path path, Set<PosixFilePermission> rights) throws IOException {
+    PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+    if (view == null) {
+      return;
+    }
+    Set<PosixFilePermission> mode = new HashSet<>(view.readAttributes().permissions());
+    try {
+      if (mode.removeAll(rights)) {
+        view.setPermissions(mode);
+      }
+    } catch (FileSystemException refused) {
+      // The path has another owner, or its file system has fixed modes. `doctor` reports it.
+    }
   }
 
   /** Rejects a link whose target is missing: creating the target could hide an unmounted disk. */

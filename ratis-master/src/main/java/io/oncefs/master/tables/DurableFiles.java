@@ -69,17 +69,19 @@ public final class DurableFiles {
   /**
    * Makes a directory in one step. What a crash or a full disk leaves of it is elsewhere, and goes
    * with the next try. One that is there, such as the place of a disk, cannot be made so: it is
-   * filled where it is.
+   * filled where it is. Other local accounts cannot read the result.
    */
   public static void make(Path directory, Filling filling) throws IOException {
     DataDirectory.requireNoDanglingLink(directory);
     if (Files.exists(directory)) {
       filling.into(directory);
+      DataDirectory.closeToOthers(directory);
       return;
     }
     Path unfinished = directory.resolveSibling(directory.getFileName() + ".unfinished");
     deleteTree(unfinished);
     filling.into(unfinished);
+    DataDirectory.makeTreePrivate(unfinished);
     publish(unfinished, directory);
   }
 

@@ -2,6 +2,7 @@ package io.oncefs.ops.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.oncefs.common.DataDirectory;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
@@ -143,7 +144,7 @@ public final class DeploymentHome {
   /** Makes the directories that hold no data. */
   public void prepare() throws IOException {
     Files.createDirectories(run());
-    Files.createDirectories(directory.resolve("log"));
+    DataDirectory.create(directory.resolve("log"));
   }
 
   /** Whether servers live here, or did: {@code run} and {@code log} are anybody's names. */

@@ -2,6 +2,7 @@ package io.oncefs.master.ratis.snapshot;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.oncefs.common.DataDirectory;
 import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.ratis.storage.SnapshotFiles;
 import io.oncefs.master.ratis.storage.SnapshotFiles.Snapshot;
@@ -41,7 +42,7 @@ public record Backup(Path directory) {
     Path work = into.resolve(name + ".unfinished");
     DurableFiles.deleteTree(work);
     try {
-      Path copy = Files.createDirectory(work).resolve(name);
+      Path copy = DataDirectory.create(work).resolve(name);
       DurableFiles.copyTree(newest.directory(), copy);
       DurableFiles.write(copy.resolve(NAME), name.getBytes(ISO_8859_1));
       try (TableStore tables = newTables.apply(work.resolve("tables"))) {
@@ -55,6 +56,7 @@ public record Backup(Path directory) {
                 + "); if it is damaged, name another master with --dir",
             unusable);
       }
+      DataDirectory.makeTreePrivate(copy);
       backup.replaceBy(copy);
     } finally {
       DurableFiles.deleteTree(work);

@@ -41,7 +41,7 @@ public final class MasterDirectory {
       DurableFiles.publish(directory, outside);
       return outside;
     }
-    Path inside = Files.createDirectories(DataDirectory.nextQuarantine(directory));
+    Path inside = DataDirectory.create(DataDirectory.nextQuarantine(directory));
     DurableFiles.forceParent(inside);
     if (MetaFile.existsIn(directory)) {
       move(directory.resolve(MetaFile.NAME), inside);
@@ -66,6 +66,7 @@ public final class MasterDirectory {
       DurableFiles.publish(made, directory);
       return;
     }
+    DataDirectory.closeToOthers(directory);
     Path meta = made.resolve(MetaFile.NAME);
     for (Path each : DataDirectory.entries(made)) {
       if (!each.equals(meta)) {

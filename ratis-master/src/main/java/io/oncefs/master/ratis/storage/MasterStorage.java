@@ -110,7 +110,7 @@ public final class MasterStorage {
 
   private static void fill(Path directory, MasterIdentity identity, long term, Content content)
       throws IOException {
-    Path raft = directory.resolve(RAFT);
+    Path raft = DataDirectory.create(directory).resolve(RAFT);
     Files.createDirectories(raft);
     try (RaftStorage formatted =
         StorageImplUtils.newRaftStorage(

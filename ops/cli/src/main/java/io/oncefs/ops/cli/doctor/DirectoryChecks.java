@@ -1,5 +1,7 @@
 package io.oncefs.ops.cli.doctor;
 
+import io.oncefs.common.DataDirectory;
+import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +19,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Checks the file systems of this host's data directories, and how long a sync takes there. */
+/**
+ * Checks the file systems and modes of this host's data directories, and how long a sync takes
+ * there.
+ */
 final class DirectoryChecks {
   private static final String FILE_SYSTEM = "file-system";
   private static final Set<String> SUPPORTED = Set.of("ext4", "xfs");
@@ -41,6 +46,7 @@ final class DirectoryChecks {
     try {
       return List.of(
           fileSystem(name, Files.getFileStore(directory).type()),
+          privacy(directory),
           sync(name, syncMillis(directory)));
     } catch (IOException failed) {
       return List.of(
@@ -61,6 +67,16 @@ final class DirectoryChecks {
         ? CheckResult.fail(
             FILE_SYSTEM, directory, type + " does not outlast the host or the container", fix)
         : CheckResult.warn(FILE_SYSTEM, directory, type + " is not supported", fix);
+  }
+
+  static CheckResult privacy(Path directory) throws IOException {
+    return DataDirectory.isOpenToOthers(directory)
+        ? CheckResult.warn(
+            "privacy",
+            directory.toString(),
+            "its mode lets every local account in",
+            "chmod o= " + ShellQuote.of(directory))
+        : CheckResult.ok("privacy", directory.toString(), "closed to other local accounts");
   }
 
   static CheckResult sync(String directory, double millis) {

@@ -20,8 +20,10 @@ import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +61,18 @@ class BackupCommandTest {
   @Test
   void theOldOneWillDoIfTheMasterDoesNotAnswer() throws IOException {
     assertOldOneDoes(backup());
+  }
+
+  @Test
+  void onlyItsOwnerCanReadABackupOrAMastersDirectory() throws IOException {
+    assertEquals(0, backup().exit());
+
+    try (Stream<Path> files = Files.walk(to())) {
+      for (Path each : Stream.concat(files, Stream.of(directory.resolve("m"))).toList()) {
+        String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(each));
+        assertEquals("------", mode.substring(3), each.toString());
+      }
+    }
   }
 
   @Test

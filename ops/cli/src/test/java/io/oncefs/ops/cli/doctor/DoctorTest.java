@@ -61,9 +61,10 @@ class DoctorTest {
           .until(() -> found(Ran.command(doctor), "WARN").contains("hosts"));
       Ran ran = Ran.command(doctor);
       List<String> all = ran.json().findValuesAsText("check");
-      for (String check : List.of("ports", "clock", "file-system", "sync")) {
+      for (String check : List.of("ports", "clock", "file-system", "privacy", "sync")) {
         assertEquals(3, Collections.frequency(all, check), ran.out());
       }
+      assertEquals(3, Collections.frequency(found(ran, "OK"), "privacy"), ran.out());
       // Three identities on this host, and three servers.
       assertEquals(6, Collections.frequency(found(ran, "OK"), "certificate"), ran.out());
       assertEquals(4, Collections.frequency(all, "limits"), ran.out());
@@ -93,6 +94,15 @@ class DoctorTest {
       assertEquals(10, ran.exit());
       assertEquals(1, Collections.frequency(found(ran, "FAIL"), "ports"), ran.out());
     }
+  }
+
+  @Test
+  void aDirectoryThatOtherAccountsCanEnterIsAFinding() throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x--x"));
+    assertEquals("chmod o= " + directory, DirectoryChecks.privacy(directory).fix());
+
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+    assertEquals(CheckResult.Status.OK, DirectoryChecks.privacy(directory).status());
   }
 
   @AfterEach

@@ -1,8 +1,11 @@
 package io.oncefs.ops.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.Appender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +81,65 @@ class AppendFollowTest {
 
     Files.writeString(directory.resolve("app.log"), "new\n\nmore\n");
 
+    Ran lossy =
+        cluster.exits(1, "append", "/replaced", "--once", "--follow", directory + "/app.log");
+    assertTrue(lossy.err().contains("lines may be missing"), lossy.err());
+    assertEquals("old\n\nnew\n\nmore\n", cluster.read("/replaced"));
     assertEquals("old\n\nnew\n\nmore\n", ship("/replaced"));
+  }
+
+  @Test
+  void aHoleIsNotShipped() throws IOException {
+    write("app.log", "one\n");
+    ship("/hole");
+    Files.move(directory.resolve("app.log"), directory.resolve("app.log.1"));
+    write("app.log", "\0\0\0\0two\n");
+    assertEquals("one\ntwo\n", ship("/hole"));
+    write("app.log", "three\n");
+
+    assertEquals("one\ntwo\nthree\n", ship("/hole"));
+  }
+
+  @Test
+  void copiesInANamedDirectoryAreReadWhileThereIsNoLog() throws IOException {
+    write("app.log", "header\n");
+    ship("/moved");
+    Path kept = Files.createDirectory(directory.resolve("kept"));
+    Files.move(directory.resolve("app.log"), kept.resolve("app.log.2"));
+    write("kept/app.log.1", "header\nrow\n");
+
+    cluster.exits(
+        0,
+        "append",
+        "/moved",
+        "--once",
+        "--follow",
+        directory + "/app.log",
+        "--rotated-dir",
+        kept.toString(),
+        "--copies",
+        "distinct");
+
+    assertEquals("header\nheader\nrow\n", cluster.read("/moved"));
+  }
+
+  @Test
+  void aPositionWithoutAWatermarkIsResumed() throws IOException {
+    // What version 0.1.0 stores: the time of the first run, and positions in generations 1 and 2.
+    try (Appender old = cluster.fs().appender("/upgraded").writer("w").open()) {
+      old.append(1_700_000_000_000L, new byte[0]);
+      old.append(1L << 42 | 4, "one\n".getBytes(UTF_8));
+      old.append(2L << 42 | 4, "two\n".getBytes(UTF_8));
+    }
+    write("app.log.3", "one\n");
+    write("app.log.2", "two\nthree\n");
+    write("app.log.1", "four\n");
+    write("app.log", "five\n");
+
+    cluster.exits(
+        0, "append", "/upgraded", "--once", "--writer", "w", "--follow", directory + "/app.log");
+
+    assertEquals("one\ntwo\nthree\nfour\nfive\n", cluster.read("/upgraded"));
   }
 
   @Test
@@ -127,6 +188,8 @@ class AppendFollowTest {
     cluster.exits(2, "append", "/bad", "--follow", directory.toString());
     cluster.exits(2, "append", "/bad", "--follow", log, "--writer", "w", "--sequence", "1");
     cluster.exits(2, "append", "/bad", log, "--once");
+    cluster.exits(2, "append", "/bad", log, "--copies", "distinct");
+    cluster.exits(2, "append", "/bad", "--follow", log, "--rotated-dir", log);
 
     assertFalse(cluster.fs().exists("/bad"));
   }

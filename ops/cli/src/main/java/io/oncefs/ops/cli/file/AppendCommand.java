@@ -13,6 +13,8 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.RowPrinter;
 import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.file.follow.CopyMode;
+import io.oncefs.ops.cli.file.follow.LogDirectory;
 import io.oncefs.ops.cli.file.follow.LogShipper;
 import io.oncefs.ops.cli.file.transfer.AppendFeed;
 import io.oncefs.ops.cli.file.transfer.AppendReport;
@@ -25,6 +27,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -94,8 +97,25 @@ public final class AppendCommand implements Callable<Integer> {
               + " writer is named after this host and the log's path.")
   private @Nullable Path log;
 
-  @Option(names = "--once", description = "With --follow, exit at the end of the log.")
+  @Option(
+      names = "--once",
+      description = "With --follow, exit at the end of the log; with 1 if lines may be missing.")
   private boolean once;
+
+  @Option(
+      names = "--rotated-dir",
+      paramLabel = "DIR",
+      description = "With --follow, also look for rotated copies here, as for logrotate's olddir.")
+  private List<Path> rotatedDirectories = new ArrayList<>();
+
+  @Option(
+      names = "--copies",
+      paramLabel = "KIND",
+      description =
+          "With --follow, how to read a log that begins with the content of its last copy:"
+              + " distinct if every rotation empties the log, cumulative for logrotate's copy."
+              + " Default: auto.")
+  private @Nullable CopyMode copies;
 
   @Parameters(
       index = "0",
@@ -128,6 +148,9 @@ public final class AppendCommand implements Callable<Integer> {
     if (once) {
       throw new CommandFailure(ExitCode.USAGE, "--once requires --follow");
     }
+    if (copies != null || !rotatedDirectories.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--copies and --rotated-dir require --follow");
+    }
     if (sequence != null && writer == null) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -156,13 +179,22 @@ public final class AppendCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE, "--follow cannot be combined with --sequence or FILE");
     }
-    if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+    for (Path each : rotatedDirectories) {
+      if (Files.exists(each) && !Files.isDirectory(each)) {
+        throw new CommandFailure(ExitCode.USAGE, "local " + each + " is not a directory");
+      }
+    }
+    LogDirectory directory = new LogDirectory(file, rotatedDirectories);
+    // After logrotate's nocreate, there is no log until the program writes again.
+    boolean rotatedAway = Files.notExists(file) && directory.hasCopies();
+    if (!rotatedAway && !Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
       throw new CommandFailure(ExitCode.USAGE, "local " + file + " is not a regular file");
     }
     try (OnceFs fs = cluster.connectToCreate();
         RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
       prepare(fs);
-      new LogShipper(fs, path, writer, file, options::say).run(once, rows);
+      CopyMode mode = copies == null ? CopyMode.AUTO : copies;
+      new LogShipper(fs, path, writer, directory, mode, options::say).run(once, rows);
     }
   }
 

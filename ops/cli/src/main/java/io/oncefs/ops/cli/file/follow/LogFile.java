@@ -4,93 +4,74 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open local log file. It stays readable after it is renamed or deleted.
+ * The content of a log or of a rotated copy. It stays readable after the file is renamed or
+ * deleted.
  *
- * @param key identifies the file, whatever its name
+ * @param damaged whether the file is compressed, and only its beginning could be decompressed
  */
-record LogFile(Path path, FileChannel channel, Object key) implements Closeable {
-  /** Opens the file that is at the path; returns null if there is none. */
-  static @Nullable LogFile open(Path path) throws IOException {
-    for (Object key = keyOf(path); key != null; key = keyOf(path)) {
-      try {
-        FileChannel channel = FileChannel.open(path);
-        if (key.equals(keyOf(path))) {
-          return new LogFile(path, channel, key);
-        }
-        channel.close();
-      } catch (NoSuchFileException rotated) {
-        // It was renamed just now, so look again.
-      }
-    }
-    return null;
-  }
-
-  /** Returns null if there is no regular file at the path. */
-  static @Nullable Object keyOf(Path path) throws IOException {
-    try {
-      BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
-      return attributes.isRegularFile()
-          ? Objects.requireNonNullElse(attributes.fileKey(), attributes.creationTime())
-          : null;
-    } catch (NoSuchFileException absent) {
-      return null;
-    }
-  }
+record LogFile(FileChannel channel, boolean damaged) implements Closeable {
+  private static final int SCAN_BYTES = 1 << 18;
+  private static final byte[] ZEROS = new byte[SCAN_BYTES];
 
   /**
-   * Returns the rotated copies of a log, oldest first. Their names have a number or a date after
-   * the log's name, or a date before its extension, as {@code app.log.1} and {@code
-   * app-2027-01-31.log} do. A name like {@code app-2.log} may be the log of another process.
+   * A file as a directory listing showed it.
+   *
+   * @param key identifies the file, whatever its name
+   * @param compression null for a plain file
    */
-  static List<Path> rotatedCopies(Path log) throws IOException {
-    String name = String.valueOf(log.getFileName());
-    int dot = name.lastIndexOf('.') > 0 ? name.lastIndexOf('.') : name.length();
-    String stamp = "([._-]\\d[\\dT:._-]*|\\.old)";
-    Pattern rotated =
-        Pattern.compile(
-            Pattern.quote(name)
-                + stamp
-                + "|"
-                + Pattern.quote(name.substring(0, dot))
-                + "[._-]\\d{4}[._-]?\\d{2}[._-]?\\d{2}[\\dT:._-]*"
-                + Pattern.quote(name.substring(dot)));
-    Map<Path, FileTime> modified = new HashMap<>();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(log.resolveSibling("."))) {
-      for (Path each : all) {
-        if (rotated.matcher(String.valueOf(each.getFileName())).matches()) {
-          try {
-            modified.put(log.resolveSibling(each.getFileName()), Files.getLastModifiedTime(each));
-          } catch (NoSuchFileException deleted) {
-            // It was deleted after it was listed.
-          }
-        }
+  record Listed(
+      Path path, Object key, long size, long modifiedMillis, @Nullable Compression compression) {
+    /** Returns null if there is no regular file at the path. */
+    static @Nullable Listed at(Path path, @Nullable Compression compression) throws IOException {
+      try {
+        BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+        Object key = Objects.requireNonNullElse(file.fileKey(), file.creationTime());
+        long millis = LogPosition.clamp(file.lastModifiedTime().toMillis());
+        return file.isRegularFile()
+            ? new Listed(path, key, file.size(), millis, compression)
+            : null;
+      } catch (NoSuchFileException absent) {
+        return null;
       }
     }
-    return modified.entrySet().stream()
-        .sorted(Map.Entry.comparingByValue())
-        .map(Map.Entry::getKey)
-        .toList();
+
+    /**
+     * Opens the file.
+     *
+     * @throws NoSuchFileException if it was renamed or deleted after it was listed
+     */
+    LogFile open() throws IOException {
+      FileChannel channel = FileChannel.open(path);
+      Listed now = at(path, compression);
+      if (now == null || !now.key.equals(key)) {
+        channel.close();
+        throw new NoSuchFileException(path.toString());
+      }
+      if (compression == null) {
+        return new LogFile(channel, false);
+      }
+      try (channel) {
+        return compression.expand(path, channel);
+      }
+    }
+  }
+
+  long size() throws IOException {
+    return channel.size();
   }
 
   /** Reads up to the given number of bytes; fewer at the end of the file. */
   byte[] read(long offset, int max) throws IOException {
-    ByteBuffer buffer =
-        ByteBuffer.allocate((int) Math.max(0, Math.min(max, channel.size() - offset)));
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.max(0, Math.min(max, size() - offset)));
     while (buffer.hasRemaining()) {
       if (channel.read(buffer, offset + buffer.position()) < 0) {
         return Arrays.copyOf(buffer.array(), buffer.position());
@@ -99,10 +80,22 @@ record LogFile(Path path, FileChannel channel, Object key) implements Closeable 
     return buffer.array();
   }
 
-  /** Whether the file has exactly these bytes just before an offset. */
-  boolean hasBefore(long offset, byte[] bytes) throws IOException {
-    return channel.size() >= offset
-        && Arrays.equals(bytes, read(offset - bytes.length, bytes.length));
+  /** Whether the file has exactly these bytes at an offset. */
+  boolean has(long offset, byte[] bytes) throws IOException {
+    return Arrays.equals(bytes, read(offset, bytes.length));
+  }
+
+  /**
+   * Returns the offset after the zero bytes at the beginning. A program that does not write in
+   * append mode leaves such a hole when its log is truncated.
+   */
+  long skipHole() throws IOException {
+    for (long offset = 0; ; offset += SCAN_BYTES) {
+      int data = Arrays.mismatch(read(offset, SCAN_BYTES), ZEROS);
+      if (data >= 0) {
+        return offset + data;
+      }
+    }
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.oncefs.common.Checks;
  * <p>Generation 0 holds no lines. It has one empty record, whose offset is the time of the first
  * run in milliseconds. That time says where to resume if no line has been shipped yet.
  *
- * @param generation the number of the current file, counted from 1
+ * @param generation the number of the current file, which rises from 1 and may skip numbers
  * @param offset the offset in the current file, below 4 TiB
  */
 record LogPosition(long generation, long offset) {
@@ -23,15 +23,16 @@ record LogPosition(long generation, long offset) {
     return new LogPosition(sequence >> OFFSET_BITS, sequence & ((1L << OFFSET_BITS) - 1));
   }
 
+  /** Limits a time in milliseconds to what the offset can hold. */
+  static long clamp(long millis) {
+    return Math.max(0, Math.min(millis, (1L << OFFSET_BITS) - 1));
+  }
+
   long sequence() {
     return generation << OFFSET_BITS | offset;
   }
 
   LogPosition plus(long bytes) {
     return new LogPosition(generation, offset + bytes);
-  }
-
-  LogPosition nextFile() {
-    return new LogPosition(generation + 1, 0);
   }
 }

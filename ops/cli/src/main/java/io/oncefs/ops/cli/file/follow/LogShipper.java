@@ -18,9 +18,14 @@ import io.oncefs.client.Trimmed;
 import io.oncefs.client.Unavailable;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Printable;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.RowPrinter;
+import io.oncefs.ops.cli.file.follow.LogDirectory.Copy;
+import io.oncefs.ops.cli.file.follow.LogFile.Listed;
 import io.oncefs.ops.cli.file.transfer.Streams;
 import io.oncefs.ops.cli.file.transfer.Upload;
+import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.Threads;
@@ -30,11 +35,10 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Appends the lines of a growing local log to a file, exactly once across restarts. It resumes at
  * the {@link LogPosition} in the writer's last sequence, after comparing the last shipped bytes
- * with the local file.
+ * with the local files. A second writer holds the {@link Watermark}.
  */
 public final class LogShipper {
   private static final Duration POLL = Duration.ofMillis(200);
@@ -52,24 +56,36 @@ public final class LogShipper {
   private static final long START_MILLIS_MIN = 1_000_000_000_000L;
 
   /** The most records that are read back to recognize the local file. */
-  private static final int FINGERPRINT_RECORDS_MAX = 8;
+  private static final int FINGERPRINT_RECORDS_MAX = 32;
+
+  private static final String WATERMARK_SUFFIX = "#rotation";
 
   private final OnceFs fs;
   private final String path;
   private final String writer;
-  private final Path log;
+  private final LogDirectory log;
+  private final CopyMode mode;
   private final Consumer<String> say;
+  private final Clock clock = new RealHost(new HaltOnFault()).clock();
+  private long gaps;
 
   /**
    * Prepares to ship a log.
    *
    * @param writer the writer's name; null for one that is derived from this host and the log's path
    */
-  public LogShipper(OnceFs fs, String path, @Nullable String writer, Path log, Consumer<String> say)
+  public LogShipper(
+      OnceFs fs,
+      String path,
+      @Nullable String writer,
+      LogDirectory log,
+      CopyMode mode,
+      Consumer<String> say)
       throws IOException {
     this.fs = fs;
     this.path = path;
-    this.writer = writer == null ? defaultWriter(log) : writer;
+    this.writer = writer == null ? defaultWriter(log.path()) : writer;
+    this.mode = mode;
     this.log = log;
     this.say = say;
   }
@@ -84,55 +100,119 @@ public final class LogShipper {
     // The same name for every spelling of the directory. The log itself may be a changing link.
     Path real = log.resolveSibling(".").toRealPath().resolve(log.getFileName());
     String name = Printable.of("follow:" + host + ":" + real);
+    return shorten(name);
+  }
+
+  /** Replaces a name that is too long with its hash, but keeps the user that it belongs to. */
+  private static String shorten(String name) {
     if (name.getBytes(UTF_8).length <= Limits.WRITER_NAME_BYTES_MAX) {
       return name;
     }
     MessageDigest digest = Streams.sha256();
     digest.update(name.getBytes(UTF_8));
-    return "follow:" + Streams.hex(digest);
+    String user = name.startsWith("@") ? name.substring(0, name.indexOf('/') + 1) : "";
+    return user + "follow:" + Streams.hex(digest);
   }
 
   /**
    * Ships the log, and prints each acknowledgement.
    *
    * @param once whether to return at the end of the log, instead of waiting for more
+   * @throws CommandFailure at the end of the log, if lines may be missing
    */
-  public void run(boolean once, RowPrinter rows) throws IOException, InterruptedException {
-    try (Sender sender = new Sender(once);
-        LogReader reader = resume(sender.appender, once ? 0 : IDLE_POLLS_MAX)) {
+  public void run(boolean once, RowPrinter rows)
+      throws IOException, InterruptedException, CommandFailure {
+    try (Sender sender = new Sender(writer, once);
+        Sender watermarks = new Sender(shorten(writer + WATERMARK_SUFFIX), once);
+        LogReader reader = resume(sender.appender, watermarks.appender, once)) {
       int recordBytes = Upload.recordBytes(fs.stat(path));
       while (true) {
         byte[] lines = reader.poll(recordBytes);
+        if (reader.watermark().sequence() > watermarks.appender.lastSequence()) {
+          watermarks.append(reader.watermark().sequence(), new byte[0]);
+        }
         if (lines.length > 0) {
           AppendResult result = sender.append(reader.position().sequence(), lines);
           rows.row(result.sequence(), result.offset(), result.length(), result.duplicate());
           rows.requireWritten();
-        } else if (once) {
-          return;
+        } else if (once && !reader.isWaiting()) {
+          break;
         } else {
           Threads.pause(POLL);
         }
       }
     }
+    if (gaps > 0) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "lines of " + log.path() + " may be missing from " + path + "; the rest was shipped",
+          "keep more rotated copies, or name their directory with --rotated-dir");
+    }
   }
 
-  private LogReader resume(Appender appender, int idlePollsMax) throws IOException {
+  private LogReader resume(Appender appender, Appender watermarks, boolean once)
+      throws IOException {
+    Watermark watermark = Watermark.ofSequence(watermarks.lastSequence());
     if (appender.lastSequence() == 0) {
-      long now = new RealHost(new HaltOnFault()).clock().wallMillis();
-      appender.append(new LogPosition(0, now).sequence(), new byte[0]);
+      watermark =
+          watermark.next(log.copies().stream().mapToLong(Copy::modifiedMillis).max().orElse(0));
+      watermarks.append(watermark.sequence(), new byte[0]);
+      appender.append(new LogPosition(0, clock.wallMillis()).sequence(), new byte[0]);
     }
     LogPosition last = LogPosition.ofSequence(appender.lastSequence());
     if (last.generation() == 0 && last.offset() < START_MILLIS_MIN) {
       throw foreignWriter();
     }
-    LogPosition position = last.generation() == 0 ? last.nextFile() : last;
-    say.accept("following " + log + " from byte " + position.offset() + " as writer " + writer);
-    LogReader reader =
-        new LogReader(log, position, lastShipped(appender, position), idlePollsMax, say);
-    if (last.generation() == 0) {
-      reader.includeCopiesSince(last.offset());
+    Fingerprint shipped =
+        last.generation() == 0
+            ? Fingerprint.startingAt(0)
+            : Fingerprint.ofTail(last.offset(), lastShipped(appender, last));
+    if (last.generation() == 0 && watermark.generation() == 0) {
+      watermark = new Watermark(1, last.offset());
+    } else if (watermark.generation() < last.generation()) {
+      watermark = new Watermark(last.generation(), estimateWatermark(shipped));
     }
-    return reader;
+    say.accept("following " + log.path() + " from byte " + shipped.end() + " as writer " + writer);
+    return new LogReader(
+        log,
+        last.generation(),
+        shipped,
+        watermark,
+        new LogReader.Options(mode, once ? 0 : IDLE_POLLS_MAX, clock::wallMillis, this::reportGap));
+  }
+
+  private void reportGap(String message) {
+    gaps++;
+    say.accept("warning: lines may be missing: " + message);
+  }
+
+  /**
+   * Version 0.1.0 stored no watermark. Its position is taken to be in the newest file that matches.
+   * If none does, only copies that are newer than the target are certain not to have been shipped.
+   */
+  private long estimateWatermark(Fingerprint shipped) throws IOException {
+    while (true) {
+      List<Copy> copies = log.copies();
+      try {
+        int anchor = matches(log.log(), shipped) ? copies.size() : -1;
+        for (int i = copies.size() - 1; i >= 0 && anchor < 0 && shipped.tail().length > 0; i--) {
+          anchor = matches(copies.get(i).file(), shipped) ? i : -1;
+        }
+        if (copies.equals(log.copies())) {
+          return anchor < 0
+              ? LogPosition.clamp(fs.stat(path).modifiedMillis())
+              : copies.stream().limit(anchor).mapToLong(Copy::modifiedMillis).max().orElse(0);
+        }
+      } catch (NoSuchFileException rotated) {
+        // List the copies again.
+      }
+    }
+  }
+
+  private static boolean matches(@Nullable Listed listed, Fingerprint shipped) throws IOException {
+    try (LogFile file = listed == null ? null : listed.open()) {
+      return file != null && shipped.matches(file);
+    }
   }
 
   private InvalidArgument foreignWriter() {
@@ -151,11 +231,15 @@ public final class LogShipper {
       for (int i = 0;
           i < FINGERPRINT_RECORDS_MAX
               && end.offset() > 0
-              && shipped.length < LogReader.FINGERPRINT_BYTES;
+              && shipped.length < Fingerprint.TAIL_BYTES;
           i++) {
         if (!(appender.resolve(end.sequence()) instanceof Resolution.Committed last)
             || last.length() > end.offset()) {
-          throw foreignWriter();
+          if (i == 0) {
+            throw foreignWriter();
+          }
+          // The file began with a hole, which was not shipped.
+          break;
         }
         lastLength = i == 0 ? last.length() : lastLength;
         if (last.truncated()) {
@@ -188,35 +272,40 @@ public final class LogShipper {
    */
   private byte[] findLocally(Appender appender, LogPosition position, int length)
       throws IOException {
-    List<Path> candidates = new ArrayList<>(LogFile.rotatedCopies(log));
-    candidates.add(log);
-    Collections.reverse(candidates);
-    for (Path each : candidates) {
-      try (LogFile file = LogFile.open(each)) {
-        byte[] bytes = file == null ? new byte[0] : file.read(position.offset() - length, length);
-        if (bytes.length == length) {
-          appender.append(position.sequence(), bytes);
-          return bytes;
+    List<Copy> copies;
+    do {
+      copies = log.copies();
+      for (int i = copies.size(); i >= 0; i--) {
+        Listed each = i == copies.size() ? log.log() : copies.get(i).file();
+        try (LogFile file = each == null ? null : each.open()) {
+          byte[] bytes = file == null ? new byte[0] : file.read(position.offset() - length, length);
+          if (bytes.length == length) {
+            appender.append(position.sequence(), bytes);
+            return bytes;
+          }
+        } catch (SequenceReused | NoSuchFileException other) {
+          // This is not the file that was being shipped, or it was just renamed.
         }
-      } catch (SequenceReused otherBytes) {
-        // This is not the file that was being shipped.
       }
-    }
+    } while (!copies.equals(log.copies()));
     // No text file has this byte, so the reader finds that the log was replaced.
     return new byte[] {(byte) 0xFF};
   }
 
   /** An appender that is reopened for as long as the cluster is unavailable. */
   private final class Sender implements Closeable {
+    private final String name;
     private final boolean once;
-    private Appender appender = open();
+    private Appender appender;
 
-    Sender(boolean once) throws OnceFsException {
+    Sender(String name, boolean once) throws OnceFsException {
+      this.name = name;
       this.once = once;
+      this.appender = open();
     }
 
     private Appender open() throws OnceFsException {
-      return fs.appender(path).writer(writer).open();
+      return fs.appender(path).writer(name).open();
     }
 
     private void reopen() throws OnceFsException {

@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,12 +23,19 @@ class LogReaderTest {
   private Path rotated;
   private LogReader reader;
   private long sequence;
+  private final List<String> gaps = new ArrayList<>();
 
   @BeforeEach
   void start() throws IOException {
     log = directory.resolve("app.log");
     rotated = directory.resolve("app-2027-01-31.log");
-    reader = new LogReader(log, LogPosition.ofSequence(0), new byte[0], 1, remark -> {});
+    reader =
+        new LogReader(
+            new LogDirectory(log, List.of()),
+            0,
+            Fingerprint.startingAt(0),
+            new Watermark(1, 0),
+            new LogReader.Options(CopyMode.AUTO, 1, () -> Long.MAX_VALUE, gaps::add));
     write(log, "one\n");
     assertEquals("one\n", drain());
   }
@@ -38,6 +47,13 @@ class LogReaderTest {
 
   private static void write(Path file, String text) throws IOException {
     Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  private Path compress(Path file, String name) throws IOException {
+    Path compressed =
+        Files.write(directory.resolve(name), RotatedLog.gzip(Files.readAllBytes(file)));
+    Files.delete(file);
+    return compressed;
   }
 
   private String poll() throws IOException {
@@ -84,13 +100,8 @@ class LogReaderTest {
 
   @Test
   void aLaterCopyIsReadAfterTheOpenFileWasCompressed() throws IOException {
-    long now = Files.getLastModifiedTime(log).toMillis();
-    Path older = directory.resolve("app.log.3");
-    write(older, "zero\n");
-    Files.setLastModifiedTime(older, FileTime.fromMillis(now - 5_000));
-    Files.move(log, directory.resolve("app.log.2.gz"));
-    write(rotated, "two\n");
-    Files.setLastModifiedTime(rotated, FileTime.fromMillis(now + 5_000));
+    compress(log, "app.log.2.gz");
+    write(directory.resolve("app.log.1"), "two\n");
     write(log, "three\n");
 
     assertEquals("two\nthree\n", drain());
@@ -103,6 +114,7 @@ class LogReaderTest {
 
     Files.writeString(log, "short\n");
     assertEquals("short\n", drain());
+    assertEquals(2, gaps.size(), gaps.toString());
   }
 
   @Test
@@ -112,6 +124,71 @@ class LogReaderTest {
     Files.writeString(log, "three\n");
 
     assertEquals("two\nthree\n", drain());
+  }
+
+  @Test
+  void identicalLinesAfterCopyAndTruncateAreNew() throws IOException {
+    write(log, "one\n");
+    assertEquals("one\n", drain());
+    Files.copy(log, rotated);
+    Files.writeString(log, "one\n".repeat(3));
+
+    assertEquals("one\n".repeat(3), drain());
+  }
+
+  @Test
+  void aDeletedCopyBetweenTwoOthersIsReported() throws IOException {
+    Files.move(log, directory.resolve("app.log.3"));
+    compress(Files.writeString(rotated, "three\n"), "app.log.1.gz");
+    Files.setLastModifiedTime(directory.resolve("app.log.3"), FileTime.fromMillis(1_000));
+    write(log, "four\n");
+
+    assertEquals("three\nfour\n", drain());
+    assertEquals(1, gaps.size(), gaps.toString());
+  }
+
+  @Test
+  void theExpiryOfAQuietLogsCopiesIsNoGap() throws IOException {
+    Path previous = null;
+    for (int day = 1; day <= 3; day++) {
+      Path copy = Files.move(log, directory.resolve("app.log-2027010" + day));
+      Files.setLastModifiedTime(copy, FileTime.fromMillis(day * 1_000L));
+      write(log, "");
+      assertEquals("", drain());
+      if (previous != null) {
+        Files.delete(previous);
+      }
+      previous = copy;
+    }
+    write(log, "two\n");
+
+    assertEquals("two\n", drain());
+    assertEquals(List.of(), gaps);
+  }
+
+  @Test
+  void aDamagedCopyIsReported() throws IOException {
+    Files.move(log, directory.resolve("app.log.2"));
+    Files.setLastModifiedTime(directory.resolve("app.log.2"), FileTime.fromMillis(1_000));
+    Files.writeString(directory.resolve("app.log.1.gz"), "not gzip");
+    Files.setLastModifiedTime(directory.resolve("app.log.1.gz"), FileTime.fromMillis(2_000));
+    write(log, "three\n");
+
+    assertEquals("three\n", drain());
+    assertEquals(1, gaps.size(), gaps.toString());
+  }
+
+  @Test
+  void aWriteToAFileThatWasLeftIsReported() throws IOException {
+    Files.setLastModifiedTime(Files.move(log, rotated), FileTime.fromMillis(1_000));
+    write(log, "two\n");
+    assertEquals("two\n", drain());
+
+    write(rotated, "late\n");
+    write(log, "three\n");
+
+    assertEquals("three\n", drain());
+    assertEquals(1, gaps.size(), gaps.toString());
   }
 
   @Test

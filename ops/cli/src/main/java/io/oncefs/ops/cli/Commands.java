@@ -2,6 +2,7 @@ package io.oncefs.ops.cli;
 
 import io.oncefs.ops.cli.admin.BalanceCommand;
 import io.oncefs.ops.cli.admin.ClusterCommand;
+import io.oncefs.ops.cli.admin.FeatureLevelCommand;
 import io.oncefs.ops.cli.admin.FreeSpaceCommand;
 import io.oncefs.ops.cli.admin.LogLevelCommand;
 import io.oncefs.ops.cli.admin.RaftCommand;
@@ -139,6 +140,7 @@ final class Commands {
           ClusterCommand.class,
           ServerCommand.class,
           BalanceCommand.class,
+          FeatureLevelCommand.class,
           ChunkCommand.class,
           FsckCommand.class,
           WriterCommand.class,

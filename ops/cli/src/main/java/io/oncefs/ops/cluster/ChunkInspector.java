@@ -16,6 +16,7 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileLayout;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
@@ -231,6 +232,11 @@ public final class ChunkInspector implements AutoCloseable {
   /** Whether replicas are moved to other racks and emptier servers. */
   public void switchBalancing(boolean on) throws Failed, InterruptedException {
     ask(new MasterRequest.SwitchBalancing(on), MasterReply.Noted.class);
+  }
+
+  /** Raises the cluster to at least this level. */
+  public void raiseFeatureLevel(FeatureLevel level) throws Failed, InterruptedException {
+    ask(new MasterRequest.RaiseFeatureLevel(level), MasterReply.Noted.class);
   }
 
   private <R extends MasterReply> R ask(MasterRequest request, Class<R> expected)

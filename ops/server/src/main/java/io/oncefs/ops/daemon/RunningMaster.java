@@ -20,6 +20,7 @@ import io.oncefs.ops.http.RaftChecks;
 import io.oncefs.ops.http.ReadinessCheck;
 import io.oncefs.ops.http.SecurityStatus;
 import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ServerInfo;
@@ -160,6 +161,11 @@ public final class RunningMaster implements MasterView, AutoCloseable {
         counts.balancing(),
         repair.moved(),
         minimumReplicas());
+  }
+
+  @Override
+  public FeatureLevel featureLevel() {
+    return server.status().featureLevel();
   }
 
   @Override

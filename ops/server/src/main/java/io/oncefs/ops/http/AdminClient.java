@@ -16,6 +16,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,9 +27,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the admin HTTP of servers. */
 public final class AdminClient {
+  private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final Duration PATIENCE_FOR_CHANGES = Duration.ofSeconds(15);
@@ -118,6 +124,32 @@ public final class AdminClient {
     return new Asked(
             server, send(server, path, token.isEmpty() ? "none" : token), PATIENCE_FOR_CHANGES)
         .reply();
+  }
+
+  /**
+   * Gets one page from several servers at once, and leaves out those that do not answer in time.
+   */
+  Map<String, Reply> getAll(Collection<String> servers, String path, Duration timeout) {
+    Map<String, Asked> requests = new LinkedHashMap<>();
+    for (String each : servers) {
+      try {
+        requests.put(each, ask(each, path, timeout));
+      } catch (IllegalArgumentException malformed) {
+        LOG.debug("cannot ask {} for {}", each, path, malformed);
+      }
+    }
+    Map<String, Reply> replies = new LinkedHashMap<>();
+    requests.forEach(
+        (server, request) -> {
+          try {
+            replies.put(server, request.reply());
+          } catch (IOException | IllegalArgumentException unanswered) {
+            LOG.debug("{} did not answer {}", server, path, unanswered);
+          } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+          }
+        });
+    return replies;
   }
 
   /** Asks for one page and does not wait. */

@@ -1,11 +1,14 @@
 package io.oncefs.ops.http;
 
 import io.oncefs.master.log.LogStatus.Role;
+import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.ServerInfo;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -30,6 +33,7 @@ public final class AdminPages {
         query ->
             HttpResponse.json(
                 200, all.of(master.servers().stream().filter(ServerInfo::live).toList())));
+    pages.put(Route.VERSIONS.path(), query -> HttpResponse.json(200, versions(master, client)));
     pages.put(Route.FILES.path(), new FilesPage(master));
     pages.put(Route.TRANSACTIONS.path(), query -> TransactionPages.transactions(master, query));
     pages.put(Route.DECISIONS.path(), query -> TransactionPages.decisions(master));
@@ -69,27 +73,38 @@ public final class AdminPages {
     pages.put(Route.CONFIG.path(), query -> HttpResponse.text(200, node.configuration()));
     pages.put(Route.LOG_LEVELS.path(), query -> LogLevels.list());
     pages.put(Route.THREADS.path(), new ThreadsPage());
-    pages.put(
-        Route.VERSION.path(),
-        query ->
-            HttpResponse.json(
-                200,
-                Map.of(
-                    "securityWarning",
-                    SecurityStatus.warning(node).orElse(""),
-                    "version",
-                    BuildVersion.current(),
-                    "kind",
-                    node.kind(),
-                    "id",
-                    node.id(),
-                    "clusterId",
-                    node.clusterId(),
-                    "timeMs",
-                    clock.wallMillis(),
-                    "java",
-                    Runtime.version().toString())));
+    pages.put(Route.VERSION.path(), query -> HttpResponse.json(200, version(node, clock)));
     return pages;
+  }
+
+  private static Map<String, Object> version(NodeView node, Clock clock) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("version", BuildVersion.current());
+    fields.put("commit", BuildVersion.commit());
+    fields.put("masterFormat", BuildVersion.MASTER_FORMAT);
+    fields.put("chunkStoreFormat", BuildVersion.CHUNK_STORE_FORMAT);
+    if (node instanceof MasterView master) {
+      fields.put("featureLevel", master.featureLevel().number());
+    }
+    fields.put("kind", node.kind());
+    fields.put("id", node.id());
+    fields.put("clusterId", node.clusterId());
+    fields.put("timeMs", clock.wallMillis());
+    fields.put("java", Runtime.version().toString());
+    fields.put("securityWarning", SecurityStatus.warning(node).orElse(""));
+    return fields;
+  }
+
+  private static List<ServerVersion> versions(MasterView master, AdminClient client) {
+    List<String> addresses = new ArrayList<>(List.of(master.httpAddress()));
+    master.log().peers().forEach(each -> addresses.add(master.httpAddressOf(each.id())));
+    addresses.sort(null);
+    master.servers().stream()
+        .filter(each -> each.duty() != AdminState.LEFT)
+        .map(ServerInfo::httpAddress)
+        .sorted()
+        .forEach(addresses::add);
+    return ServerVersion.collect(client, addresses);
   }
 
   private static HttpResponse ready(NodeView node, Map<String, String> query) {

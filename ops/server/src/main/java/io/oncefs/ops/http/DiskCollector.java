@@ -54,22 +54,12 @@ final class DiskCollector {
   }
 
   private List<DiskRow> ask(Set<String> addresses) {
-    List<AdminClient.Asked> requests = new ArrayList<>();
-    for (String each : addresses) {
-      try {
-        requests.add(client.ask(each, Route.DISKS.path(), TIMEOUT));
-      } catch (IllegalArgumentException malformed) {
-        LOG.debug("cannot ask {} for its disks", each, malformed);
-      }
-    }
     List<DiskRow> disks = new ArrayList<>();
-    for (AdminClient.Asked each : requests) {
+    for (AdminClient.Reply each : client.getAll(addresses, Route.DISKS.path(), TIMEOUT).values()) {
       try {
-        disks.addAll(List.of(JSON.readValue(each.reply().body(), DiskRow[].class)));
-      } catch (IOException | IllegalArgumentException unanswered) {
-        LOG.debug("a chunkserver did not list its disks", unanswered);
-      } catch (InterruptedException closing) {
-        Thread.currentThread().interrupt();
+        disks.addAll(List.of(JSON.readValue(each.body(), DiskRow[].class)));
+      } catch (IOException | IllegalArgumentException malformed) {
+        LOG.debug("a chunkserver did not list its disks", malformed);
       }
     }
     return List.copyOf(disks);

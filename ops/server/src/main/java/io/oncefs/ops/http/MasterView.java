@@ -6,6 +6,7 @@ import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ServerInfo;
@@ -27,6 +28,9 @@ public interface MasterView extends NodeView {
 
   /** How the chunks stand; only the leader knows of the sealed ones. */
   ChunksSummary chunks();
+
+  /** The cluster's level, as far as this master has applied the log. */
+  FeatureLevel featureLevel();
 
   TransactionSummary transactions();
 

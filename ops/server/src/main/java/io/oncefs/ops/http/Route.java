@@ -11,7 +11,11 @@ public enum Route {
   METRICS(Kind.PAGE, "/metrics", "Metrics in the Prometheus text format."),
   CONFIG(Kind.PAGE, "/config", "The effective configuration as text, without secrets."),
   THREADS(Kind.PAGE, "/threads", "A thread dump as text."),
-  VERSION(Kind.PAGE, "/version", "The server's version, kind, id, cluster id and Java version."),
+  VERSION(
+      Kind.PAGE,
+      "/version",
+      "The server's version, commit, newest formats, kind, id, cluster id and Java version. A"
+          + " master adds the cluster's feature level."),
   DISKS(
       Kind.PAGE,
       "/v1/disks",
@@ -37,6 +41,10 @@ public enum Route {
       "For load balancers: 200 on a ready leader, 503 if no leader is known, otherwise 429."),
   SERVERS(
       Kind.MASTER_PAGE, "/v1/servers", "Each chunkserver's liveness, disk space and admin state."),
+  VERSIONS(
+      Kind.MASTER_PAGE,
+      "/v1/versions",
+      "The version, commit and newest formats of every master and chunkserver."),
   CHUNKS(
       Kind.MASTER_PAGE,
       "/v1/chunks/summary",

@@ -14,6 +14,7 @@ import io.oncefs.master.log.VotersChanging;
 import io.oncefs.master.log.VotersRefused;
 import io.oncefs.master.model.LoggedDecision;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.ServerInfo;
 import java.util.ArrayList;
@@ -295,6 +296,11 @@ final class SampleMaster implements MasterView {
         balancing,
         0,
         2);
+  }
+
+  @Override
+  public FeatureLevel featureLevel() {
+    return FeatureLevel.LATEST;
   }
 
   @Override

@@ -23,7 +23,7 @@ public record StoreProperties(ClusterId cluster, StoreId store) {
   public static final String FILE = "store.properties";
 
   /** Of everything below the directory; raised when an older release could not read it. */
-  static final int FORMAT = 4;
+  public static final int FORMAT = 4;
 
   /** Writes it durably. */
   public void write(Path directory) throws IOException {

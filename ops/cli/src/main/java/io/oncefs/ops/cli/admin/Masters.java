@@ -9,7 +9,9 @@ import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.FailureMapper;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.ServerVersion;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +92,18 @@ public final class Masters {
         .map(Map.Entry::getValue)
         .findFirst()
         .orElseGet(() -> answers.values().iterator().next());
+  }
+
+  /** Returns the version of every master, and of every chunkserver that has not left. */
+  public List<ServerVersion> versions() throws CommandFailure, InterruptedException {
+    List<String> ports = new ArrayList<>(addresses.stream().map(MasterPorts::http).toList());
+    servers()
+        .valueStream()
+        .filter(each -> !each.path("duty").asText().equals("LEFT"))
+        .map(each -> each.path("http").asText())
+        .sorted()
+        .forEach(ports::add);
+    return ServerVersion.collect(client, ports);
   }
 
   /** The answer of the leader, or of anybody if there is none. */

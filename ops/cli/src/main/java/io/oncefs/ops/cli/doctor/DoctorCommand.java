@@ -18,9 +18,9 @@ import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.config.FileConfig;
 import io.oncefs.ops.http.AdminClient;
-import io.oncefs.ops.http.BuildVersion;
 import io.oncefs.ops.http.MasterPorts;
 import io.oncefs.ops.http.Route;
+import io.oncefs.ops.http.ServerVersion;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -158,22 +158,21 @@ public final class DoctorCommand implements Callable<Integer> {
     List<Callable<Report>> tasks = new ArrayList<>();
     servers.forEach(each -> tasks.add(() -> checks.of(each, remote)));
     ExecutorService threads = Threads.bounded("doctor", THREADS, tasks.size());
-    Map<String, List<String>> byVersion = new TreeMap<>();
+    List<ServerVersion> versions = new ArrayList<>();
     try {
       List<Future<Report>> reports = threads.invokeAll(tasks);
       for (int i = 0; i < reports.size(); i++) {
         Report report = reports.get(i).get();
         results.addAll(report.results());
-        String version = report.version();
+        ServerVersion version = report.version();
         if (version != null) {
-          byVersion.computeIfAbsent(version, key -> new ArrayList<>()).add(servers.get(i).http());
+          versions.add(version);
         }
       }
     } finally {
       threads.shutdownNow();
     }
-    byVersion.computeIfAbsent(BuildVersion.current(), key -> new ArrayList<>()).add("this command");
-    results.add(versions(byVersion));
+    results.addAll(VersionChecks.of(versions));
     results.addAll(sharedHosts(chunkservers));
     return results;
   }
@@ -214,16 +213,6 @@ public final class DoctorCommand implements Callable<Integer> {
       }
     }
     return List.copyOf(byKey.values());
-  }
-
-  static CheckResult versions(Map<String, List<String>> byVersion) {
-    return byVersion.size() == 1
-        ? CheckResult.ok("versions", "cluster", "all run " + byVersion.keySet().iterator().next())
-        : CheckResult.warn(
-            "versions",
-            "cluster",
-            "several versions run: " + byVersion,
-            "finish the upgrade, see oncefs rolling-restart --help");
   }
 
   static List<CheckResult> sharedHosts(List<Server> chunkservers) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.HostPort;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.Route;
+import io.oncefs.ops.http.ServerVersion;
 import io.oncefs.runtime.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -43,7 +44,7 @@ final class ServerChecks {
    *
    * @param version null if the server did not answer
    */
-  record Report(List<CheckResult> results, @Nullable String version) {}
+  record Report(List<CheckResult> results, @Nullable ServerVersion version) {}
 
   ServerChecks(AdminClient admin, Clock clock) {
     this.admin = admin;
@@ -116,7 +117,7 @@ final class ServerChecks {
   }
 
   /** Adds the checks that need the admin HTTP, and returns the server's version. */
-  private String ask(String http, List<CheckResult> results)
+  private ServerVersion ask(String http, List<CheckResult> results)
       throws IOException, InterruptedException {
     // The first request also opens the connection, which would blur the comparison of clocks.
     get(http, Route.LIVE);
@@ -144,7 +145,7 @@ final class ServerChecks {
     value(metrics, "process_max_fds").ifPresent(limit -> results.add(openFiles(http, limit)));
     value(metrics, "oncefs_security_certificate_expiry_seconds")
         .ifPresent(left -> results.add(CertificateChecks.expiry(http, Duration.ofSeconds(left))));
-    return version.path("version").asText();
+    return ServerVersion.of(http, version);
   }
 
   private static Optional<Long> value(String metrics, String name) {

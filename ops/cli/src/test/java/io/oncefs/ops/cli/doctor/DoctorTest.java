@@ -184,8 +184,6 @@ class DoctorTest {
     assertEquals(Status.WARN, DirectoryChecks.sync("/d", 25).status());
     assertEquals(Status.WARN, ServerChecks.openFiles("s", 1_024).status());
     assertEquals(Status.FAIL, ServerChecks.name("localhost", true).status());
-    assertEquals(
-        Status.WARN, DoctorCommand.versions(Map.of("1", List.of("a"), "2", List.of("b"))).status());
     Path second = Files.createDirectory(directory.resolve("second"));
     assertEquals(1, DirectoryChecks.sharedDisks(List.of(directory, second)).size());
   }

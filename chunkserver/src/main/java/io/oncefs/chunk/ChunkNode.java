@@ -44,6 +44,7 @@ import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import java.util.Set;
@@ -78,6 +79,7 @@ public final class ChunkNode implements ChunkService {
   private final EventLoop control;
   private final LeaderClient leader;
   private final ChunkIdBound ids;
+  private final Clock clock;
   private final Lease lease;
   private final HeartbeatSender heartbeats;
   private final Registration registration;
@@ -111,7 +113,8 @@ public final class ChunkNode implements ChunkService {
     this.settings = settings;
     this.onRejected = onRejected;
     this.control = host.newLoop("control");
-    this.lease = new Lease(host.clock());
+    this.clock = host.clock();
+    this.lease = new Lease(clock);
     this.leader = new LeaderClient(control, masters, settings.masters());
     this.ids = new ChunkIdBound(leader);
     this.registration = new Registration(control, leader, store, members);
@@ -264,6 +267,11 @@ public final class ChunkNode implements ChunkService {
     @Override
     public Generation generation() {
       return generation;
+    }
+
+    @Override
+    public long wallMillis() {
+      return clock.wallMillis();
     }
 
     @Override

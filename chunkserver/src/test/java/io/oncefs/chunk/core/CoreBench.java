@@ -339,6 +339,11 @@ public final class CoreBench {
     }
 
     @Override
+    public long wallMillis() {
+      return 0;
+    }
+
+    @Override
     public long floor() {
       return floor;
     }

@@ -14,8 +14,8 @@ package io.oncefs.client;
  * @param createdMillis the creation time in milliseconds since the Unix epoch, by the leading
  *     master's clock
  * @param modifiedMillis the modification time. It changes with appends, truncate and concat, when a
- *     chunk is sealed, when a directory's entries change, and on request. The time of an append to
- *     an open chunk is by this client's clock, and all others are by the leading master's.
+ *     directory's entries change, and on request. The time of an append is by a chunkserver's
+ *     clock, and all others are by the leading master's.
  * @param replication see {@link FileSettings#replication}
  * @param minimumReplicas see {@link FileSettings#minimumReplicas}
  * @param chunkBytes see {@link FileSettings#chunkBytes}

@@ -98,10 +98,22 @@ public sealed interface ChunkReply {
    * @param prepared where the replica stands, read in the unit that stored the fence; of a sealed
    *     replica where it was sealed
    * @param committed the largest LSN it knows to be committed
+   * @param appendedMillis the server's wall clock when it last stored bytes of the chunk; 0 if it
+   *     does not know
    */
   record Fenced(
-      StoreId store, Generation generation, boolean sealed, Position prepared, long committed)
-      implements ChunkReply {}
+      StoreId store,
+      Generation generation,
+      boolean sealed,
+      Position prepared,
+      long committed,
+      long appendedMillis)
+      implements ChunkReply {
+    public Fenced(
+        StoreId store, Generation generation, boolean sealed, Position prepared, long committed) {
+      this(store, generation, sealed, prepared, committed, 0);
+    }
+  }
 
   /**
    * To OpenChunk, CommitNotice, CloseWriter, RemoveWriter, ReturnTurn, to Sealed when the replica
@@ -134,10 +146,12 @@ public sealed interface ChunkReply {
    * @param length the committed bytes of the chunk
    * @param idleMillis how long ago bytes were last appended to it; -1 if none were, or the server
    *     does not say
+   * @param appendedMillis the server's wall clock at that append; 0 if there was none, or the
+   *     server does not say
    */
-  record CommittedTo(long length, long idleMillis) implements ChunkReply {
+  record CommittedTo(long length, long idleMillis, long appendedMillis) implements ChunkReply {
     public CommittedTo(long length) {
-      this(length, -1);
+      this(length, -1, 0);
     }
   }
 

@@ -155,7 +155,7 @@ public final class SampleMessages {
     all.add(new ChunkReply.FoundRecords(List.of(), true, true, 0));
     all.add(new ChunkReply.FoundRecords(List.of(RESULT, LARGEST_RESULT), false, false, MAX_LONG));
     all.add(new ChunkReply.CommittedTo(0));
-    all.add(new ChunkReply.CommittedTo(MAX_LONG, 0));
+    all.add(new ChunkReply.CommittedTo(MAX_LONG, 0, MAX_LONG));
     all.add(new ChunkReply.ReadBytes(Slice.EMPTY, 0, 0, true));
     all.add(new ChunkReply.ReadBytes(WINDOW, WINDOW.crc32c(), MAX_LONG, false));
     all.add(new ChunkReply.Batches(Position.ZERO, new FirstBatch(NEXT_CHUNK, TABLE), List.of()));

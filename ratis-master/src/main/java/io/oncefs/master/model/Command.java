@@ -67,17 +67,28 @@ public sealed interface Command {
    * @param nextTail candidates for the tail that follows; null if none is wanted
    * @param planned null, except in entries of release 09ea0a7b: a prepared chunk that follows
    *     instead if it still can
+   * @param appendedMillis the time of the last append to the chunk; 0 if no replica knows it
    */
   record Seal(
       ChunkId chunk,
       Position at,
       List<StoreId> valid,
       @Nullable List<Candidate> nextTail,
-      @Nullable PlannedChunk planned)
+      @Nullable PlannedChunk planned,
+      long appendedMillis)
       implements Command {
     public Seal {
       valid = List.copyOf(valid);
       nextTail = nextTail == null ? null : List.copyOf(nextTail);
+    }
+
+    public Seal(
+        ChunkId chunk,
+        Position at,
+        List<StoreId> valid,
+        @Nullable List<Candidate> nextTail,
+        @Nullable PlannedChunk planned) {
+      this(chunk, at, valid, nextTail, planned, 0);
     }
 
     @Override

@@ -50,6 +50,11 @@ final class SealRun {
   /** How fast the chunk was filled; 0 unless its primary said so. */
   private long bytesPerSecond;
 
+  /** The time of the last append, as far as the replies to the fences know it; otherwise 0. */
+  private long appendedMillis;
+
+  private boolean appendTimeIsPrimarys;
+
   SealRun(ChunkRow row, SealReason reason, long startNanos, Sealer sealer) {
     this.row = row;
     this.reason = reason;
@@ -196,6 +201,7 @@ final class SealRun {
         CallListener.of(
             reply -> {
               if (reply instanceof ChunkReply.Fenced fenced) {
+                noteAppendTime(store, fenced.appendedMillis());
                 answered.accept(fenced);
               } else {
                 suspect(store, reply.toString());
@@ -206,6 +212,14 @@ final class SealRun {
               suspect(store, failure + " " + detail);
               failed.accept(failure);
             }));
+  }
+
+  /** The primary's time is preferred, because it is the one that clients have seen. */
+  private void noteAppendTime(StoreId store, long millis) {
+    if (millis != 0 && !appendTimeIsPrimarys) {
+      appendTimeIsPrimarys = store.equals(row.replicas().get(0).store());
+      appendedMillis = appendTimeIsPrimarys ? millis : Math.max(appendedMillis, millis);
+    }
   }
 
   private void suspect(StoreId store, String why) {
@@ -223,7 +237,7 @@ final class SealRun {
     sealer
         .proposer()
         .propose(
-            new Command.Seal(row.id(), at, valid, candidates, null),
+            new Command.Seal(row.id(), at, valid, candidates, null, appendedMillis),
             answer -> proposed(answer, at, valid));
   }
 

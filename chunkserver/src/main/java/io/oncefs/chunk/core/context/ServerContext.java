@@ -15,6 +15,9 @@ public interface ServerContext {
   /** Whether the master has applied this start's registration. */
   boolean registered();
 
+  /** The time of day, which cores pass on as a modification time. No decision may depend on it. */
+  long wallMillis();
+
   /** Where the cores count. */
   CoreMeter meter();
 

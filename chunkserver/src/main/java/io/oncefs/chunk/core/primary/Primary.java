@@ -199,7 +199,8 @@ public final class Primary {
     if (turns.knowsLength()) {
       effects.reply(
           answer,
-          new ChunkReply.CommittedTo(pipeline.committedAt().length(), pipeline.idleMillis(now)));
+          new ChunkReply.CommittedTo(
+              pipeline.committedAt().length(), pipeline.idleMillis(now), own.appendedMillis()));
     } else if (state.is(Phase.SERVING)) {
       kept.keep(request, answer, now, effects);
     } else if (!state.isBefore(Phase.REDIRECTING)) {

@@ -53,6 +53,7 @@ public final class Replica {
   private ReplicaState state;
   private Position staged;
   private boolean diverged;
+  private long appendedMillis;
 
   private Replica(
       ServerContext standing,
@@ -121,6 +122,9 @@ public final class Replica {
       effects.persist(new Change.Create(first, staged), vote);
     } else {
       Batch batch = (Batch) request.content();
+      if (staged.length() > request.before().length()) {
+        appendedMillis = standing.wallMillis();
+      }
       effects.persist(
           new Change.Append(chunk, request.before(), batch, staged, prefix.committed()), vote);
     }
@@ -201,7 +205,8 @@ public final class Replica {
         standing.generation(),
         sealed,
         staged,
-        sealed ? staged.lsn() : committed());
+        sealed ? staged.lsn() : committed(),
+        appendedMillis);
   }
 
   /**
@@ -353,6 +358,11 @@ public final class Replica {
   /** Where it stands once the unit being built is durable. */
   public Position staged() {
     return staged;
+  }
+
+  /** Returns when this process last prepared bytes of the chunk, or 0 if it has not. */
+  public long appendedMillis() {
+    return appendedMillis;
   }
 
   /** What readers may know; nothing that is not durable. */

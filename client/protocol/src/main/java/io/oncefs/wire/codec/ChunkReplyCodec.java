@@ -80,7 +80,9 @@ public final class ChunkReplyCodec {
       answer.setFoundRecords(write(found));
     } else if (reply instanceof CommittedTo committed) {
       CommittedToReply.Builder message =
-          CommittedToReply.newBuilder().setLength(committed.length());
+          CommittedToReply.newBuilder()
+              .setLength(committed.length())
+              .setAppendedMillis(committed.appendedMillis());
       answer.setCommittedTo(
           committed.idleMillis() < 0 ? message : message.setIdleMillis(committed.idleMillis()));
     } else if (reply instanceof Batches batches) {
@@ -117,7 +119,8 @@ public final class ChunkReplyCodec {
               answer.getCommittedTo().hasIdleMillis()
                   ? FieldChecks.notNegative(
                       "committed_to.idle_millis", answer.getCommittedTo().getIdleMillis())
-                  : -1);
+                  : -1,
+              answer.getCommittedTo().getAppendedMillis());
       case BATCHES -> PrepareCodec.read(answer.getBatches());
       case REPLICAS -> read(answer.getReplicas());
       case INSPECTED -> read(answer.getInspected());
@@ -165,6 +168,7 @@ public final class ChunkReplyCodec {
         .setSealed(fenced.sealed())
         .setPrepared(ValueCodec.write(fenced.prepared()))
         .setCommitted(fenced.committed())
+        .setAppendedMillis(fenced.appendedMillis())
         .build();
   }
 
@@ -174,7 +178,8 @@ public final class ChunkReplyCodec {
         new Generation(fenced.getGeneration()),
         fenced.getSealed(),
         ValueCodec.readPosition("fenced.prepared", fenced.hasPrepared(), fenced.getPrepared()),
-        FieldChecks.notNegative("fenced.committed", fenced.getCommitted()));
+        FieldChecks.notNegative("fenced.committed", fenced.getCommitted()),
+        fenced.getAppendedMillis());
   }
 
   private static ChunkReply.Writers read(WritersReply writers) {

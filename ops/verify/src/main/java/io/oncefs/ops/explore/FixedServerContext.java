@@ -15,6 +15,11 @@ record FixedServerContext(StoreId store, Generation generation) implements Serve
       CoreSettings.DEFAULT.withTurns(new DirectWriteSettings(1, 1));
 
   @Override
+  public long wallMillis() {
+    return 0;
+  }
+
+  @Override
   public long floor() {
     return 0;
   }

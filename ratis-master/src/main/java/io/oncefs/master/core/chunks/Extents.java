@@ -193,7 +193,7 @@ public final class Extents {
    * Follows the seal of a file's tail: releases the pinned chunk, and completes a copy that waits
    * for the tail.
    */
-  void sealed(ChunkRow chunk, long nowMillis) {
+  void sealed(ChunkRow chunk, long modifiedMillis) {
     FileRow file = namespace.tree().existing(chunk.file());
     ChunkId pinned = file.edits().pinned();
     if (pinned != null && !chunk.isRemoved()) {
@@ -205,7 +205,7 @@ public final class Extents {
       awaited.delete(chunk.id());
       FileRow copy = namespace.tree().row(waiting);
       if (copy != null && !namespace.isDetached(waiting) && chunk.sealedLength() > 0) {
-        store(borrow(copy, chunk.id(), 0, chunk.sealedLength()).modified(nowMillis));
+        store(borrow(copy, chunk.id(), 0, chunk.sealedLength()).modified(modifiedMillis));
       }
     }
   }

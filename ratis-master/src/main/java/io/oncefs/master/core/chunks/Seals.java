@@ -9,6 +9,7 @@ import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.chunks.ChunkTables.Place;
 import io.oncefs.master.core.chunks.ChunkTables.Removed;
 import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
@@ -26,6 +27,7 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.SealConfirmation;
 import io.oncefs.master.model.ServerRow;
 import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ public final class Seals {
   private final Extents extents;
   private final ChunkIndex index;
   private final Registry registry;
+  private final Counters counters;
 
   public Seals(
       TableSource tables,
@@ -57,6 +60,7 @@ public final class Seals {
     this.open = tables.table(ChunkTables.OPEN);
     this.unconfirmed = tables.table(ChunkTables.UNCONFIRMED);
     this.orders = orders;
+    this.counters = new Counters(tables);
     this.namespace = namespace;
     this.tails = tails;
     this.extents = extents;
@@ -146,16 +150,31 @@ public final class Seals {
       removed.put(new Removed(sealed.file(), sealed.id()), Present.HERE);
       namespace.put(file.withoutTail(sealed.predecessor()));
     } else {
-      // The leader seals an empty tail to release a pinned chunk, which does not modify the file.
-      boolean unchanged = at.length() == 0 && !file.edits().equals(FileEdits.NONE);
       namespace.put(
-          file.sealed(sealed.start() + at.length(), unchanged ? file.modifiedMillis() : nowMillis));
+          file.sealed(sealed.start() + at.length(), modifiedAfter(command, file, nowMillis)));
       if (valid.size() < file.options().replication()) {
         chunks.changed();
       }
     }
-    extents.sealed(sealed, nowMillis);
+    extents.sealed(
+        sealed,
+        counters.supports(FeatureLevel.V4) ? modifiedAfter(command, file, nowMillis) : nowMillis);
     return sealed;
+  }
+
+  /** A seal changes no byte, so it keeps the modification time that the open file showed. */
+  private long modifiedAfter(Command.Seal seal, FileRow file, long nowMillis) {
+    boolean empty = seal.at().length() == 0;
+    if (!counters.supports(FeatureLevel.V4)) {
+      // Masters of version 0.1.0 may be applying the same entry.
+      return empty && !file.edits().equals(FileEdits.NONE) ? file.modifiedMillis() : nowMillis;
+    }
+    if (empty) {
+      return file.modifiedMillis();
+    }
+    return seal.appendedMillis() == 0
+        ? nowMillis
+        : Math.max(file.modifiedMillis(), seal.appendedMillis());
   }
 
   private Result.@Nullable Tail nextTail(

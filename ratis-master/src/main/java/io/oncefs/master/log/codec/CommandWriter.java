@@ -39,6 +39,7 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
         Entries.Seal.newBuilder()
             .setChunk(from.chunk().value())
             .setAt(Part.write(from.at()))
+            .setAppendedMillis(from.appendedMillis())
             .addAllValid(from.valid().stream().map(Part::write).toList());
     List<Candidate> candidates = from.nextTail();
     if (candidates != null) {

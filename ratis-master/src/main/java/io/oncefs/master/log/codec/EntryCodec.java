@@ -110,7 +110,8 @@ public final class EntryCodec {
             ? null
             : new PlannedChunk(
                 new ChunkId(from.getPlanned()),
-                from.getPlannedReplicasList().stream().map(Part::readCandidate).toList()));
+                from.getPlannedReplicasList().stream().map(Part::readCandidate).toList()),
+        from.getAppendedMillis());
   }
 
   private static Command registerServer(Entries.RegisterServer from) {

@@ -21,7 +21,7 @@ public final class FileLengthLookup {
   /**
    * A committed length, and the layout that it belongs to.
    *
-   * @param appendedMillis when the open tail was last appended to, by this client's wall clock; 0
+   * @param appendedMillis when the open tail was last appended to, by its primary's wall clock; 0
    *     if not known
    */
   public record Measured(long length, FileLayout layout, long appendedMillis) {}
@@ -79,9 +79,15 @@ public final class FileLengthLookup {
               long length =
                   committed != null ? tail.start() + committed.length() : answered.chunk().end();
               chunks.learn(List.of(answered.chunk()), layout.truncations().count(), length);
-              long idle = committed == null ? -1 : committed.idleMillis();
               return new Measured(
-                  length, layout, idle < 0 ? 0 : context.host().clock().wallMillis() - idle);
+                  length, layout, committed == null ? 0 : appendedMillis(context, committed));
             });
+  }
+
+  /** A chunkserver of version 0.1.0 says only how long ago the last append was. */
+  private static long appendedMillis(ClientContext context, CommittedTo committed) {
+    return committed.appendedMillis() != 0 || committed.idleMillis() < 0
+        ? committed.appendedMillis()
+        : context.host().clock().wallMillis() - committed.idleMillis();
   }
 }

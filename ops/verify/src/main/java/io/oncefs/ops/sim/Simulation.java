@@ -12,6 +12,7 @@ import io.oncefs.ops.sim.cluster.SimMaster;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
 import io.oncefs.ops.sim.edit.EditWorkload;
 import io.oncefs.ops.sim.nemesis.Nemesis;
+import io.oncefs.ops.sim.upgrade.UpgradeWorkload;
 import io.oncefs.protocol.FileOptions;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -81,6 +82,9 @@ public final class Simulation implements ActorWorkload.Run {
   /** Runs it to its end. */
   public SimulationResult run() {
     try {
+      if (plan.workload() == Workload.UPGRADE) {
+        actors = new UpgradeWorkload(cluster, this, plan.operations(), plan.faults().faults());
+      }
       cluster.start();
       setUp();
       nemesis.begin();
@@ -101,6 +105,11 @@ public final class Simulation implements ActorWorkload.Run {
       } else {
         stepWhile(actors::isBusy, PEACE_NANOS_MAX, "the last operations to end");
         stepFor(plan.workload() == Workload.EDITS ? EXPIRY_NANOS : 0, "retention");
+      }
+      if (anomalies.isEmpty() && actors instanceof UpgradeWorkload upgrade) {
+        SimClient operator = cluster.addClient(() -> {});
+        operator.start();
+        upgrade.finish(operator);
       }
       if (anomalies.isEmpty()) {
         new FinalCheck(this, targets, scratches, tailed, actors).run();

@@ -68,7 +68,13 @@ public enum Workload {
    * Transactions move money between files, and their clients die between any two steps. It runs
    * only when it is named.
    */
-  BANK(0, 3, 0, 2, 500, 2, 50, 150);
+  BANK(0, 3, 0, 2, 500, 2, 50, 150),
+
+  /**
+   * The servers are upgraded one at a time, and the feature level is raised. It runs only when it
+   * is named.
+   */
+  UPGRADE(1, 2, 1, 2, 500, 2, 50, 150);
 
   final int files;
   final int clients;
@@ -135,7 +141,7 @@ public enum Workload {
 
   /** Whether it takes its turn when no workload is named. */
   public boolean rotates() {
-    return this != EDITS && this != BANK;
+    return this != EDITS && this != BANK && this != UPGRADE;
   }
 
   /** How named writers behave. */

@@ -34,6 +34,11 @@ class SimulationTest {
   }
 
   @Test
+  void noServerGetsAnEntryThatItsVersionLacks() throws InterruptedException {
+    run(Workload.UPGRADE, 12, 2);
+  }
+
+  @Test
   @Tag("long")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void manySeedsPassAndReachEveryRareBranch() throws InterruptedException {

@@ -47,7 +47,8 @@ public final class SimCommand implements Callable<Integer> {
       names = "--workload",
       paramLabel = "NAME",
       description =
-          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, except EDITS and BANK.")
+          "The workload: ${COMPLETION-CANDIDATES}. Default: each in turn, except EDITS, BANK and"
+              + " UPGRADE.")
   private @Nullable Workload workload;
 
   @Option(

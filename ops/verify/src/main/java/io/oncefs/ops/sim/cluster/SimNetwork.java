@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimNetwork {
   final SimScheduler scheduler;
   public final NetworkFaults faults = new NetworkFaults();
+  public final SimVersions versions = new SimVersions();
   private final Map<String, SimProcess> processes = new HashMap<>();
   private final Map<ConnectionKey, SimConnection<ChunkRequest, ChunkReply>> chunkConnections =
       new LinkedHashMap<>();
@@ -170,7 +171,7 @@ public final class SimNetwork {
       askedListener.accept(from.address(), request);
       new SimConnection<MasterRequest, MasterReply>(
               this, from, address, (target, asked, answer) -> deliver(from, target, asked, answer))
-          .send(request, timeoutNanos, listener);
+          .send(versions.asSentBy(from.address(), request), timeoutNanos, listener);
     };
   }
 
@@ -232,7 +233,7 @@ public final class SimNetwork {
     if (service != null) {
       watch.heard(from.address(), request);
       invariant(from.caller().maySend(request), "%s sent %s", from.address(), request);
-      service.handle(from.caller(), request, answer);
+      versions.asServedAt(target.address(), service).handle(from.caller(), request, answer);
     }
   }
 

@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -47,12 +46,6 @@ public final class RollingRestartCommand implements Callable<Integer> {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
 
   private static final Duration COPIED_LIMIT = Duration.ofMinutes(10);
-
-  /**
-   * What the leader says is up to a second old; a server that died is missed after three; and the
-   * open chunks are looked through every second or so.
-   */
-  private static final Duration TOLD_LATE = Duration.ofSeconds(4);
 
   @Mixin private OutputOptions options = new OutputOptions();
   @Mixin private HomeOptions where = new HomeOptions();
@@ -85,18 +78,19 @@ public final class RollingRestartCommand implements Callable<Integer> {
     requireNone(down, wanted);
     String token = ConfigOptions.of(home.configuration(), Section.SHARED).adminToken();
     QuorumChanges changes = new QuorumChanges(masters, token);
+    StopWait gate = new StopWait(masters, changes, options::say);
     Grid grid = Grid.of("server", "pid", "done");
     for (String each : leaderLast(quorum, changes)) {
       String name = Bootstrap.name(each);
       if (wanted.contains(name)) {
-        awaitTolerance(changes, name);
+        gate.awaitMaster(name, READY_LIMIT);
         giveLeadershipAway(changes, each, options::say);
         restart(home, LaunchSpec.master(home, home.configuration(), name, each), grid);
       }
     }
     for (String each : chunkservers.names()) {
       if (wanted.contains(each)) {
-        awaitReplicas(masters, each, chunkservers.address(each));
+        gate.awaitChunkserver(each, chunkservers.address(each), COPIED_LIMIT);
         restart(home, chunkservers.launch(each), grid);
       }
     }
@@ -176,64 +170,6 @@ public final class RollingRestartCommand implements Callable<Integer> {
           say.accept(master + " stays the leader until it stops: " + refused.getMessage());
         }
       }
-    }
-  }
-
-  /** A master that is down already could be one of the majority. */
-  private void awaitTolerance(QuorumChanges changes, String next)
-      throws InterruptedException, CommandFailure {
-    await(next, READY_LIMIT, Duration.ZERO, () -> StopGate.master(changes.leader()));
-  }
-
-  /** A chunk may have its only other good replica on this one, or a new chunk need its place. */
-  private void awaitReplicas(Masters masters, String next, String address)
-      throws InterruptedException, CommandFailure {
-    await(next, COPIED_LIMIT, TOLD_LATE, () -> againstStopping(masters, address));
-  }
-
-  private static String againstStopping(Masters masters, String address)
-      throws CommandFailure, InterruptedException {
-    for (Map.Entry<String, JsonNode> each : masters.ask("/v1/chunks/summary").entrySet()) {
-      if (each.getValue().path("leader").asBoolean()) {
-        JsonNode servers = masters.ask("/v1/servers").get(each.getKey());
-        return servers == null
-            ? "the leader does not answer"
-            : StopGate.chunkserver(each.getValue(), servers, address);
-      }
-    }
-    return "the masters have no leader";
-  }
-
-  /** Says what speaks against stopping a server; empty if nothing does. */
-  private interface Objection {
-    String now() throws CommandFailure, InterruptedException;
-  }
-
-  private void await(String next, Duration limit, Duration steady, Objection objection)
-      throws InterruptedException, CommandFailure {
-    boolean[] told = {false};
-    try {
-      Await.untilSteady(
-          "the cluster to tolerate a restart of " + next,
-          limit,
-          steady,
-          () -> {
-            String why = objection.now();
-            if (why.isEmpty()) {
-              return true;
-            }
-            if (!told[0]) {
-              told[0] = true;
-              options.say("waiting to restart " + next + ": " + why);
-            }
-            throw new Await.NotYet(why);
-          });
-    } catch (Await.TookTooLong late) {
-      throw new CommandFailure(
-          ExitCode.UNHEALTHY,
-          late.getMessage() + "; it was not restarted",
-          "oncefs cluster health",
-          late);
     }
   }
 

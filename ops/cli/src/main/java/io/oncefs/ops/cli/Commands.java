@@ -11,6 +11,7 @@ import io.oncefs.ops.cli.admin.WriterCommand;
 import io.oncefs.ops.cli.bootstrap.AddChunkserverCommand;
 import io.oncefs.ops.cli.bootstrap.AddGatewayCommand;
 import io.oncefs.ops.cli.bootstrap.BootstrapCommand;
+import io.oncefs.ops.cli.bootstrap.CanStopCommand;
 import io.oncefs.ops.cli.bootstrap.MetadataCommand;
 import io.oncefs.ops.cli.bootstrap.ReplaceMasterCommand;
 import io.oncefs.ops.cli.bootstrap.RollingRestartCommand;
@@ -128,6 +129,7 @@ final class Commands {
           AddGatewayCommand.class,
           ReplaceMasterCommand.class,
           RollingRestartCommand.class,
+          CanStopCommand.class,
           StopCommand.class,
           FormatCommand.class,
           MasterCommand.class,

@@ -56,6 +56,77 @@ tests:
               runbook: ops/docs/monitoring.md#oncefsserverdown
       - {alertname: OnceFSServerDown, eval_time: 60m, exp_alerts: []}
 
+  - name: MastersAbsent in one of two clusters
+    interval: 1m
+    input_series:
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x10 stale _x28 1x40
+      - series: 'up{cluster="test",job="oncefs-master",instance="m1"}'
+        values: 1x80
+    alert_rule_test:
+      - {alertname: OnceFSMastersAbsent, eval_time: 5m, exp_alerts: []}
+      - alertname: OnceFSMastersAbsent
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, severity: critical}
+            exp_annotations:
+              summary: Prometheus finds no master.
+              runbook: ops/docs/monitoring.md#oncefsmastersabsent
+      - {alertname: OnceFSMastersAbsent, eval_time: 60m, exp_alerts: []}
+
+  - name: MastersAbsent when nothing was ever scraped
+    interval: 1m
+    input_series:
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: _x40 1x40
+    alert_rule_test:
+      - alertname: OnceFSMastersAbsent
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {job: oncefs-master, severity: critical}
+            exp_annotations:
+              summary: Prometheus finds no master.
+              runbook: ops/docs/monitoring.md#oncefsmastersabsent
+      - {alertname: OnceFSMastersAbsent, eval_time: 60m, exp_alerts: []}
+
+  - name: ServersAbsent, but not for a pod that only changed its address
+    interval: 1m
+    input_series:
+      - series: 'up{cluster="prod",job="oncefs-chunkserver",instance="c1"}'
+        values: 1x80
+      - series: 'up{cluster="prod",job="oncefs-chunkserver",instance="c2"}'
+        values: 1x10 stale _x28 1x40
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1"}'
+        values: 1x10 stale
+      - series: 'up{cluster="prod",job="oncefs-master",instance="m1-moved"}'
+        values: _x12 1x70
+    alert_rule_test:
+      - {alertname: OnceFSServersAbsent, eval_time: 5m, exp_alerts: []}
+      - alertname: OnceFSServersAbsent
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-chunkserver, severity: warning}
+            exp_annotations:
+              summary: Prometheus finds fewer targets of oncefs-chunkserver than before.
+              runbook: ops/docs/monitoring.md#oncefsserversabsent
+      - {alertname: OnceFSServersAbsent, eval_time: 60m, exp_alerts: []}
+
+  - name: ServersAbsent when all chunkservers are gone
+    interval: 1m
+    input_series:
+      - series: 'up{cluster="prod",job="oncefs-chunkserver",instance="c1"}'
+        values: 1x10 stale _x28 1x40
+    alert_rule_test:
+      - {alertname: OnceFSServersAbsent, eval_time: 5m, exp_alerts: []}
+      - alertname: OnceFSServersAbsent
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {cluster: prod, job: oncefs-chunkserver, severity: warning}
+            exp_annotations:
+              summary: Prometheus finds fewer targets of oncefs-chunkserver than before.
+              runbook: ops/docs/monitoring.md#oncefsserversabsent
+      - {alertname: OnceFSServersAbsent, eval_time: 60m, exp_alerts: []}
+
   - name: ChunksUnavailable
     interval: 1m
     input_series:

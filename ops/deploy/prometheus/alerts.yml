@@ -21,6 +21,31 @@ groups:
           summary: "{{ $labels.instance }} does not answer."
           runbook: ops/docs/monitoring.md#oncefsserverdown
 
+      # Service discovery removes the series of a pod that is gone, so the two rules above do not see it.
+      - alert: OnceFSMastersAbsent
+        expr: |
+          (group by (cluster) (last_over_time(up{job=~"oncefs-(master|chunkserver|gateway)"}[1d]))
+            unless group by (cluster) (up{job="oncefs-master"}))
+          or (absent(up{job="oncefs-master"}) and on () absent_over_time(up{job=~"oncefs-(master|chunkserver|gateway)"}[1d]))
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus finds no master."
+          runbook: ops/docs/monitoring.md#oncefsmastersabsent
+
+      - alert: OnceFSServersAbsent
+        expr: |
+          max_over_time(count by (cluster, job) (up{job=~"oncefs-(master|chunkserver)"})[6h:1m])
+            unless max_over_time(count by (cluster, job) (up{job=~"oncefs-(master|chunkserver)"})[6h:1m])
+              <= count by (cluster, job) (up)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Prometheus finds fewer targets of {{ $labels.job }} than before."
+          runbook: ops/docs/monitoring.md#oncefsserversabsent
+
       - alert: OnceFSChunksUnavailable
         expr: max by (cluster) (oncefs_master_chunks_unavailable + oncefs_master_chunks_damaged) > 0
         for: 1m

@@ -112,8 +112,8 @@
       <tarfileset dir="${dist}" includes="built lib/** native/*" excludes="lib/*.jsa*" prefix="${top}"/>
       <tarfileset dir="${basedir}" includes="conf/*" prefix="${top}"/>
       <tarfileset dir="${root}" includes="LICENSE NOTICE README.md ops/docs/**/*.*" prefix="${top}"/>
-      <tarfileset dir="${root}" includes="ops/deploy/*/*/**" excludes="**/entrypoint" prefix="${top}"/>
-      <tarfileset dir="${root}" includes="ops/deploy/container/entrypoint" prefix="${top}" filemode="755"/>
+      <tarfileset dir="${root}" includes="ops/deploy/*/*/**" excludes="**/entrypoint **/restart*" prefix="${top}"/>
+      <tarfileset dir="${root}" includes="ops/deploy/container/entrypoint ops/deploy/helm/restart" prefix="${top}" filemode="755"/>
     </tar>
   </target>
 

@@ -19,10 +19,13 @@ metadata:
 spec:
   serviceName: {{ $name }}
   replicas: {{ $values.replicas }}
-  # The masters wait for each other on their first start. Updates still replace one pod at a time.
+  # The masters wait for each other on their first start.
   podManagementPolicy: Parallel
-  # Gives the open chunks time to regain their replicas before the next pod is replaced.
-  minReadySeconds: 30
+  # With that policy, a rolling update would stop a pod while another one is down. The script "restart" replaces them.
+  updateStrategy:
+    type: OnDelete
+    # Removes the default that an installation of version 0.1.0 was given.
+    rollingUpdate: null
   selector:
     matchLabels: {{- $selector | nindent 6 }}
   template:

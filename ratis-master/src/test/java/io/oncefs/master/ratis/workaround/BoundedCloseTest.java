@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 @Timeout(20)
 class BoundedCloseTest {
@@ -40,14 +45,28 @@ class BoundedCloseTest {
   }
 
   @Test
-  void whatFailsIsSaidInTheLog() {
-    BoundedClose.close(
-        loop,
-        () -> {
-          throw new IOException("the disk is gone");
-        },
-        () -> false,
-        LONG);
+  void logsAFailedClose() {
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(BoundedClose.class);
+    logger.setLevel(Level.WARN);
+    logger.addAppender(logged);
+    try {
+      BoundedClose.close(
+          loop,
+          () -> {
+            throw new IOException("the disk is gone");
+          },
+          () -> false,
+          LONG);
+    } finally {
+      logger.detachAppender(logged);
+    }
+
+    assertEquals(1, logged.list.size());
+    assertEquals(Level.WARN, logged.list.get(0).getLevel());
+    assertEquals(
+        "the disk is gone", logged.list.get(0).getThrowableProxy().getCause().getMessage());
   }
 
   @Test

@@ -67,9 +67,15 @@ public final class LocalCluster implements AutoCloseable {
   public static LocalCluster start(
       DeploymentHome home, int masters, int chunkservers, Map<String, String> changed)
       throws IOException, InterruptedException, TookTooLong {
+    return start(home, Loopback.of(masters, chunkservers), changed);
+  }
+
+  /** The same with chosen ports, which only a new cluster uses. */
+  public static LocalCluster start(
+      DeploymentHome home, Loopback loopback, Map<String, String> changed)
+      throws IOException, InterruptedException, TookTooLong {
     home.prepare();
     RealHost host = new RealHost(new HaltOnFault());
-    Loopback loopback = Loopback.of(masters, chunkservers);
     boolean existing = Files.exists(home.configuration());
     Quorum quorum =
         existing

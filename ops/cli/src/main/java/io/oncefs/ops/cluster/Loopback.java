@@ -4,6 +4,7 @@ import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Free ports of this machine's loopback address, and nothing special about any server. */
 public final class Loopback implements ServerEnvironment {
@@ -29,6 +30,20 @@ public final class Loopback implements ServerEnvironment {
       ofChunkservers.add(ChunkserverPorts.free(ports));
     }
     return new Loopback(ofMasters, ofChunkservers, List.of());
+  }
+
+  /** Returns servers on fixed ports. Those of each kind follow each other from its first port. */
+  public static Loopback at(int masterPort, int masters, int chunkserverPort, int chunkservers) {
+    return new Loopback(
+        row(masterPort, masters, MasterPorts.COUNT),
+        row(chunkserverPort, chunkservers, ChunkserverPorts.COUNT),
+        List.of());
+  }
+
+  private static List<String> row(int firstPort, int servers, int portsEach) {
+    return IntStream.range(0, servers)
+        .mapToObj(i -> "127.0.0.1:" + (firstPort + i * portsEach))
+        .toList();
   }
 
   /** The same with settings for every server, each as {@code -Dkey=value}. */

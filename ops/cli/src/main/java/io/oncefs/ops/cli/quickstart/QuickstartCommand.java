@@ -4,17 +4,23 @@ import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.common.DataDirectory;
+import io.oncefs.common.HostPort;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.command.ShellQuote;
 import io.oncefs.ops.cli.command.ShutdownSignal;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
+import io.oncefs.ops.cluster.Loopback;
+import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.daemon.DaemonLogging;
 import io.oncefs.ops.http.AdminClient;
+import io.oncefs.ops.s3.GatewaySettings;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
@@ -25,6 +31,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -46,6 +53,9 @@ public final class QuickstartCommand implements Callable<Integer> {
   private static final String NAME = "quickstart";
   private static final int MASTERS = 3;
   private static final int CHUNKSERVERS = 3;
+  private static final int CHUNKSERVER_OFFSET = 10;
+  private static final int GATEWAY_OFFSET = 20;
+  private static final int PORTS = GATEWAY_OFFSET + GatewaySettings.PORTS;
 
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -55,6 +65,16 @@ public final class QuickstartCommand implements Callable<Integer> {
       description =
           "The data directory. Default: oncefs/quickstart under $XDG_DATA_HOME or ~/.local/share.")
   private @Nullable Path directory;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description =
+          "The first of "
+              + PORTS
+              + " consecutive ports. The masters begin at PORT, the chunkservers at PORT+10, and"
+              + " the gateway at PORT+20. Default: free ports.")
+  private @Nullable Integer port;
 
   @Option(names = "--exit", description = "Exit after the checks, with 0 only if all passed.")
   private boolean exit;
@@ -70,6 +90,9 @@ public final class QuickstartCommand implements Callable<Integer> {
         directory == null
             ? DeploymentHome.usual(NAME, System.getenv())
             : new DeploymentHome(directory);
+    if (port != null) {
+      RangeCheck.check("--port", port, 1, HostPort.PORT_MAX + 1 - PORTS);
+    }
     boolean before = claim(home);
     Path lock = home.directory().resolve(NAME);
     try (FileChannel marker =
@@ -104,6 +127,7 @@ public final class QuickstartCommand implements Callable<Integer> {
   }
 
   private int run(DeploymentHome home, boolean before) throws Exception {
+    Loopback servers = port == null ? Loopback.of(MASTERS, CHUNKSERVERS) : serversAt(port, home);
     if (secure && Files.exists(home.configuration()) && !DeploymentTls.exists(home)) {
       throw new CommandFailure(
           ExitCode.EXISTS,
@@ -122,9 +146,11 @@ public final class QuickstartCommand implements Callable<Integer> {
     Clock clock = new RealHost(new HaltOnFault()).clock();
     CountDownLatch ended = new CountDownLatch(1);
     long start = clock.nanos();
-    try (LocalCluster cluster = LocalCluster.start(home, MASTERS, CHUNKSERVERS);
+    try (LocalCluster cluster = LocalCluster.start(home, servers, Map.of());
         OnceFs fs = OnceFs.connect(cluster.masters());
-        QuickstartGateway gateway = QuickstartGateway.start(cluster.masters())) {
+        QuickstartGateway gateway =
+            QuickstartGateway.start(
+                cluster.masters(), port == null ? null : port + GATEWAY_OFFSET)) {
       options.say(String.format(Locale.ROOT, "up after %.1f s", (clock.nanos() - start) / 1e9));
       removeWhatAnEarlierRunLeft(fs);
       QuickstartChecks findings = new Demonstration(cluster, fs, clock, options).run();
@@ -142,6 +168,30 @@ public final class QuickstartCommand implements Callable<Integer> {
     } finally {
       ended.countDown();
     }
+  }
+
+  /** Checks the ports before anything is formatted, because a cluster keeps its addresses. */
+  private static Loopback serversAt(int first, DeploymentHome home)
+      throws IOException, CommandFailure {
+    Loopback servers = Loopback.at(first, MASTERS, first + CHUNKSERVER_OFFSET, CHUNKSERVERS);
+    if (Files.exists(home.configuration())
+        && !ClusterFile.read(home.configuration()).masters().equals(servers.masters())) {
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          "the cluster in " + home.directory() + " has other ports",
+          "leave out --port, or choose an empty or new directory: oncefs quickstart --dir DIR"
+              + " --port "
+              + first);
+    }
+    for (int each = first; each < first + PORTS; each++) {
+      if (!Ports.isFree("127.0.0.1", each)) {
+        throw new CommandFailure(
+            ExitCode.EXISTS,
+            "port " + each + " is not available",
+            "choose other ports: oncefs quickstart --port PORT");
+      }
+    }
+    return servers;
   }
 
   private static void removeWhatAnEarlierRunLeft(OnceFs fs) throws OnceFsException {

@@ -30,15 +30,20 @@ final class QuickstartGateway implements AutoCloseable {
     this.tls = tls;
   }
 
-  /** Starts it on free ports. Returns null if the gateway's jar is not on the class path. */
-  static @Nullable QuickstartGateway start(String masters) throws IOException {
+  /**
+   * Starts it at a port, or on free ones. Returns null if the gateway's jar is not on the class
+   * path.
+   */
+  static @Nullable QuickstartGateway start(String masters, @Nullable Integer port)
+      throws IOException {
     Gateway.Provider provider = Gateway.provider().orElse(null);
     if (provider == null) {
       return null;
     }
     TlsSettings tls = Credentials.processDefault().settings();
     GatewaySettings settings =
-        GatewaySettings.onLoopback(masters, tls, new Ports().freeRow(GatewaySettings.PORTS));
+        GatewaySettings.onLoopback(
+            masters, tls, port != null ? port : new Ports().freeRow(GatewaySettings.PORTS));
     return new QuickstartGateway(
         provider.start(settings, "the defaults\n", new AdminGuard("", caller -> false)), tls);
   }

@@ -20,12 +20,16 @@ use_release() {
   fi
   git -C "$repo" cat-file -e "$1^{commit}" 2>/dev/null ||
     fail "$1 is neither an unpacked release nor a commit of this repository (in a shallow clone, run git fetch --unshallow)"
+  # A commit is built only once.
+  old=${XDG_CACHE_HOME:-$HOME/.cache}/oncefs/releases/$(git -C "$repo" rev-parse "$1^{commit}")
+  [ ! -d "$old" ] || return 0
   echo "building $1"
-  mkdir "$work/source"
+  mkdir -p "$work/source" "${old%/*}"
   git -C "$repo" archive "$1" | tar -x -C "$work/source"
   (cd "$work/source" && mvn -B -q -Pquick -DskipTests package) >"$work/build.log" 2>&1 ||
     fail "$1 does not build: $(grep -m 3 ERROR "$work/build.log")"
-  old=$work/source/ops/target/quick/dist
+  cp -a "$work/source/ops/target/quick/dist" "$old.$$"
+  mv "$old.$$" "$old"
 }
 
 clean_up() {

@@ -23,15 +23,17 @@ import java.util.concurrent.Executors;
 public final class UpgradeLoad {
   private final OnceFs fs;
   private final Path control;
+  private final String root;
 
   private UpgradeLoad(OnceFs fs, Path control) {
+    this.root = "/" + control.getFileName();
     this.fs = fs;
     this.control = control;
   }
 
   /**
    * Takes the masters and a directory. Creates {@code started} in that directory, and runs until
-   * {@code stop} appears there.
+   * {@code stop} appears there. Its files are in a OnceFS directory of the same name.
    */
   public static void main(String[] args) {
     try (OnceFs fs = OnceFs.connect(args[0])) {
@@ -44,15 +46,16 @@ public final class UpgradeLoad {
   }
 
   private void run() throws Exception {
+    fs.mkdirs(root);
     ExecutorCompletionService<String> tasks =
         new ExecutorCompletionService<>(Executors.newCachedThreadPool());
     var unused =
         List.of(
-            tasks.submit(() -> write("/single", true, 1, 100)),
-            tasks.submit(() -> write("/pipelined", false, 16, 1_000)),
-            tasks.submit(() -> write("/large", false, 1, 100_000)),
+            tasks.submit(() -> write(root + "/single", true, 1, 100)),
+            tasks.submit(() -> write(root + "/pipelined", false, 16, 1_000)),
+            tasks.submit(() -> write(root + "/large", false, 1, 100_000)),
             tasks.submit(this::changeNamespace));
-    fs.append("/started", new byte[1]);
+    fs.append(root + "/started", new byte[1]);
     Files.createFile(control.resolve("started"));
     for (int i = 0; i < 4; i++) {
       System.out.println(tasks.take().get());
@@ -93,12 +96,12 @@ public final class UpgradeLoad {
   private String changeNamespace() throws Exception {
     int count = 0;
     for (; running(); count++) {
-      fs.mkdirs("/names");
-      fs.create("/names/new");
-      fs.rename("/names/new", "/names/" + count);
+      fs.mkdirs(root + "/names");
+      fs.create(root + "/names/new");
+      fs.rename(root + "/names/new", root + "/names/" + count);
     }
-    require(fs.list("/names").size() == count, "/names has not " + count + " entries");
-    return "/names: " + count + " files created and renamed, none failed";
+    require(fs.list(root + "/names").size() == count, "/names has not " + count + " entries");
+    return root + "/names: " + count + " files created and renamed, none failed";
   }
 
   /** Also paces the load, so that the servers have processors left to restart with. */

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "can-stop",
     mixinStandardHelpOptions = true,
     description =
-        "Waits until the cluster can do without a master or chunkserver. It applies the conditions"
+        "Waits until the cluster can do without a server. It applies the conditions"
             + " of rolling-restart, and stops nothing. Exits with 10 if they do not hold in time.",
     footer = "oncefs can-stop host1:9650 && systemctl restart oncefs-chunkserver")
 public final class CanStopCommand implements Callable<Integer> {

@@ -6,7 +6,7 @@
 
   <groupId>io.oncefs</groupId>
   <artifactId>oncefs-parent</artifactId>
-  <version>0.1.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>OnceFS</name>
   <description>A GFS-shaped distributed file system whose append happens exactly once.</description>
@@ -39,6 +39,9 @@
   </modules>
 
   <properties>
+    <!-- The version of OnceFS. After a change, update the generated files (see ops/docs/contributing.md). -->
+    <revision>0.2.0</revision>
+
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
@@ -47,23 +50,22 @@
 
     <!-- The replicated log. It brings its own shaded gRPC and Protobuf, which nothing of ours may import. -->
     <ratis.version>3.3.0</ratis.version>
-    <!-- The last one whose protoc-gen-grpc-java exists for all platforms. -->
-    <grpc.version>1.83.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- Generated code runs on a newer runtime but never on an older one: compiler and runtime share this pin. -->
     <protobuf.version>3.25.9</protobuf.version>
     <!-- The version that gRPC depends on. -->
     <guava.version>33.6.0-android</guava.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.1</nimbus.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <!-- 4.2.40 is published without some of its files. -->
     <metrics.version>4.2.39</metrics.version>
     <prometheus.version>1.10.0</prometheus.version>
     <typesafe-config.version>1.4.10</typesafe-config.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <jackson.version>2.22.4</jackson.version>
+    <logback.version>1.6.10</logback.version>
+    <jackson.version>2.23.1</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <progressbar.version>0.10.2</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -71,8 +73,8 @@
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>5.14.4</junit.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
 
     <!-- The newest that run on a Java 17 JVM. Error Prone lives in Maven's own JVM: its access flags are in .mvn/jvm.config. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -86,6 +88,8 @@
 
     <!-- Whether to skip what only a release needs: the shaded client, sources, Javadoc and the archive. -->
     <release.skip>false</release.skip>
+
+    <license.report>${maven.multiModuleProjectDirectory}/ops/packaging/src/test/java/io/oncefs/ops/release/LicenseReport.java</license.report>
 
     <!-- JUnit tags that do not run. The profile "long" clears it. -->
     <excludedGroups>long</excludedGroups>
@@ -542,6 +546,32 @@
           </executions>
         </plugin>
         <plugin>
+          <!-- For the same modules, after shading: adds the licences of what the jar now contains. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.5.1</version>
+          <executions>
+            <execution>
+              <id>licenses</id>
+              <phase>package</phase>
+              <goals>
+                <goal>exec</goal>
+              </goals>
+              <configuration>
+                <skip>${release.skip}</skip>
+                <executable>${java.home}/bin/java</executable>
+                <arguments>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
+                  <argument>${license.report}</argument>
+                  <argument>${maven.multiModuleProjectDirectory}</argument>
+                  <classpath/>
+                  <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.3.1</version>
           <configuration>
@@ -668,6 +698,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- Replaces ${revision} in the POMs that are installed. Later versions need Maven 3.9. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.oncefs</groupId>
     <artifactId>oncefs-parent</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>oncefs-ratis-master</artifactId>
@@ -64,6 +64,11 @@
       <groupId>io.oncefs</groupId>
       <artifactId>oncefs-protocol</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

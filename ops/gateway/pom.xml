@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.oncefs</groupId>
     <artifactId>oncefs-parent</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -18,9 +18,9 @@
   <properties>
     <!-- S3Proxy's API changes between releases. The other three are the versions that it was built with. -->
     <s3proxy.version>4.1.0</s3proxy.version>
-    <jetty.version>12.1.12</jetty.version>
-    <aws-sdk.version>2.54.2</aws-sdk.version>
-    <jackson3.version>3.2.2</jackson3.version>
+    <jetty.version>12.1.16</jetty.version>
+    <aws-sdk.version>2.61.4</aws-sdk.version>
+    <jackson3.version>3.3.1</jackson3.version>
   </properties>
 
   <dependencies>

@@ -6,6 +6,7 @@
     bin/     the launcher and the scripts
     native/  the native libraries of this platform, so that no process has to unpack them
     built    marks the time of the build
+  The archive also has the connectors, the manual, the deployment files and the licences.
   Jars are deleted before they are written, so a running server keeps the ones it has open.
 -->
 <project name="assemble" default="assemble">
@@ -107,11 +108,29 @@
     <delete>
       <fileset dir="${dist}/.." includes="oncefs-*.tar.gz"/>
     </delete>
+    <property name="generated" location="${project.build.directory}/archive"/>
+    <copy file="${root}/README.md" todir="${generated}" overwrite="true"/>
+    <loadfile property="readme.start" srcFile="${basedir}/readme-archive.md" encoding="UTF-8"/>
+    <replaceregexp file="${generated}/README.md" match="(?s)## Run and test\n.*?(?=## Bootstrap)" replace="@START@" encoding="UTF-8"/>
+    <replace file="${generated}/README.md" token="@START@" value="${readme.start}" encoding="UTF-8" failOnNoReplacements="true"/>
+    <pathconvert property="bundled">
+      <fileset dir="${dist}/lib" includes="**/*.jar"/>
+    </pathconvert>
+    <java sourcefile="${license.report}" fork="true" failonerror="true">
+      <jvmarg value="-XX:TieredStopAtLevel=1"/>
+      <arg value="${root}"/>
+      <arg value="${bundled}"/>
+      <arg value="${generated}/THIRD-PARTY-LICENSES"/>
+    </java>
     <tar destfile="${dist}/../${top}-${platform}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${dist}" includes="bin/*" prefix="${top}" filemode="755"/>
       <tarfileset dir="${dist}" includes="built lib/** native/*" excludes="lib/*.jsa*" prefix="${top}"/>
       <tarfileset dir="${basedir}" includes="conf/*" prefix="${top}"/>
-      <tarfileset dir="${root}" includes="LICENSE NOTICE README.md ops/docs/**/*.*" prefix="${top}"/>
+      <tarfileset dir="${root}" includes="LICENSE NOTICE ops/docs/**/*.*" prefix="${top}"/>
+      <tarfileset dir="${generated}" prefix="${top}"/>
+      <tarfileset file="${root}/client/hadoop/target/oncefs-hadoop-${project.version}.jar" prefix="${top}/connectors"/>
+      <tarfileset file="${root}/client/flink/target/oncefs-flink-${project.version}.jar" prefix="${top}/connectors"/>
+      <tarfileset file="${root}/client/kafka/target/oncefs-kafka-${project.version}.zip" prefix="${top}/connectors"/>
       <tarfileset dir="${root}" includes="ops/deploy/*/*/**" excludes="**/entrypoint **/restart*" prefix="${top}"/>
       <tarfileset dir="${root}" includes="ops/deploy/container/entrypoint ops/deploy/helm/restart" prefix="${top}" filemode="755"/>
     </tar>

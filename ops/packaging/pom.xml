@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.oncefs</groupId>
     <artifactId>oncefs-parent</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -50,6 +50,28 @@
       <!-- Only orders the build: the tests use its jar in a process of their own. -->
       <groupId>io.oncefs</groupId>
       <artifactId>oncefs-client-shaded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- These three only order the build: the archive contains the connectors. -->
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-hadoop</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-flink</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-kafka</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -1,15 +1,16 @@
 # Build this in the top directory of the unpacked release archive:
-#   docker build -f ops/deploy/container/Dockerfile -t oncefs:0.1.0 .
+#   docker build -f ops/deploy/container/Dockerfile -t oncefs:0.2.0 .
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
 
 RUN useradd --uid 9640 --user-group --no-create-home --home-dir /data oncefs \
     && install -d -o oncefs -g oncefs /data
-COPY built LICENSE NOTICE /opt/oncefs/
+COPY built LICENSE NOTICE THIRD-PARTY-LICENSES /opt/oncefs/
 COPY bin /opt/oncefs/bin
 COPY lib /opt/oncefs/lib
 COPY native /opt/oncefs/native
-COPY ops/deploy/container/entrypoint /opt/oncefs/entrypoint
+COPY ops/deploy/container/entrypoint ops/deploy/container/check-native /opt/oncefs/
+RUN bash /opt/oncefs/check-native /opt/oncefs/native
 
 ENV PATH=/opt/oncefs/bin:$PATH
 USER 9640:9640

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.oncefs</groupId>
     <artifactId>oncefs-interop</artifactId>
-    <version>0.1.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>oncefs-interop-s3</artifactId>

@@ -2,18 +2,27 @@ package io.oncefs.ops.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.oncefs.ops.cluster.Ports;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The release archive works for an ordinary user from a read-only directory. */
 class ArchiveIT {
@@ -27,10 +36,30 @@ class ArchiveIT {
 
   @Test
   void theQuickstartPasses() throws Exception {
-    String out = installed.shell("oncefs quickstart --exit").ok();
+    int port = new Ports().freeRow(23);
+    String out = installed.shell("oncefs quickstart --exit --port " + port).ok();
 
+    for (int offset : List.of(0, 6, 10, 16, 20)) {
+      assertTrue(out.contains(" 127.0.0.1:" + (port + offset) + " "), out);
+    }
+    assertEquals(5, installed.shell("oncefs quickstart --exit --port " + (port + 1)).exit());
     assertTrue(out.contains(installed.work().resolve("oncefs/quickstart").toString()), out);
     assertTrue(out.contains("\ngateway "), out);
+  }
+
+  @Test
+  void theDockerfilesCheckRefusesTheLibrariesOfAnotherProcessor() throws Exception {
+    assumeTrue(System.getProperty("os.name").equals("Linux"));
+    String check =
+        "bash '" + installed.directory().resolve("ops/deploy/container/check-native") + "' ";
+    Path own = installed.directory().resolve("native");
+    byte[] library = Files.readAllBytes(own.resolve("librocksdbjni.so"));
+    // The machine field of the ELF header: 62 is x86-64, and 183 is AArch64.
+    library[18] = (byte) (library[18] == 62 ? 183 : 62);
+    Files.write(installed.work().resolve("librocksdbjni.so"), library);
+
+    installed.shell(check + "'" + own + "'").ok();
+    assertTrue(installed.shell(check + ".").err().contains("do not fit this platform"));
   }
 
   @Test
@@ -49,21 +78,79 @@ class ArchiveIT {
   }
 
   @Test
-  void theNoticeNamesEveryBundledLibrary() throws Exception {
-    assertTrue(Files.readString(installed.directory().resolve("LICENSE")).contains("Apache"));
-    String notice = Files.readString(installed.directory().resolve("NOTICE"));
-    Set<String> words = Set.copyOf(List.of(notice.split("[\\s,]+", -1)));
+  void theLicencesCoverExactlyTheBundledLibraries() throws Exception {
+    String report = Files.readString(installed.directory().resolve("THIRD-PARTY-LICENSES"));
 
     try (Stream<Path> files = Files.walk(installed.directory().resolve("lib"))) {
-      List<String> missing =
+      assertEquals(
           files
               .map(file -> file.getFileName().toString())
               .filter(name -> name.endsWith(".jar") && !name.startsWith("oncefs-"))
-              .map(name -> name.replaceFirst("-\\d.*", ""))
-              .filter(name -> !words.contains(name))
-              .filter(name -> !words.contains(name.replaceFirst("-.*", "-*")))
-              .toList();
-      assertEquals(List.of(), missing);
+              .collect(Collectors.toSet()),
+          librariesIn(report));
     }
+    for (String text :
+        List.of(
+            "Protocol Buffer compiler",
+            "Neither the name of JLine",
+            "Eclipse Public License",
+            "Zstandard",
+            "Julian R Seward")) {
+      assertTrue(report.contains(text), text);
+    }
+  }
+
+  @Test
+  void eachConnectorCarriesTheLicencesOfWhatItBundles() throws Exception {
+    installed.shell("\"$JAVA_HOME/bin/jar\" xf '" + connector("kafka", ".zip") + "'").ok();
+    String kafka = "oncefs-kafka-" + Installation.VERSION;
+
+    for (Path each :
+        List.of(
+            connector("hadoop", ".jar"),
+            connector("flink", ".jar"),
+            installed.work().resolve(kafka + "/lib/" + kafka + ".jar"))) {
+      try (FileSystem jar = FileSystems.newFileSystem(each)) {
+        String libraries =
+            librariesIn(Files.readString(jar.getPath("META-INF/THIRD-PARTY-LICENSES"))).toString();
+        assertTrue(
+            libraries.contains("protobuf-java") && libraries.contains("grpc-netty-shaded"),
+            libraries);
+        assertFalse(libraries.contains("slf4j") || libraries.contains("rocksdb"), libraries);
+      }
+    }
+  }
+
+  @Test
+  void aLibraryWithoutALicenceFailsTheBuild(@TempDir Path directory) throws Exception {
+    Path jar = directory.resolve("unknown-1.0.jar");
+    FileSystems.newFileSystem(jar, Map.of("create", "true")).close();
+
+    IOException refused =
+        assertThrows(IOException.class, () -> new LicenseReport(Path.of("../..")).add(jar));
+
+    assertTrue(refused.getMessage().startsWith("unknown-1.0.jar contains no licence"));
+  }
+
+  @Test
+  void theReadmeBeginsWithRunning() throws Exception {
+    String readme = Files.readString(installed.directory().resolve("README.md"));
+
+    assertEquals(readme.indexOf("\n## "), readme.indexOf("\n## Run\n"));
+    assertFalse(readme.substring(0, readme.indexOf("## Bootstrap")).contains("mvn"));
+  }
+
+  private static Path connector(String name, String suffix) {
+    return installed
+        .directory()
+        .resolve("connectors/oncefs-" + name + "-" + Installation.VERSION + suffix);
+  }
+
+  private static Set<String> librariesIn(String report) {
+    return report
+        .lines()
+        .filter(line -> line.startsWith("Library: "))
+        .map(line -> line.substring("Library: ".length()))
+        .collect(Collectors.toSet());
   }
 }

@@ -1,0 +1,41 @@
+# shellcheck shell=bash
+# Shared by run and full: the stages, their times, and the programs that the tests need.
+
+status=0
+times=()
+
+# Runs the function with a stage's name, and records its time and result.
+stage() {
+  local start=$SECONDS result=passed
+  echo "== $1"
+  "$1" || { result=FAILED status=1; }
+  times+=("$(printf '%-12s %5d s  %s' "$1" $((SECONDS - start)) "$result")")
+  echo "== ${times[-1]}"
+  [ "$result" = passed ]
+}
+
+print_times() {
+  printf '%s\n' "${times[@]}"
+  printf '%-12s %5d s\n' total "$SECONDS"
+}
+
+# Installs the programs that are missing: Helm, Compose, actionlint and the S3 clients from conda-forge, and the others from
+# Debian. The arguments name further Debian packages.
+install_tools() {
+  local each packages=() tools=${XDG_CACHE_HOME:-$HOME/.cache}/oncefs/tools
+  local clients=${tools%/*}/s3-clients
+  export PATH=$PATH:/usr/sbin:$tools/bin
+  for each in shellcheck prometheus chromium chromedriver:chromium-driver systemd-analyze:systemd \
+    ip:iproute2 mkfs.ext4:e2fsprogs pgrep:procps jq curl logrotate "$@"; do
+    command -v "${each%:*}" >/dev/null || packages+=("${each#*:}")
+  done
+  if [ ${#packages[@]} -gt 0 ]; then
+    apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null || return 1
+  fi
+  if ! command -v helm >/dev/null || ! command -v docker-compose >/dev/null || ! command -v actionlint >/dev/null; then
+    rm -rf "$tools"
+    micromamba create -q -y -p "$tools" -c conda-forge kubernetes-helm docker-compose actionlint || return 1
+  fi
+  [ -x "$clients/bin/aws" ] || micromamba create -q -y -p "$clients" -c conda-forge python=3.12 'awscli>=2.30' 'boto3>=1.40' \
+    rclone python-duckdb duckdb-extension-httpfs pyarrow deltalake
+}

@@ -71,6 +71,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Most of these tests wait for servers, and every later module waits for this one. -->
+          <forkCount>2</forkCount>
           <environmentVariables>
             <!-- The servers and commands that tests start are over before the optimizing compiler would pay. -->
             <ONCEFS_JAVA_OPTS>-XX:TieredStopAtLevel=1 ${test.processes}</ONCEFS_JAVA_OPTS>

@@ -42,7 +42,6 @@
             <oncefs.test.version>${project.version}</oncefs.test.version>
           </systemPropertyVariables>
           <properties>
-            <!-- A module may have to wait for the cluster of another one to end. -->
             <configurationParameters>
               junit.jupiter.execution.timeout.default = 30 m
               junit.jupiter.execution.timeout.threaddump.enabled = true

@@ -6,15 +6,15 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports of 127.0.0.1 that nobody listens on, below those that the kernel gives to outgoing
- * connections: none is taken by a connection between the search and the use, and no connection to
- * one of them can meet itself. What was found is not found again soon; every process begins
- * elsewhere, and two that share the tests of a module have no port in common.
+ * Finds free loopback ports below the ephemeral range, so that no outgoing connection takes one
+ * before it is used. Successive searches return different ports, and each of the test JVMs that run
+ * at the same time has a range of its own.
  */
 public final class FreePorts {
-  private static final int COUNT = 2_500;
+  private static final int RANGES = 4;
+  private static final int COUNT = 1_150;
   private static final int LOWEST =
-      10_000 + (Integer.getInteger("oncefs.test.process", 1) - 1) % 2 * COUNT;
+      10_000 + (Integer.getInteger("oncefs.test.process", 1) - 1) % RANGES * COUNT;
   private static final AtomicInteger SEARCHES =
       new AtomicInteger((int) (ProcessHandle.current().pid() * 53 % COUNT));
 

@@ -15,8 +15,11 @@ public final class Ports {
   private static final int LOWEST = 15_000;
   private static final int COUNT = 15_000;
 
+  /** Keeps the starting points of processes with neighbouring ids far apart. */
+  private static final int STRIDE = 9_271;
+
   private static final AtomicInteger SEARCHES =
-      new AtomicInteger((int) (ProcessHandle.current().pid() * 53 % COUNT));
+      new AtomicInteger((int) (ProcessHandle.current().pid() * STRIDE % COUNT));
 
   /** The first of so many free ports in a row. */
   public int freeRow(int length) throws IOException {

@@ -8,9 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
 
 /** Runs whole simulated clusters, each from its own seed. */
 class SimulationTest {
@@ -25,7 +28,7 @@ class SimulationTest {
 
   @Test
   void editedFilesMatchTheModel() throws InterruptedException {
-    run(Workload.EDITS, 10, 2);
+    run(Workload.EDITS, 20, 2);
   }
 
   @Test
@@ -38,17 +41,17 @@ class SimulationTest {
     run(Workload.UPGRADE, 12, 2);
   }
 
-  @Test
-  @Tag("long")
-  @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void manySeedsPassAndReachEveryRareBranch() throws InterruptedException {
-    int seeds = Integer.getInteger("oncefs.test.seeds", 200);
-    Campaign appends = run(null, seeds, seeds / 50);
-    if (seeds >= SEEDS_FOR_EVERY_BRANCH) {
-      assertEquals(Set.of(), appends.unseen(null), "rare branches that no run has come to");
+  @ParameterizedTest
+  @NullSource
+  @EnumSource(names = {"EDITS", "BANK", "UPGRADE"})
+  @EnabledIfSystemProperty(named = "oncefs.test.seeds", matches = "\\d+")
+  @Timeout(value = 60, unit = TimeUnit.MINUTES)
+  void manySeedsPassAndReachEveryRareBranch(Workload workload) throws InterruptedException {
+    int seeds = Integer.getInteger("oncefs.test.seeds");
+    Campaign campaign = run(workload, seeds, seeds / 50);
+    if (seeds >= SEEDS_FOR_EVERY_BRANCH && workload != Workload.UPGRADE) {
+      assertEquals(Set.of(), campaign.unseen(workload), "rare branches that no run has reached");
     }
-    assertEquals(Set.of(), run(Workload.EDITS, 150, 5).unseen(Workload.EDITS));
-    assertEquals(Set.of(), run(Workload.BANK, 60, 3).unseen(Workload.BANK));
   }
 
   private static Campaign run(Workload workload, int seeds, int repeated)

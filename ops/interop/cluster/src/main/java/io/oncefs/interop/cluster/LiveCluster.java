@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,21 +24,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Three masters and some chunkservers on loopback, started with the scripts of the built
  * distribution. The cluster is stopped and deleted when it is closed or the JVM exits.
  *
- * <p>Only one test JVM of a build runs clusters at a time, so that they do not starve each other.
- * With {@code -Doncefs.test.cluster=DIR}, {@link #start} uses the cluster that runs in that
+ * <p>With {@code -Doncefs.test.cluster=DIR}, {@link #start} uses the cluster that runs in that
  * deployment directory instead, and leaves it running.
  */
 public final class LiveCluster implements AutoCloseable {
   private static final Pattern MASTER = Pattern.compile("master-\\d+");
   private static final Pattern CHUNKSERVER = Pattern.compile("chunkserver-\\d+");
   private static final int PORTS = 50;
-  private static @Nullable FileChannel turn;
+  private static final List<FileLock> RESERVATIONS = new ArrayList<>();
 
   private final Path directory;
   private final AtomicBoolean owned;
@@ -61,10 +60,9 @@ public final class LiveCluster implements AutoCloseable {
 
   private static LiveCluster create(int chunkservers, boolean secure)
       throws IOException, InterruptedException {
-    awaitTurn();
     LiveCluster cluster = new LiveCluster(Files.createTempDirectory("oncefs-cluster"), true);
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
-    int port = freePorts();
+    int port = reservePorts();
     List<String> bootstrap =
         new ArrayList<>(List.of("bootstrap-quorum", "--local=3", "--port=" + port, cluster.dir()));
     if (secure) {
@@ -76,20 +74,25 @@ public final class LiveCluster implements AutoCloseable {
     return cluster;
   }
 
-  /** Takes a lock that the JVM holds until it exits. */
-  private static synchronized void awaitTurn() throws IOException {
-    if (turn == null) {
-      Path file = Files.createDirectories(Checkout.root().resolve("ops/target"));
-      turn = FileChannel.open(file.resolve("interop.lock"), CREATE, WRITE);
-      turn.lock();
-    }
-  }
-
-  /** Returns the first of some consecutive free ports below the ephemeral range. */
-  private static int freePorts() throws IOException {
-    for (int first = 24_000; first < 32_000; first += PORTS) {
-      if (IntStream.range(first, first + PORTS).allMatch(LiveCluster::isFree)) {
-        return first;
+  /**
+   * Returns the first of some consecutive free ports below the ephemeral range. A file lock keeps
+   * the build's other JVMs from choosing them until this one exits.
+   */
+  private static synchronized int reservePorts() throws IOException {
+    Path file =
+        Files.createDirectories(Checkout.root().resolve("ops/target")).resolve("ports.lock");
+    FileChannel locks = FileChannel.open(file, CREATE, WRITE);
+    int first =
+        RESERVATIONS.isEmpty()
+            ? 24_000
+            : (int) RESERVATIONS.get(RESERVATIONS.size() - 1).position() + PORTS;
+    for (; first < 32_000; first += PORTS) {
+      FileLock lock = locks.tryLock(first, PORTS, false);
+      if (lock != null) {
+        RESERVATIONS.add(lock);
+        if (IntStream.range(first, first + PORTS).allMatch(LiveCluster::isFree)) {
+          return first;
+        }
       }
     }
     throw new IOException("no free ports");

@@ -29,9 +29,13 @@ final class ExceptionMapper {
       case OUT_OF_SEQUENCE -> new OutOfSequence(message, detail);
       case SEQUENCE_REUSED -> new SequenceReused(message, detail);
       case PRECONDITION_FAILED -> new PreconditionFailed(message, detail);
-      case OUTCOME_UNKNOWN ->
-          new OutcomeUnknown(
-              message, failure.writer() == null ? "" : failure.writer().text(), detail);
+      case OUTCOME_UNKNOWN -> {
+        String writer = failure.writer() == null ? "" : failure.writer().text();
+        Failure fenced = failure.earlier();
+        yield fenced == null
+            ? new OutcomeUnknown(message, writer, detail)
+            : new OutcomeUnknown(message, writer, detail, of(fenced));
+      }
       case APPENDER_STOPPED -> {
         Failure first = failure.earlier();
         yield first == null

@@ -1,8 +1,8 @@
 package io.oncefs.client;
 
 /**
- * The writer is past this sequence, so nothing was appended. Its original offset is no longer
- * known, because the chunk that would hold its record was trimmed.
+ * The writer is past this sequence, so nothing was appended. Its original result is no longer
+ * known, because the part of the file that would hold its record was trimmed.
  */
 public final class RecordTrimmed extends OnceFsException {
   private static final long serialVersionUID = 1L;

@@ -85,6 +85,11 @@ public record Failure(
     return new Failure(kind, message, detail, null);
   }
 
+  /** Returns whether the request got no final answer, so that repeating it may succeed. */
+  public boolean isTransient() {
+    return kind == Kind.UNAVAILABLE || kind == Kind.STALE || kind == Kind.DEADLINE_EXCEEDED;
+  }
+
   @Override
   public String toString() {
     return kind + ": " + message;

@@ -71,6 +71,24 @@ public final class Failures {
         writer);
   }
 
+  /** For an append of a fenced writer that may have been committed before the fence. */
+  public static Failure unknownBeforeFence(
+      WriterId writer, long sequence, String problem, Failure fenced) {
+    return new Failure(
+        Kind.OUTCOME_UNKNOWN,
+        writer
+            + " was fenced by epoch "
+            + fenced.detail()
+            + ", and sequence "
+            + sequence
+            + " may or may not have been written before that: "
+            + problem
+            + "; stop, because the other process is the writer now",
+        sequence,
+        writer,
+        fenced);
+  }
+
   /** For an append to a file that is not there any more, and has no record of it. */
   public static Failure deleted(Failure noFile) {
     return Failure.of(Kind.NOT_FOUND, "not written: " + noFile.message());

@@ -138,7 +138,8 @@ final class SessionTerminator<T> {
 
   void onSearchFailed(Failure failure) {
     // A failed precondition is the append's own outcome and says nothing about the session.
-    causeReported |= failure.kind() != Kind.PRECONDITION_FAILED;
+    // An unknown outcome that has the fence as its cause must be followed by the fence itself.
+    causeReported |= failure.kind() != Kind.PRECONDITION_FAILED && failure.earlier() == null;
   }
 
   private void fail(T ticket, Failure failure) {

@@ -76,7 +76,13 @@ public final class AppendSession {
         new TruncationCheck(context, tails.file(), writer, session::epoch);
     this.repeats =
         new DuplicateResolver(
-            context, search, truncations, writer, session::lastRecorded, recorded);
+            context,
+            search,
+            truncations,
+            new SuccessorCheck(context, tails, writer),
+            writer,
+            session::lastRecorded,
+            recorded);
     this.resolving =
         new SequenceResolver(context, tails, search, truncations, session, writer, this::step);
     this.flushes = new FlushTracker(context.loop());
@@ -264,9 +270,12 @@ public final class AppendSession {
     }
   }
 
-  /** Once this session has stopped, what it sent may still be on its way. */
+  /** Once this session has stopped, what it sent may still arrive, unless it was fenced. */
   private Failure ifAbsent(long sequence) {
     Failure stopped = session.stopped();
+    if (stopped != null && stopped.kind() == Failure.Kind.WRITER_FENCED) {
+      return stopped;
+    }
     if (stopped != null
         && stopped.kind() == Failure.Kind.FINISHED
         && sequence > session.lastRecorded()) {

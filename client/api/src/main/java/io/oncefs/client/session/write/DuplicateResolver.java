@@ -23,6 +23,7 @@ final class DuplicateResolver {
   private final ClientContext context;
   private final RecordSearch search;
   private final TruncationCheck truncations;
+  private final SuccessorCheck successors;
   private final WriterId writer;
   private final LongSupplier lastRecorded;
   private final Map<Long, RecordedResult> recorded = new HashMap<>();
@@ -34,12 +35,14 @@ final class DuplicateResolver {
       ClientContext context,
       RecordSearch search,
       TruncationCheck truncations,
+      SuccessorCheck successors,
       WriterId writer,
       LongSupplier lastRecorded,
       List<RecordedResult> recorded) {
     this.context = context;
     this.search = search;
     this.truncations = truncations;
+    this.successors = successors;
     this.writer = writer;
     this.lastRecorded = lastRecorded;
     recorded.forEach(each -> this.recorded.put(each.sequence(), each));
@@ -64,7 +67,7 @@ final class DuplicateResolver {
               ticket.outcome().complete(new Appended(sequence, done.offset(), done.length(), true)),
           failure -> context.fail(ticket.outcome(), failure));
     } else if (known != null) {
-      answer(ticket, known);
+      answer(ticket, known, ifAbsent);
     } else {
       search(ticket, sequence, 0, ifAbsent);
     }
@@ -83,13 +86,12 @@ final class DuplicateResolver {
             () ->
                 context.fail(
                     ticket.outcome(),
-                    Failures.outcomeUnknown(
-                        writer,
+                    unknown(
                         sequence,
                         "it was not found "
                             + context.within(context.settings().requestNanos())
-                            + "; "
-                            + ifAbsent.message())));
+                            + (isFence(ifAbsent) ? "" : "; " + ifAbsent.message()),
+                        ifAbsent)));
   }
 
   /** Looks the seq up; one that was never recorded failed thus. */
@@ -100,8 +102,9 @@ final class DuplicateResolver {
         answer,
         found ->
             found.ifPresentOrElse(
-                result -> answer(ticket, result), () -> context.fail(ticket.outcome(), ifAbsent)),
-        failure -> searchFailed(ticket, sequence, failure));
+                result -> answer(ticket, result, ifAbsent),
+                () -> context.fail(ticket.outcome(), ifAbsent)),
+        failure -> searchFailed(ticket, sequence, firstChunk, failure, ifAbsent));
     // Whoever closes the appender waits no longer: nobody is to go on through the whole file.
     context.when(
         ticket.outcome(),
@@ -111,9 +114,10 @@ final class DuplicateResolver {
 
   /**
    * A record whose chunk was freed can only be told from one that never arrived if the writer is
-   * past it.
+   * past it, or if a later incarnation of the writer rules it out.
    */
-  private void searchFailed(AppendTicket ticket, long sequence, Failure failure) {
+  private void searchFailed(
+      AppendTicket ticket, long sequence, long firstChunk, Failure failure, Failure ifAbsent) {
     boolean past = sequence <= lastRecorded.getAsLong();
     if (past && failure.kind() == Failure.Kind.TRUNCATED) {
       ticket
@@ -127,11 +131,31 @@ final class DuplicateResolver {
           failure.kind() == Failure.Kind.RECORD_TRIMMED
               ? "its chunk was trimmed"
               : failure.message();
-      context.fail(ticket.outcome(), Failures.outcomeUnknown(writer, sequence, problem));
+      Failure unknown = unknown(sequence, problem, ifAbsent);
+      boolean freed =
+          failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.RECORD_TRIMMED;
+      if (freed && isFence(ifAbsent)) {
+        context.when(
+            successors.ruleOut(sequence, firstChunk),
+            absent -> context.fail(ticket.outcome(), ifAbsent),
+            possible -> context.fail(ticket.outcome(), unknown));
+      } else {
+        context.fail(ticket.outcome(), unknown);
+      }
     }
   }
 
-  private void answer(AppendTicket ticket, RecordedResult result) {
+  private Failure unknown(long sequence, String problem, Failure ifAbsent) {
+    return isFence(ifAbsent)
+        ? Failures.unknownBeforeFence(writer, sequence, problem, ifAbsent)
+        : Failures.outcomeUnknown(writer, sequence, problem);
+  }
+
+  private static boolean isFence(Failure failure) {
+    return failure.kind() == Failure.Kind.WRITER_FENCED;
+  }
+
+  private void answer(AppendTicket ticket, RecordedResult result, Failure ifAbsent) {
     boolean refused = result.kind() == RecordKind.REFUSED;
     boolean sameLength = refused || result.length() == ticket.bytes().length();
     if (result.crc32c() != ticket.crc32c() || !sameLength) {
@@ -139,12 +163,22 @@ final class DuplicateResolver {
     } else if (refused) {
       context.fail(ticket.outcome(), Failures.precondition(result.offset()));
     } else {
+      Appended found = new Appended(result.sequence(), result.offset(), result.length(), true);
+      boolean repeat = result.sequence() <= lastRecorded.getAsLong();
       context.when(
-          truncations.mark(
-              new Appended(result.sequence(), result.offset(), result.length(), true),
-              ticket.askedNanos()),
+          truncations.mark(found, ticket.askedNanos()),
           ticket.outcome()::complete,
-          failure -> searchFailed(ticket, result.sequence(), failure));
+          failure -> {
+            if (!repeat) {
+              // This is the first acknowledgement, which promises nothing about truncations.
+              ticket.outcome().complete(found);
+            } else if (failure.kind() == Failure.Kind.RECORD_TRIMMED) {
+              context.fail(ticket.outcome(), failure);
+            } else {
+              context.fail(
+                  ticket.outcome(), unknown(result.sequence(), failure.message(), ifAbsent));
+            }
+          });
     }
   }
 }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a file is appended to. Shared by all who use the file in this client: one question to the
  * master serves all who wait, and a chunk is reported at most every {@value #SEAL_EVERY_MILLIS} ms.
+ *
+ * <p>A caller shares only a question that ends by its own deadline. That question may time out
+ * earlier, so a caller that has time left must ask again.
  */
 public final class FileTail {
   private static final long SEAL_EVERY_MILLIS = 500;
@@ -29,7 +32,7 @@ public final class FileTail {
   private final FileId file;
   private @Nullable Tail known;
   private @Nullable Asked reading;
-  private @Nullable CompletableFuture<Tail> sealing;
+  private @Nullable Asked sealing;
   private @Nullable ChunkId sealAskedChunk;
   private long sealAskedNanos;
 
@@ -39,7 +42,11 @@ public final class FileTail {
   }
 
   /** A question to the master that is under way, or was answered. */
-  private record Asked(CompletableFuture<Tail> tail, long sinceNanos) {}
+  private record Asked(CompletableFuture<Tail> tail, long sinceNanos, long deadlineNanos) {
+    boolean endsBy(long nanos) {
+      return !tail.isDone() && deadlineNanos <= nanos;
+    }
+  }
 
   FileId file() {
     return file;
@@ -65,12 +72,12 @@ public final class FileTail {
   }
 
   private boolean isSealing(ChunkId chunk) {
-    return sealing != null && !sealing.isDone() && chunk.equals(sealAskedChunk);
+    return sealing != null && !sealing.tail().isDone() && chunk.equals(sealAskedChunk);
   }
 
   private CompletableFuture<Tail> seal(ChunkId chunk, SealReason reason, long deadlineNanos) {
-    if (sealing != null && isSealing(chunk)) {
-      return sealing;
+    if (sealing != null && isSealing(chunk) && sealing.endsBy(deadlineNanos)) {
+      return sealing.tail();
     }
     long since = context.now();
     sealAskedChunk = chunk;
@@ -84,7 +91,7 @@ public final class FileTail {
                 deadlineNanos)
             .thenCompose(decided -> next(decided, since, deadlineNanos))
             .exceptionallyCompose(thrown -> unknown(chunk, thrown, since, deadlineNanos));
-    sealing = asked;
+    sealing = new Asked(asked, since, deadlineNanos);
     return asked;
   }
 
@@ -111,11 +118,11 @@ public final class FileTail {
 
   private CompletableFuture<Tail> read(long sinceNanos, long deadlineNanos) {
     Asked under = reading;
-    if (under != null && !under.tail().isDone() && under.sinceNanos() >= sinceNanos) {
+    if (under != null && under.endsBy(deadlineNanos) && under.sinceNanos() >= sinceNanos) {
       return under.tail();
     }
     long since = context.now();
-    Asked asked = new Asked(readFrom(since, deadlineNanos, 0), since);
+    Asked asked = new Asked(readFrom(since, deadlineNanos, 0), since, deadlineNanos);
     reading = asked;
     return asked.tail();
   }

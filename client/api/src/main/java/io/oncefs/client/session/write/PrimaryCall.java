@@ -61,7 +61,22 @@ final class PrimaryCall<R extends ChunkReply> {
   }
 
   private void findTail(TailRequest need) {
-    context.when(tails.find(need, deadlineNanos), this::onTail, this::fail);
+    context.when(tails.find(need, deadlineNanos), this::onTail, failure -> onNoTail(need, failure));
+  }
+
+  /** The lookup may have been another caller's, with an earlier deadline. */
+  private void onNoTail(TailRequest need, Failure failure) {
+    if (!failure.isTransient()) {
+      fail(failure);
+      return;
+    }
+    long leftNanos = Math.max(0, deadlineNanos - context.now());
+    long pauseNanos = retries.tailPauseNanos();
+    if (pauseNanos < leftNanos) {
+      context.loop().after(pauseNanos, () -> findTail(need));
+    } else {
+      context.loop().after(leftNanos, () -> fail(failure));
+    }
   }
 
   private void onTail(Tail found) {

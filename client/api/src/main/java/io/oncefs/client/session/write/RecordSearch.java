@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * append.
  *
  * <p>Truncation and trimming free chunks, and their records with them. If the record could have
- * been in such a chunk, the search fails with {@code TRUNCATED} or {@code RECORD_TRIMMED}.
+ * been in such a chunk, the search fails with {@code TRUNCATED} or {@code RECORD_TRIMMED}. A
+ * transaction or concat frees the empty chunks at the end of its target, which hides no bytes.
  */
 final class RecordSearch {
   private final ClientContext context;
@@ -56,8 +58,8 @@ final class RecordSearch {
   private final Deque<Wanted> queue = new ArrayDeque<>();
 
   /**
-   * Questions that had no answer, by the chunk they were about, none for the end of the file. Who
-   * waits in the queue meets them too, and one after the other would try each as long again.
+   * Questions that had no answer, by the chunk they were about, none for the end of the file. A
+   * search that waited in the queue repeats them only for the rest of its own request timeout.
    */
   private final Map<Optional<ChunkId>, Failure> unanswered = new HashMap<>();
 
@@ -141,7 +143,7 @@ final class RecordSearch {
       } else if (last != null) {
         visit(wanted, last);
       } else if (beginOffset < Long.MAX_VALUE && end == null) {
-        start(wanted, () -> context.chunkAt(file, beginOffset, context.deadline()), Long.MIN_VALUE);
+        start(wanted, deadline -> context.chunkAt(file, beginOffset, deadline), Long.MIN_VALUE);
       } else {
         refresh(wanted);
       }
@@ -152,20 +154,27 @@ final class RecordSearch {
     }
   }
 
-  /** Asks, unless that was in vain just now. */
+  /** Asks a question, which takes its deadline as an argument. */
   private <T> void ask(
       Wanted wanted,
       Optional<ChunkId> about,
-      Supplier<CompletableFuture<T>> question,
+      LongFunction<CompletableFuture<T>> question,
       Consumer<T> then) {
     Failure before = unanswered.get(about);
-    if (before != null) {
+    long deadlineNanos =
+        before == null
+            ? context.deadline()
+            : wanted.sinceNanos() + context.settings().requestNanos();
+    if (before != null && deadlineNanos <= context.now()) {
       fail(wanted, before);
       return;
     }
     context.when(
-        question.get(),
-        then,
+        question.apply(deadlineNanos),
+        answer -> {
+          unanswered.remove(about);
+          then.accept(answer);
+        },
         failure -> {
           if (about.isPresent() && failure.kind() == Failure.Kind.NOT_FOUND) {
             // The chunk was freed after it was learned.
@@ -179,7 +188,7 @@ final class RecordSearch {
   }
 
   private void refresh(Wanted wanted) {
-    start(wanted, () -> lastChunk(wanted), context.now());
+    start(wanted, deadline -> lastChunk(wanted, deadline), context.now());
   }
 
   /**
@@ -188,7 +197,9 @@ final class RecordSearch {
    * @param readNanos the file ended with it at some instant after this
    */
   private void start(
-      Wanted wanted, Supplier<CompletableFuture<Optional<ChunkInfo>>> question, long readNanos) {
+      Wanted wanted,
+      LongFunction<CompletableFuture<Optional<ChunkInfo>>> question,
+      long readNanos) {
     ask(
         wanted,
         Optional.empty(),
@@ -205,8 +216,7 @@ final class RecordSearch {
         });
   }
 
-  private CompletableFuture<Optional<ChunkInfo>> lastChunk(Wanted wanted) {
-    long deadlineNanos = context.deadline();
+  private CompletableFuture<Optional<ChunkInfo>> lastChunk(Wanted wanted, long deadlineNanos) {
     if (end == null) {
       return context.lastChunk(file, deadlineNanos);
     }
@@ -310,10 +320,10 @@ final class RecordSearch {
     ask(
         wanted,
         Optional.of(chunk),
-        () ->
+        deadline ->
             context
                 .masters()
-                .ask(new DescribeChunk(chunk), MasterReply.Chunk.class, context.deadline())
+                .ask(new DescribeChunk(chunk), MasterReply.Chunk.class, deadline)
                 .thenApply(described -> Optional.of(described.chunk()))
                 .exceptionallyCompose(RecordSearch::emptied),
         described -> {
@@ -323,18 +333,24 @@ final class RecordSearch {
           } else if (chunk.value() < wanted.firstChunk()) {
             done(wanted, null);
           } else {
-            crossGap(wanted, chunk, successor.start());
+            crossGap(wanted, chunk, successor.start(), successor.start());
           }
         });
   }
 
-  /** Continues with the last chunk before an offset that was appended to before the freed one. */
-  private void crossGap(Wanted wanted, ChunkId freed, long offset) {
+  /**
+   * Continues with the last chunk of the file that was appended to before a freed one, and notes
+   * whether a chunk with bytes can have been freed in between.
+   *
+   * @param gapEnd where the successor of the freed chunk starts
+   * @param offset the extents from here on have been looked at
+   */
+  private void crossGap(Wanted wanted, ChunkId freed, long gapEnd, long offset) {
     ListChunks question = new ListChunks(file, Math.max(0, offset - 1), 1, true);
     ask(
         wanted,
         Optional.empty(),
-        () -> context.masters().ask(question, MasterReply.Chunks.class, context.deadline()),
+        deadline -> context.masters().ask(question, MasterReply.Chunks.class, deadline),
         answer -> {
           FileLayout layout = answer.layoutOrPlain();
           ChunkInfo before =
@@ -342,21 +358,34 @@ final class RecordSearch {
                   .filter(each -> each.start() < offset)
                   .findFirst()
                   .orElse(null);
-          boolean cutOff =
-              layout.truncations().count() > 0 && (before != null || layout.firstOffset() == 0);
-          gap =
-              cutOff
-                  ? Failure.of(Failure.Kind.TRUNCATED, "its chunk was cut off")
-                  : Failures.recordTrimmed(wanted.sequence());
+          if (before != null
+              && !(before.wasAppendedTo(file)
+                  && before.description().chunk().compareTo(freed) < 0)) {
+            crossGap(wanted, freed, gapEnd, before.start());
+            return;
+          }
+          if (before == null && layout.firstOffset() > 0) {
+            gap = Failures.recordTrimmed(wanted.sequence());
+          } else if (mayBeCutWithin(layout, before == null ? 0 : before.end(), gapEnd)) {
+            gap = Failure.of(Failure.Kind.TRUNCATED, "its chunk was cut off");
+          }
           if (before == null) {
             done(wanted, null);
-          } else if (before.wasAppendedTo(file)
-              && before.description().chunk().compareTo(freed) < 0) {
-            visit(wanted, before);
           } else {
-            crossGap(wanted, freed, before.start());
+            visit(wanted, before);
           }
         });
+  }
+
+  /** Returns whether a truncation can have left a length from {@code from} to {@code to}. */
+  private static boolean mayBeCutWithin(FileLayout layout, long from, long to) {
+    List<FileLayout.Cut> cuts = layout.truncations().cuts();
+    // After so many truncations, the first cut also stands for forgotten ones below the second.
+    boolean forgotten =
+        layout.truncations().count() > FileLayout.Truncations.CUTS_MAX
+            && cuts.get(0).length() <= to
+            && (cuts.size() == 1 || cuts.get(1).length() > from);
+    return forgotten || cuts.stream().anyMatch(cut -> from <= cut.length() && cut.length() <= to);
   }
 
   /** Keeps what is the newest known of a chunk: its replicas move. */
@@ -389,7 +418,7 @@ final class RecordSearch {
     ask(
         wanted,
         Optional.of(question.chunk()),
-        () -> ChunkRecordLookup.find(context, chunk, question, context.deadline()),
+        deadline -> ChunkRecordLookup.find(context, chunk, question, deadline),
         answered -> {
           learn(answered.chunk());
           if (latest.equals(epoch.get())) {

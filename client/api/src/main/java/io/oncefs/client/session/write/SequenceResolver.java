@@ -103,7 +103,7 @@ final class SequenceResolver {
           raised.accept(row);
         },
         failure -> {
-          if (isInDoubt(failure)) {
+          if (failure.isTransient()) {
             inDoubt = opening;
             busy = false;
             context.loop().after(AGAIN_NANOS, this::raiseAgain);
@@ -128,13 +128,6 @@ final class SequenceResolver {
             row.ifPresentOrElse(
                 found -> look(found, sequence, verdict), () -> verdict.complete(Optional.empty())),
         unread -> context.fail(verdict, unread));
-  }
-
-  private static boolean isInDoubt(Failure failure) {
-    return switch (failure.kind()) {
-      case UNAVAILABLE, STALE, DEADLINE_EXCEEDED -> true;
-      default -> false;
-    };
   }
 
   /** For the appends that wait: nobody may ask for another seq. */

@@ -2,6 +2,7 @@ package io.oncefs.client.session.write;
 
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failures;
 import io.oncefs.client.session.context.ClientContext;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
@@ -27,13 +28,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether a recorded append is still in the file or was cut off. Its offset alone does
  * not tell, because the file may have grown again. It is still there if the chunk that now covers
- * its offset holds its record.
+ * its offset holds its record. If a trim has dropped that part of a file that was also truncated,
+ * the order of the append and the truncation may be unknown, and the check fails with {@code
+ * RECORD_TRIMMED}.
  *
  * <p>Checks run one at a time, and those that wait share the answers of the masters. Used on the
  * event loop.
  */
 final class TruncationCheck {
   private record Check(Appended record, long sinceNanos, CompletableFuture<Appended> result) {}
+
+  private enum Verdict {
+    INTACT,
+    CUT,
+    UNKNOWN,
+    /** A question was sent, whose answer is needed first. */
+    PENDING
+  }
 
   private record Listing(MasterReply.Chunks answer, long offset, long askedNanos) {}
 
@@ -48,6 +59,9 @@ final class TruncationCheck {
   private boolean busy;
   private @Nullable Listing listing;
   private @Nullable Page page;
+
+  /** Whether the last question failed. The checks that waited for it have less time left. */
+  private boolean retrying;
 
   TruncationCheck(
       ClientContext context, FileId file, WriterId writer, Supplier<WriterEpoch> epoch) {
@@ -73,22 +87,25 @@ final class TruncationCheck {
       Check check = queue.element();
       Appended record = check.record();
       busy = true;
-      Boolean cut = decide(check);
-      if (cut == null) {
+      Verdict verdict = decide(check);
+      if (verdict == Verdict.PENDING) {
         return;
       }
       queue.remove();
-      check
-          .result()
-          .complete(new Appended(record.sequence(), record.offset(), record.length(), true, cut));
+      if (verdict == Verdict.UNKNOWN) {
+        context.fail(check.result(), Failures.recordTrimmed(record.sequence()));
+      } else {
+        boolean cut = verdict == Verdict.CUT;
+        check
+            .result()
+            .complete(new Appended(record.sequence(), record.offset(), record.length(), true, cut));
+      }
       busy = false;
     }
+    retrying &= !queue.isEmpty();
   }
 
-  /**
-   * Returns whether the record was cut, or null after sending the question that is needed first.
-   */
-  private @Nullable Boolean decide(Check check) {
+  private Verdict decide(Check check) {
     Appended record = check.record();
     long end = record.offset() + record.length();
     Listing known = listing;
@@ -96,10 +113,13 @@ final class TruncationCheck {
       return list(record.offset());
     }
     FileLayout layout = known.answer().layoutOrPlain();
-    if (record.length() == 0
-        || end <= layout.truncations().unchangedSince(0)
-        || end <= layout.firstOffset()) {
-      return false;
+    if (record.length() == 0 || end <= layout.truncations().unchangedSince(0)) {
+      return Verdict.INTACT;
+    }
+    // A cut from before the append cannot lie within the record.
+    if (layout.truncations().cuts().stream()
+        .anyMatch(cut -> record.offset() < cut.length() && cut.length() < end)) {
+      return Verdict.CUT;
     }
     ChunkInfo covering =
         known.answer().chunks().stream()
@@ -111,7 +131,9 @@ final class TruncationCheck {
             .findFirst()
             .orElse(null);
     if (covering == null) {
-      return known.offset() == record.offset() ? Boolean.TRUE : list(record.offset());
+      return known.offset() == record.offset()
+          ? withoutChunk(known.answer(), end)
+          : list(record.offset());
     }
     Page records = page;
     if (records == null
@@ -120,10 +142,28 @@ final class TruncationCheck {
         || record.sequence() > records.to()) {
       return lookUp(covering, record.sequence());
     }
-    return records.results().stream().noneMatch(each -> each.sequence() == record.sequence());
+    boolean there =
+        records.results().stream().anyMatch(each -> each.sequence() == record.sequence());
+    return there ? Verdict.INTACT : Verdict.CUT;
   }
 
-  private @Nullable Boolean list(long offset) {
+  /** Decides about a record that ends at {@code end}, and that no chunk of the file covers. */
+  private static Verdict withoutChunk(MasterReply.Chunks answer, long end) {
+    boolean trimmed =
+        end <= answer.layoutOrPlain().firstOffset()
+            && answer.chunks().stream().noneMatch(each -> each.start() < end);
+    return trimmed ? Verdict.UNKNOWN : Verdict.CUT;
+  }
+
+  private long deadline() {
+    return retrying ? deadline(queue.element()) : context.deadline();
+  }
+
+  private long deadline(Check check) {
+    return check.sinceNanos() + context.settings().requestNanos();
+  }
+
+  private Verdict list(long offset) {
     long asked = context.now();
     page = null;
     return await(
@@ -132,19 +172,19 @@ final class TruncationCheck {
             .ask(
                 new MasterRequest.ListChunks(file, offset, 1, true),
                 MasterReply.Chunks.class,
-                context.deadline()),
+                deadline()),
         answer -> listing = new Listing(answer, offset, asked),
         // The file is gone, so nothing is known of its truncations.
         () -> listing = new Listing(new MasterReply.Chunks(List.of(), true), offset, asked));
   }
 
-  private @Nullable Boolean lookUp(ChunkInfo chunk, long sequence) {
+  private Verdict lookUp(ChunkInfo chunk, long sequence) {
     ChunkId id = chunk.description().chunk();
     ChunkRequest.FindRecords question =
         new ChunkRequest.FindRecords(
             id, writer, epoch.get(), sequence, Long.MAX_VALUE, 0, Limits.PAGE_MAX);
     return await(
-        ChunkRecordLookup.find(context, chunk, question, context.deadline()),
+        ChunkRecordLookup.find(context, chunk, question, deadline()),
         answered -> {
           ChunkReply.FoundRecords found = Objects.requireNonNull(answered.reply());
           List<RecordedResult> results = found.results();
@@ -158,11 +198,11 @@ final class TruncationCheck {
         () -> listing = null);
   }
 
-  private <T> @Nullable Boolean await(
-      CompletableFuture<T> answer, Consumer<T> learn, Runnable ifNotFound) {
+  private <T> Verdict await(CompletableFuture<T> answer, Consumer<T> learn, Runnable ifNotFound) {
     context.when(
         context.backOnLoop(answer),
         value -> {
+          retrying = false;
           learn.accept(value);
           resume();
         },
@@ -170,13 +210,14 @@ final class TruncationCheck {
           if (failure.kind() == Failure.Kind.NOT_FOUND) {
             ifNotFound.run();
           } else {
-            List<Check> failed = List.copyOf(queue);
-            queue.clear();
-            failed.forEach(each -> context.fail(each.result(), failure));
+            do {
+              context.fail(queue.remove().result(), failure);
+            } while (!queue.isEmpty() && deadline(queue.element()) <= context.now());
+            retrying = !queue.isEmpty();
           }
           resume();
         });
-    return null;
+    return Verdict.PENDING;
   }
 
   private void resume() {

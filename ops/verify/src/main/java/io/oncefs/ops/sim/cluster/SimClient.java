@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class SimClient extends SimNode {
   private static final long SECOND = 1_000_000_000L;
 
+  /** The request timeout of every simulated client. */
+  public static final long REQUEST_NANOS = 30 * SECOND;
+
   /** So little that readers find none left. */
   private static final long AHEAD_BYTES = 1L << 20;
 
@@ -64,7 +67,7 @@ public final class SimClient extends SimNode {
     chunkCalls = calls;
     masterCalls = network.masterCalls(started);
     SessionSettings settings =
-        new SessionSettings(30 * SECOND, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, TERMS);
+        new SessionSettings(REQUEST_NANOS, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, TERMS);
     session =
         new ClusterSession(
             started.host(), calls, masterCalls, masters, settings, SessionEvents.NONE);

@@ -1,35 +1,58 @@
 package io.oncefs.ops.sim.edit;
 
+import static io.oncefs.protocol.ChunkRequest.AppendRecord.ANY_LENGTH;
+
 import io.oncefs.client.core.Appended;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.write.AppendSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
+import io.oncefs.common.WriterId;
 import io.oncefs.ops.sim.cluster.SimClient;
 import io.oncefs.ops.sim.coverage.CoverageProbe;
-import io.oncefs.protocol.ChunkRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to files while they are edited, and repeats earlier appends. Each record starts with a
- * unique id.
+ * Appends to files while they are edited. It skips numbers, repeats and resolves earlier ones, and
+ * fences its own earlier incarnations. {@link WriterCall} checks every answer. Each record starts
+ * with a unique id.
  */
 final class EditedFileWriter extends EditActor {
-  private record Sent(long id, long sequence, Slice bytes) {}
+  /** A sequence that the writer is past. If it was skipped, the bytes were never sent. */
+  private record Past(long sequence, Slice bytes) {
+    long id() {
+      return ByteBuffer.wrap(bytes.slice(0, Long.BYTES).toBytes()).getLong();
+    }
+  }
 
-  private record Opened(ModelFile file, AppendSession appender, List<Sent> acknowledged) {}
+  /** One incarnation of the writer. */
+  private static final class Opened {
+    final FileId id;
+    final ModelFile file;
+    final AppendSession appender;
+    final List<Past> past;
+    boolean fenced;
+
+    Opened(FileId id, ModelFile file, AppendSession appender, List<Past> past) {
+      this.id = id;
+      this.file = file;
+      this.appender = appender;
+      this.past = past;
+    }
+  }
 
   private final @Nullable String name;
 
   /** What a named writer remembers across restarts. */
-  private final Map<FileId, List<Sent>> acknowledged = new HashMap<>();
+  private final Map<FileId, List<Past>> past = new HashMap<>();
 
   /**
    * @param name null for anonymous writers
@@ -43,175 +66,185 @@ final class EditedFileWriter extends EditActor {
   protected void act() {
     withFile(
         workload.anyPath(),
-        (status, file) -> {
-          FileId id = status.file();
-          List<Sent> earlier =
-              name == null
-                  ? new ArrayList<>()
-                  : acknowledged.computeIfAbsent(id, unused -> new ArrayList<>());
-          then(
-              name == null
-                  ? session().appender(id, SimClient.TERMS)
-                  : session().appender(id, name, SimClient.TERMS),
-              appender -> step(new Opened(file, appender, earlier), 3 + random.nextInt(20)),
-              failure -> next());
+        (status, file) ->
+            open(
+                status.file(),
+                file,
+                opened -> step(opened, 3 + random.nextInt(20), this::next),
+                this::next));
+  }
+
+  private void open(FileId id, ModelFile file, Consumer<Opened> then, Runnable otherwise) {
+    if (name == null) {
+      then(
+          session().appender(id, SimClient.TERMS),
+          appender -> then.accept(new Opened(id, file, appender, new ArrayList<>())),
+          failure -> otherwise.run());
+      return;
+    }
+    WriterCall call = new WriterCall(workload, file, WriterId.named(name), 0);
+    List<Past> earlier = past.computeIfAbsent(id, unused -> new ArrayList<>());
+    then(
+        session().appender(id, name, SimClient.TERMS),
+        appender -> then.accept(new Opened(id, file, appender, earlier)),
+        failure -> {
+          call.openFailed(failure);
+          otherwise.run();
         });
   }
 
-  private void step(Opened opened, int left) {
+  /** Makes so many calls, closes the appender, and runs {@code closed}. */
+  private void step(Opened opened, int left, Runnable closed) {
+    Runnable close =
+        () -> {
+          session().close(opened.appender);
+          closed.run();
+        };
+    Runnable goOn = () -> step(opened, left - 1, closed);
     if (left == 0 || workload.isOver()) {
-      session().close(opened.appender());
-      next();
-    } else if (!opened.acknowledged().isEmpty() && random.nextInt(3) == 0) {
-      repeat(
-          opened,
-          opened.acknowledged().get(random.nextInt(opened.acknowledged().size())),
-          () -> step(opened, left - 1));
+      close.run();
+    } else if (!opened.past.isEmpty() && random.nextInt(5) < 2) {
+      Past earlier = opened.past.get(random.nextInt(opened.past.size()));
+      if (name != null && random.nextInt(3) == 0) {
+        resolve(opened, earlier, goOn, close);
+      } else {
+        repeat(opened, earlier, goOn);
+      }
+    } else if (name != null && random.nextInt(8) == 0) {
+      takeOver(opened, left / 2, close);
     } else {
-      append(opened, left);
+      append(
+          opened,
+          random.nextBoolean() ? goOn : () -> pause(goOn),
+          (record, failure) -> {
+            if (name == null) {
+              close.run();
+            } else {
+              resolve(opened, record, close, close);
+            }
+          });
     }
   }
 
-  private void append(Opened opened, int left) {
+  /** Opens the writer again. The old incarnation appends meanwhile, or after the new one's work. */
+  private void takeOver(Opened old, int calls, Runnable close) {
+    old.fenced = true;
+    Runnable appendFenced =
+        () -> append(old, close, (record, failure) -> afterFence(old, record, failure, close));
+    if (random.nextInt(3) == 0) {
+      int[] running = {2};
+      Runnable join =
+          () -> {
+            if (--running[0] == 0) {
+              close.run();
+            }
+          };
+      open(old.id, old.file, successor -> step(successor, calls, join), join);
+      append(old, join, (record, failure) -> afterFence(old, record, failure, join));
+    } else {
+      open(
+          old.id,
+          old.file,
+          successor -> pause(() -> step(successor, calls, () -> pause(appendFenced))),
+          close);
+    }
+  }
+
+  /** A writer that has heard of its fence keeps hearing of it, for new and repeated numbers. */
+  private void afterFence(Opened old, Past record, Failure first, Runnable then) {
+    boolean reported = first.kind() == Failure.Kind.WRITER_FENCED;
+    if (!reported && first.earlier() == null) {
+      then.run();
+      return;
+    }
+    saw(reported ? CoverageProbe.FENCED_AMONG_EDITS : CoverageProbe.FENCED_IN_DOUBT);
+    boolean same = reported && random.nextBoolean();
+    long sequence = record.sequence() + (same ? 0 : 1);
+    WriterCall call = call(old, sequence);
+    then(
+        old.appender.append(sequence, record.bytes(), ANY_LENGTH),
+        done -> {
+          model.require(false, "a fenced writer got", done);
+          then.run();
+        },
+        failure -> {
+          call.fencedAgain(failure, reported);
+          then.run();
+        });
+  }
+
+  private WriterCall call(Opened opened, long sequence) {
+    return new WriterCall(workload, opened.file, opened.appender.writer(), sequence);
+  }
+
+  private void append(Opened opened, Runnable then, BiConsumer<Past, Failure> failed) {
     byte[] bytes = new byte[Long.BYTES + random.nextInt(30_000)];
     new SplittableRandom(random.nextLong()).nextBytes(bytes);
     long id = workload.freshRecordId();
     ByteBuffer.wrap(bytes).putLong(id);
-    ModelFile file = opened.file();
-    long sequence = opened.appender().lastSequence() + 1;
+    boolean skip = random.nextInt(4) == 0;
+    Past record = new Past(opened.appender.lastSequence() + (skip ? 2 : 1), Slice.of(bytes));
+    WriterCall call = call(opened, record.sequence());
     then(
-        opened.appender().append(sequence, Slice.of(bytes), ChunkRequest.AppendRecord.ANY_LENGTH),
+        opened.appender.append(record.sequence(), record.bytes(), ANY_LENGTH),
         done -> {
-          file.acknowledged(now(), id);
-          opened.acknowledged().add(new Sent(id, sequence, Slice.of(bytes)));
-          workload.atEnd(
-              () -> {
-                ModelFile.Placed placed = file.records.get(id);
-                model.require(
-                    placed != null
-                        && (done.offset() == placed.offset() || done.truncated())
-                        && file.holds(placed.version(), placed.offset(), bytes),
-                    done,
-                    "was acknowledged but is at",
-                    String.valueOf(placed));
-              });
-          if (random.nextBoolean()) {
-            step(opened, left - 1);
-          } else {
-            pause(() -> step(opened, left - 1));
+          opened.file.acknowledged(now(), id);
+          opened.past.add(record);
+          if (skip) {
+            opened.past.add(new Past(record.sequence() - 1, Slice.of(new byte[Long.BYTES])));
           }
+          call.appended(id, bytes, done);
+          then.run();
         },
         failure -> {
-          failed(file, id, failure);
-          if (name == null) {
-            step(opened, 0);
-          } else {
-            resolve(opened, id, sequence);
+          call.appendFailed(id, failure, opened.fenced);
+          if (failure.kind() == Failure.Kind.FINISHED) {
+            saw(CoverageProbe.APPEND_TO_FINISHED);
+          } else if (failure.kind() == Failure.Kind.QUOTA_EXCEEDED) {
+            saw(CoverageProbe.APPEND_OVER_QUOTA);
           }
+          failed.accept(record, failure);
         });
   }
 
-  private void failed(ModelFile file, long id, Failure failure) {
-    ModelFile.Placed placed = file.records.get(id);
-    boolean freed =
-        placed != null
-            && failure.kind() == Failure.Kind.NOT_FOUND
-            && workload.isFreed(placed.chunk());
-    if (failure.kind() != Failure.Kind.OUTCOME_UNKNOWN
-        && failure.kind() != Failure.Kind.RECORD_TRIMMED
-        && !freed) {
-      workload.atEnd(
-          () ->
-              model.require(
-                  !file.records.containsKey(id), "a record is in its file after", failure));
-    }
-    if (failure.kind() == Failure.Kind.FINISHED) {
-      saw(CoverageProbe.APPEND_TO_FINISHED);
-      model.require(file.finished, failure, "for a file that is not");
-    } else if (failure.kind() == Failure.Kind.QUOTA_EXCEEDED) {
-      saw(CoverageProbe.APPEND_OVER_QUOTA);
-    }
-  }
-
-  private void resolve(Opened opened, long id, long sequence) {
+  private void resolve(Opened opened, Past record, Runnable then, Runnable failed) {
+    WriterCall call = call(opened, record.sequence());
     then(
-        opened.appender().resolve(sequence),
+        opened.appender.resolve(record.sequence()),
         found -> {
-          workload.atEnd(
-              () ->
-                  model.require(
-                      found.isPresent() == opened.file().records.containsKey(id),
-                      "sequence",
-                      sequence,
-                      "was wrongly resolved to",
-                      found));
-          step(opened, 0);
+          call.lookedUp(record.id(), found.orElse(null));
+          then.run();
         },
-        failure -> step(opened, 0));
+        failure -> {
+          call.lookupFailed(record.id(), failure, true);
+          failed.run();
+        });
   }
 
-  private void repeat(Opened opened, Sent record, Runnable then) {
-    ModelFile file = opened.file();
-    int versionBefore = file.version();
+  private void repeat(Opened opened, Past record, Runnable then) {
+    WriterCall call = call(opened, record.sequence());
     then(
-        opened
-            .appender()
-            .append(record.sequence(), record.bytes(), ChunkRequest.AppendRecord.ANY_LENGTH),
+        opened.appender.append(record.sequence(), record.bytes(), ANY_LENGTH),
         done -> {
-          int versionAfter = file.version();
-          long firstOffset = file.gone ? Long.MAX_VALUE : file.firstOffset;
-          workload.atEnd(
-              () -> checkDuplicate(file, record, done, versionBefore, versionAfter, firstOffset));
+          call.lookedUp(record.id(), done);
           if (done.truncated()) {
             saw(
                 done.offset() == Appended.UNKNOWN_OFFSET
                     ? CoverageProbe.DUPLICATE_IN_FREED_CHUNK
                     : CoverageProbe.DUPLICATE_TRUNCATED);
-          } else if (file.finished) {
+          } else if (opened.file.finished) {
             saw(CoverageProbe.DUPLICATE_IN_FINISHED);
           }
           then.run();
         },
         failure -> {
-          boolean trimmed = failure.kind() == Failure.Kind.RECORD_TRIMMED;
-          model.require(
-              trimmed ? file.firstOffset > 0 : failure.kind() == Failure.Kind.OUTCOME_UNKNOWN,
-              "the repetition of an acknowledged append got",
-              failure);
-          if (trimmed) {
+          call.lookupFailed(record.id(), failure, false);
+          if (failure.kind() == Failure.Kind.RECORD_TRIMMED) {
             saw(CoverageProbe.DUPLICATE_TRIMMED);
+          } else if (failure.kind() == Failure.Kind.OUT_OF_SEQUENCE) {
+            saw(CoverageProbe.SKIPPED_AMONG_EDITS);
           }
           then.run();
         });
-  }
-
-  private void checkDuplicate(
-      ModelFile file,
-      Sent record,
-      Appended done,
-      int versionBefore,
-      int versionAfter,
-      long firstOffset) {
-    ModelFile.Placed placed = file.records.get(record.id());
-    boolean right =
-        placed != null
-            && done.duplicate()
-            && (done.offset() == placed.offset()
-                || (done.truncated() && done.offset() == Appended.UNKNOWN_OFFSET))
-            && (done.truncated()
-                ? file.wasCutBelow(placed.end(), placed.version(), versionAfter)
-                : placed.end() <= firstOffset
-                    || IntStream.rangeClosed(versionBefore, versionAfter)
-                        .anyMatch(
-                            version ->
-                                file.holds(version, placed.offset(), record.bytes().toBytes())));
-    model.require(
-        right,
-        "a repetition got",
-        done,
-        "for",
-        String.valueOf(placed),
-        "after the cuts",
-        file.cuts);
   }
 }

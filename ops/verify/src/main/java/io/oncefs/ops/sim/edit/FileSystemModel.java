@@ -29,6 +29,8 @@ import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RecordKind;
+import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.TransactionStatus;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,6 +54,12 @@ final class FileSystemModel {
 
   final NavigableMap<String, ModelFile> byPath = new TreeMap<>();
   final Map<String, Retention> directoryRetention = new HashMap<>();
+
+  /** What each transaction appends to every one of its files. */
+  final Map<Long, byte[]> staged = new HashMap<>();
+
+  boolean hadQuota;
+
   private final Map<FileId, ModelFile> byId = new HashMap<>();
   private final SimCluster cluster;
   private final Consumer<String> anomalies;
@@ -89,7 +97,13 @@ final class FileSystemModel {
     } else if (command instanceof Command.TrimExpired trim) {
       expired(trim);
     } else if (command instanceof Command.Change change && !outcome.repeated()) {
-      if (result instanceof Result.Refused refused) {
+      if (change.change() instanceof TransactionChange) {
+        if (result instanceof Result.Transaction step
+            && step.changed()
+            && step.status().state() == TransactionStatus.State.COMMITTED) {
+          committed(step.status());
+        }
+      } else if (result instanceof Result.Refused refused) {
         refused(change.change(), refused);
       } else if (result instanceof Result.Entry || result instanceof Result.Deleted) {
         Usage before = usage();
@@ -97,6 +111,24 @@ final class FileSystemModel {
         checkQuota(before, change);
       }
     }
+  }
+
+  private void committed(TransactionStatus transaction) {
+    Usage before = usage();
+    byte[] bytes = Objects.requireNonNull(staged.remove(transaction.id()));
+    for (TransactionStatus.Part part : transaction.parts()) {
+      ModelFile file = Objects.requireNonNull(byId.get(part.target()));
+      require(
+          !file.gone
+              && !file.finished
+              && !file.openTail
+              && file.version() == part.truncations()
+              && file.bytes.length == part.offset(),
+          part,
+          "was committed to a file that could not take it");
+      file.append(bytes, 0, bytes.length);
+    }
+    checkQuota(before, transaction);
   }
 
   private void opened(ChunkInfo tail) {
@@ -133,11 +165,11 @@ final class FileSystemModel {
               record,
               "is not at",
               file.bytes.length + at);
+          ModelFile.Placed placed =
+              new ModelFile.Placed(id, file.version(), record.offset(), record.length());
           require(
-              file.records.put(
-                      recordId,
-                      new ModelFile.Placed(id, file.version(), record.offset(), record.length()))
-                  == null,
+              file.records.put(recordId, placed) == null
+                  && file.recordsOf(record.writer()).put(record.sequence(), placed) == null,
               record,
               "was appended twice");
           at += record.length();
@@ -260,6 +292,7 @@ final class FileSystemModel {
       }
     } else if (change instanceof SetQuota set) {
       quota = set.quota();
+      hadQuota |= quota != null;
     } else if (change instanceof DeleteIf delete) {
       require(meets(delete.path(), delete.condition()), change, "does not meet its condition");
       remove(delete.path());

@@ -1,12 +1,15 @@
 package io.oncefs.ops.sim.edit;
 
 import io.oncefs.common.ChunkId;
+import io.oncefs.common.WriterId;
 import io.oncefs.protocol.FileProperties.Retention;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A file as a plain byte array. Each truncation ends one version of it and begins the next. */
@@ -25,6 +28,7 @@ final class ModelFile {
   private record Origin(ModelFile file, int version, long minimum, long nanos) {}
 
   final Map<Long, Placed> records = new HashMap<>();
+  private final Map<WriterId, NavigableMap<Long, Placed>> byWriter = new HashMap<>();
   final List<Long> cuts = new ArrayList<>();
   private final List<byte[]> earlierVersions = new ArrayList<>();
   private final List<Acknowledged> acknowledged = new ArrayList<>();
@@ -39,6 +43,11 @@ final class ModelFile {
 
   int version() {
     return cuts.size();
+  }
+
+  /** Returns the records of a writer in the sealed chunks, by their sequences. */
+  NavigableMap<Long, Placed> recordsOf(WriterId writer) {
+    return byWriter.computeIfAbsent(writer, unused -> new TreeMap<>());
   }
 
   byte[] bytes(int version) {

@@ -1,0 +1,51 @@
+package io.oncefs.client.session.write;
+
+import io.oncefs.client.session.context.ClientContext;
+import io.oncefs.common.WriterEpoch;
+import io.oncefs.common.WriterId;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Shows that an append of a fenced writer was never recorded, when the chunk that could hold it was
+ * freed. Sequence numbers increase across all incarnations of a writer. So the append is ruled out
+ * if the writer is still below its number, or if a successor has recorded that number or a lower
+ * one. Used on the event loop.
+ */
+final class SuccessorCheck {
+  private static final WriterEpoch ANY_EPOCH = new WriterEpoch(Long.MAX_VALUE);
+
+  private final ClientContext context;
+  private final FileTail tails;
+  private final WriterId writer;
+
+  SuccessorCheck(ClientContext context, FileTail tails, WriterId writer) {
+    this.context = context;
+    this.tails = tails;
+    this.writer = writer;
+  }
+
+  /**
+   * Completes normally if the append is ruled out. Otherwise it fails. The caller must have
+   * searched the remaining chunks for the fenced writer's own record in vain.
+   *
+   * @param firstChunk the id of the earliest chunk that the append was sent to
+   */
+  CompletableFuture<Void> ruleOut(long sequence, long firstChunk) {
+    return new WriterAdmin(context, tails)
+        .list(writer, 1)
+        .thenApply(
+            page ->
+                page.rows().stream()
+                    .anyMatch(row -> row.writer().equals(writer) && row.lastSequence() < sequence))
+        // A file that is finished or over its quota has no primary to ask.
+        .exceptionally(noTail -> false)
+        .thenCompose(
+            below ->
+                below ? CompletableFuture.completedFuture(null) : search(sequence, firstChunk));
+  }
+
+  private CompletableFuture<Void> search(long sequence, long firstChunk) {
+    RecordSearch all = new RecordSearch(context, tails.file(), writer, () -> ANY_EPOCH);
+    return all.find(sequence, context.now(), firstChunk).thenAccept(successors -> {});
+  }
+}

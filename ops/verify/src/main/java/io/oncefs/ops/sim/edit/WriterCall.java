@@ -1,0 +1,240 @@
+package io.oncefs.ops.sim.edit;
+
+import io.oncefs.client.core.Appended;
+import io.oncefs.client.core.Failure;
+import io.oncefs.client.core.Failure.Kind;
+import io.oncefs.common.WriterId;
+import io.oncefs.ops.sim.cluster.SimClient;
+import io.oncefs.protocol.FileLayout;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of a writer, and the answers that the model allows for it.
+ *
+ * <p>Create it when the call is made, and pass the answer to one of its methods when that arrives.
+ * An edit between those instants may count or not. The checks run at the end of the simulation,
+ * when every record is in a sealed chunk. A call may go unanswered only after its whole timeout.
+ */
+final class WriterCall {
+  private final EditWorkload workload;
+  private final ModelFile file;
+  private final WriterId writer;
+  private final long sequence;
+  private final State before;
+  private State after;
+
+  private record State(long nanos, int version, long firstOffset, boolean finished, boolean gone) {}
+
+  WriterCall(EditWorkload workload, ModelFile file, WriterId writer, long sequence) {
+    this.workload = workload;
+    this.file = file;
+    this.writer = writer;
+    this.sequence = sequence;
+    this.before = state();
+    this.after = before;
+  }
+
+  private State state() {
+    return new State(
+        workload.cluster.scheduler.nowNanos(),
+        file.version(),
+        file.firstOffset,
+        file.finished,
+        file.gone);
+  }
+
+  private void expect(String call, Object answer, BooleanSupplier allowed) {
+    after = state();
+    workload.atEnd(
+        () ->
+            workload.model.require(
+                allowed.getAsBoolean(),
+                call,
+                "of",
+                writer,
+                "with sequence",
+                sequence,
+                "got",
+                answer,
+                "between",
+                before,
+                "and",
+                after,
+                "with the cuts",
+                file.cuts,
+                "and the records",
+                file.recordsOf(writer).subMap(sequence - 2, sequence + 3)));
+  }
+
+  void openFailed(Failure failure) {
+    expect(
+        "the open",
+        failure,
+        () -> isRefusedByFile(failure) || (failure.kind() == Kind.UNAVAILABLE && timedOut()));
+  }
+
+  /** A new record was acknowledged. */
+  void appended(long recordId, byte[] bytes, Appended answer) {
+    expect(
+        "an append",
+        answer,
+        () -> {
+          ModelFile.Placed placed = file.records.get(recordId);
+          return placed != null
+              && file.holds(placed.version(), placed.offset(), bytes)
+              && (answer.truncated()
+                  ? isCut(placed, after) && isAtOrUnknown(placed, answer)
+                  : answer.offset() == placed.offset());
+        });
+  }
+
+  /**
+   * A new record failed.
+   *
+   * @param fenced whether a successor has begun to open the writer
+   */
+  void appendFailed(long recordId, Failure failure, boolean fenced) {
+    ModelFile.Placed early = file.records.get(recordId);
+    boolean freedWithFile =
+        early != null && failure.kind() == Kind.NOT_FOUND && workload.isFreed(early.chunk());
+    expect(
+        "an append",
+        failure,
+        () -> {
+          boolean absent = !file.records.containsKey(recordId);
+          return switch (failure.kind()) {
+            case OUTCOME_UNKNOWN -> mayBeUnknown(failure, fenced);
+            case WRITER_FENCED -> fenced && absent;
+            case UNAVAILABLE -> deliveryTimedOut() && absent;
+            default -> isRefusedByFile(failure) && (absent || freedWithFile);
+          };
+        });
+  }
+
+  /**
+   * Without a timeout, an outcome is unknown only if the writer had to stop and its record can have
+   * been freed. A fenced writer must be told of the fence even then.
+   */
+  private boolean mayBeUnknown(Failure failure, boolean fenced) {
+    if (deliveryTimedOut() || after.gone()) {
+      return true;
+    }
+    boolean freed = mayBeTrimmed() || mayBeCutOff();
+    Failure cause = failure.earlier();
+    if (cause == null) {
+      return freed && (after.finished() || workload.model.hadQuota);
+    }
+    boolean overtaken = file.recordsOf(writer).ceilingKey(sequence) != null;
+    return fenced
+        && cause.kind() == Kind.WRITER_FENCED
+        && freed
+        && (overtaken || after.finished() || workload.model.hadQuota);
+  }
+
+  /** A writer that knows of its fence appended again. */
+  void fencedAgain(Failure failure, boolean reportedBefore) {
+    Failure cause = failure.earlier();
+    expect(
+        "an append after the fence",
+        failure,
+        () ->
+            failure.kind() == Kind.WRITER_FENCED
+                || (reportedBefore && cause != null && cause.kind() == Kind.WRITER_FENCED));
+  }
+
+  /**
+   * A sequence that the writer is past was repeated or resolved.
+   *
+   * @param answer null if the sequence is said to be never recorded
+   */
+  void lookedUp(long recordId, @Nullable Appended answer) {
+    expect(
+        "a lookup",
+        answer == null ? "never" : answer,
+        () -> {
+          ModelFile.Placed placed = file.records.get(recordId);
+          if (answer == null) {
+            return placed == null;
+          } else if (placed == null) {
+            return answer.truncated()
+                && answer.offset() == Appended.UNKNOWN_OFFSET
+                && mayBeCutOff();
+          } else if (answer.truncated()) {
+            return answer.duplicate() && isCut(placed, after) && isAtOrUnknown(placed, answer);
+          }
+          return answer.duplicate()
+              && answer.offset() == placed.offset()
+              && answer.length() == placed.length()
+              && (!isCut(placed, before) || after.gone());
+        });
+  }
+
+  /**
+   * Such a lookup failed.
+   *
+   * @param resolve whether it had to raise the epoch first, which needs a tail
+   */
+  void lookupFailed(long recordId, Failure failure, boolean resolve) {
+    expect(
+        "a lookup",
+        failure,
+        () -> {
+          ModelFile.Placed placed = file.records.get(recordId);
+          return switch (failure.kind()) {
+            case OUT_OF_SEQUENCE -> !resolve && placed == null;
+            case RECORD_TRIMMED -> placed == null ? mayBeTrimmed() : isBeforeTrim(placed);
+            case OUTCOME_UNKNOWN -> !resolve && (timedOut() || after.gone());
+            case UNAVAILABLE -> resolve && timedOut();
+            default -> resolve && isRefusedByFile(failure);
+          };
+        });
+  }
+
+  private boolean isRefusedByFile(Failure failure) {
+    return switch (failure.kind()) {
+      case FINISHED -> after.finished();
+      case NOT_FOUND -> after.gone();
+      case QUOTA_EXCEEDED -> workload.model.hadQuota;
+      default -> false;
+    };
+  }
+
+  private boolean timedOut() {
+    return after.nanos() - before.nanos() >= SimClient.REQUEST_NANOS;
+  }
+
+  private boolean deliveryTimedOut() {
+    return timedOut() || after.nanos() - before.nanos() >= SimClient.TERMS.deliveryNanos();
+  }
+
+  private boolean isCut(ModelFile.Placed placed, State state) {
+    return file.wasCutBelow(placed.end(), placed.version(), state.version());
+  }
+
+  private static boolean isAtOrUnknown(ModelFile.Placed placed, Appended answer) {
+    return answer.offset() == placed.offset() || answer.offset() == Appended.UNKNOWN_OFFSET;
+  }
+
+  private boolean isBeforeTrim(ModelFile.Placed placed) {
+    return after.firstOffset() > 0 && (placed.end() <= after.firstOffset() || isCut(placed, after));
+  }
+
+  /** Returns whether a trim can have dropped the part of the file that would hold the sequence. */
+  private boolean mayBeTrimmed() {
+    Map.Entry<Long, ModelFile.Placed> previous = file.recordsOf(writer).lowerEntry(sequence);
+    return previous == null ? after.firstOffset() > 0 : isBeforeTrim(previous.getValue());
+  }
+
+  /** Returns whether a truncation can have dropped that part. */
+  private boolean mayBeCutOff() {
+    Map.Entry<Long, ModelFile.Placed> previous = file.recordsOf(writer).lowerEntry(sequence);
+    Map.Entry<Long, ModelFile.Placed> next = file.recordsOf(writer).higherEntry(sequence);
+    return after.version() > FileLayout.Truncations.CUTS_MAX
+        || file.wasCutBelow(
+            next == null ? Long.MAX_VALUE : next.getValue().offset() + 1,
+            previous == null ? 0 : previous.getValue().version(),
+            after.version());
+  }
+}

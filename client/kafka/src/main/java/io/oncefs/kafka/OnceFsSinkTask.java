@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -36,7 +37,8 @@ public final class OnceFsSinkTask extends SinkTask {
   private final Map<TopicPartition, PartitionWriter> writers = new LinkedHashMap<>();
   private @Nullable Started started;
 
-  private record Started(SinkConfig config, OnceFs client, RecordEncoder encoder) {}
+  private record Started(
+      SinkConfig config, OnceFs client, RecordEncoder encoder, Consumer<?, ?> consumer) {}
 
   private interface Step {
     void run(TopicPartition partition, PartitionWriter writer) throws OnceFsException;
@@ -59,7 +61,8 @@ public final class OnceFsSinkTask extends SinkTask {
   @Override
   public void start(Map<String, String> settings) {
     SinkConfig config = new SinkConfig(settings);
-    started = new Started(config, config.connect(), new RecordEncoder(config.format()));
+    Consumer<?, ?> consumer = PartitionLog.consumerOf(context);
+    started = new Started(config, config.connect(), new RecordEncoder(config.format()), consumer);
     context.timeout(IDLE_POLL_MILLIS);
   }
 
@@ -69,8 +72,10 @@ public final class OnceFsSinkTask extends SinkTask {
     close(partitions);
     Started task = Objects.requireNonNull(started);
     for (TopicPartition each : partitions) {
+      PartitionLog log = new PartitionLog(task.consumer(), each);
       writers.put(
-          each, new PartitionWriter(task.client(), task.config(), context, task.encoder(), each));
+          each,
+          new PartitionWriter(task.client(), task.config(), context, task.encoder(), each, log));
     }
   }
 
@@ -88,7 +93,7 @@ public final class OnceFsSinkTask extends SinkTask {
     long now = clock.millis();
     forEachWriter(
         (partition, writer) -> writer.write(batches.getOrDefault(partition, List.of()), now));
-    forEachWriter((partition, writer) -> writer.sync(now));
+    forEachWriter((partition, writer) -> writer.sync());
     writers.values().forEach(PartitionWriter::complete);
     context.timeout(IDLE_POLL_MILLIS);
   }
@@ -99,16 +104,22 @@ public final class OnceFsSinkTask extends SinkTask {
           try {
             step.run(partition, writer);
           } catch (OnceFsException failed) {
-            // An outage or a zombie affects all partitions, and one retry should repair them all.
-            writers.values().forEach(PartitionWriter::release);
             String message = "cannot write " + partition + " to OnceFS: " + failed.getMessage();
-            if (!isTransient(failed)) {
-              throw new ConnectException(message, failed);
-            }
-            context.timeout(Objects.requireNonNull(started).config().retryBackoffMillis());
-            throw new RetriableException(message, failed);
+            throw abandonBatch(
+                isTransient(failed)
+                    ? new RetriableException(message, failed)
+                    : new ConnectException(message, failed));
+          } catch (RuntimeException failed) {
+            throw abandonBatch(failed);
           }
         });
+  }
+
+  /** The worker may deliver only a part of the batch again, so every partition has to seek. */
+  private RuntimeException abandonBatch(RuntimeException failure) {
+    writers.values().forEach(PartitionWriter::release);
+    context.timeout(Objects.requireNonNull(started).config().retryBackoffMillis());
+    return failure;
   }
 
   /**

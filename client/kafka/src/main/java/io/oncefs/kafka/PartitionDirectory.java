@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -31,6 +32,11 @@ final class PartitionDirectory {
   private static final String WRITER = "kafka-connect";
   private static final String OWNER_ATTRIBUTE = "kafka.connector";
   private static final String START_ATTRIBUTE = "kafka.start-offset";
+  private static final String FINGERPRINT_ATTRIBUTE = "kafka.fingerprint";
+  private static final String PASSED_ATTRIBUTE = "kafka.passed";
+  private static final String EXPIRED_ATTRIBUTE = "kafka.expired";
+  private static final int EXPIRED_RANGES_MAX = 100;
+  private static final Pattern FINGERPRINT = Pattern.compile("(\\d{1,18}) (\\d{1,18})");
   private static final Pattern NAME =
       Pattern.compile("00\\d{18}\\.(jsonl|envelope\\.jsonl|log|bin)");
   private static final int OFFSET_DIGITS = 20;
@@ -44,7 +50,12 @@ final class PartitionDirectory {
   private long baseOffset;
 
   private long startOffset = -1;
-  private @Nullable ProbeRecord probe;
+  private @Nullable Fingerprint fingerprint;
+
+  /** Offsets after the end of the files that were consumed and had nothing to store. */
+  private List<OffsetRange> passed = List.of();
+
+  private List<OffsetRange> expired = List.of();
 
   PartitionDirectory(OnceFs client, SinkConfig config, TopicPartition partition) {
     this.client = client;
@@ -57,27 +68,56 @@ final class PartitionDirectory {
     return path;
   }
 
-  /**
-   * Returns the offset at which the consumer must continue, or -1 if the connector has seen no
-   * record of the partition.
-   */
+  /** Returns the offset at which the consumer must continue, or -1 if the copy has not started. */
   long resumeOffset(Segment last) {
+    long end = end(last);
+    return passed.stream()
+        .filter(each -> each.start() == end)
+        .mapToLong(OffsetRange::end)
+        .findAny()
+        .orElse(end);
+  }
+
+  private long end(Segment last) {
     return last.nextOffset() > 0 ? last.nextOffset() : startOffset;
   }
 
   /** Records where the copy starts, which the name of the first file does not say. */
   void saveStartOffset(long offset) throws OnceFsException {
-    client.setAttribute(path, START_ATTRIBUTE, Long.toString(offset).getBytes(UTF_8));
+    save(START_ATTRIBUTE, Long.toString(offset));
     startOffset = offset;
   }
 
-  @Nullable ProbeRecord probe() {
-    return probe;
+  /**
+   * Records that there is nothing to store between the end of the files and a later offset. This
+   * applies only while the files end where they do now.
+   */
+  void savePassed(Segment last, long offset) throws OnceFsException {
+    List<OffsetRange> range = List.of(new OffsetRange(end(last), offset));
+    save(PASSED_ATTRIBUTE, OffsetRange.format(range));
+    passed = range;
   }
 
-  void saveProbe(ProbeRecord stored) throws OnceFsException {
-    client.setAttribute(path, ProbeRecord.ATTRIBUTE, stored.encode());
-    probe = stored;
+  /** Records offsets that expired before they were copied. Returns false if they were known. */
+  boolean saveExpired(OffsetRange range) throws OnceFsException {
+    List<OffsetRange> all = range.union(expired);
+    if (all.equals(expired)) {
+      return false;
+    }
+    List<OffsetRange> newest =
+        all.subList(Math.max(0, all.size() - EXPIRED_RANGES_MAX), all.size());
+    save(EXPIRED_ATTRIBUTE, OffsetRange.format(newest));
+    expired = newest;
+    return true;
+  }
+
+  @Nullable Fingerprint fingerprint() {
+    return fingerprint;
+  }
+
+  void saveFingerprint(Fingerprint taken) throws OnceFsException {
+    save(FINGERPRINT_ATTRIBUTE, taken.offset() + " " + taken.timestamp());
+    fingerprint = taken;
   }
 
   /**
@@ -123,7 +163,7 @@ final class PartitionDirectory {
     }
     Segment last = openLast();
     last.abort();
-    long resume = resumeOffset(last);
+    long resume = last.nextOffset();
     if (offset < resume) {
       throw new ConnectException(
           path
@@ -133,7 +173,11 @@ final class PartitionDirectory {
               + offset
               + "; use a new directory to copy records again");
     }
-    if (offset > last.nextOffset()) {
+    client.removeAttribute(path, PASSED_ATTRIBUTE);
+    if (resume == 0) {
+      saveStartOffset(offset);
+    }
+    if (offset > resume) {
       create(offset);
       if (!deleteIfEmpty(last.file())) {
         client.finish(last.file().path());
@@ -160,9 +204,23 @@ final class PartitionDirectory {
               + OWNER_ATTRIBUTE
               + "`");
     }
-    String start = new String(attributes.getOrDefault(START_ATTRIBUTE, new byte[0]), UTF_8);
+    String start = text(attributes, START_ATTRIBUTE);
     startOffset = start.matches("\\d{1,18}") ? Long.parseLong(start) : -1;
-    probe = ProbeRecord.from(attributes);
+    Matcher saved = FINGERPRINT.matcher(text(attributes, FINGERPRINT_ATTRIBUTE));
+    fingerprint =
+        saved.matches()
+            ? new Fingerprint(Long.parseLong(saved.group(1)), Long.parseLong(saved.group(2)))
+            : null;
+    passed = OffsetRange.parse(text(attributes, PASSED_ATTRIBUTE));
+    expired = OffsetRange.parse(text(attributes, EXPIRED_ATTRIBUTE));
+  }
+
+  private static String text(Map<String, byte[]> attributes, String name) {
+    return new String(attributes.getOrDefault(name, new byte[0]), UTF_8);
+  }
+
+  private void save(String attribute, String text) throws OnceFsException {
+    client.setAttribute(path, attribute, text.getBytes(UTF_8));
   }
 
   private @Nullable FileInfo findLast(long from) throws OnceFsException {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -17,79 +16,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one Kafka partition to its directory, and keeps the consumer in step with the files.
- *
- * <p>The files decide where to resume, and the consumer's committed offsets do not. Records are
- * appended only while the consumer is known to be at or before the end of the files, and those that
- * the files already have are skipped.
+ * Writes one Kafka partition to its directory, and skips the records that the files already have.
  *
  * <p>A batch passes through {@link #write}, {@link #sync} and {@link #complete}. If any partition
- * of the task fails before the last step, the worker delivers the batch again.
+ * of the task fails before the last step, all are {@linkplain #release released}.
  */
 final class PartitionWriter {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionWriter.class);
-
-  private static final long PROBE_INTERVAL_MILLIS = 60_000;
-
-  /** What is known about the position of the consumer. */
-  private enum Phase {
-    /** Nothing. */
-    UNKNOWN,
-    /** It was sent to the probe, and has delivered no record yet. */
-    AT_PROBE,
-    /** It was sent to the end of the files, and has delivered no record yet. */
-    AT_END,
-    /** It continues where the last batch ended. */
-    FOLLOWING
-  }
-
-  /**
-   * @param offset the lowest offset that the consumer may deliver next
-   * @param seek whether the consumer has yet to be sent there
-   * @param expected the record at that offset, if it is the probe
-   */
-  private record Position(Phase phase, long offset, boolean seek, @Nullable ProbeRecord expected) {
-    static final Position UNKNOWN = new Position(Phase.UNKNOWN, 0, false, null);
-
-    static Position seekTo(ProbeRecord probe) {
-      return new Position(Phase.AT_PROBE, probe.offset(), true, probe);
-    }
-
-    static Position seekTo(long end) {
-      return new Position(Phase.AT_END, end, true, null);
-    }
-
-    static Position following(long offset) {
-      return new Position(Phase.FOLLOWING, offset, false, null);
-    }
-  }
 
   private final OnceFs client;
   private final SinkTaskContext context;
   private final RecordEncoder encoder;
   private final TopicPartition partition;
   private final PartitionDirectory directory;
+  private final PartitionCursor cursor;
   private final long rollBytes;
   private final long rollMillis;
 
-  private Position position = Position.UNKNOWN;
-  private Position afterBatch = Position.UNKNOWN;
   private @Nullable Segment segment;
-  private long durableOffset;
-  private @Nullable SinkRecord lastAppended;
-  private long probeDueMillis = Long.MIN_VALUE;
 
   PartitionWriter(
       OnceFs client,
       SinkConfig config,
       SinkTaskContext context,
       RecordEncoder encoder,
-      TopicPartition partition) {
+      TopicPartition partition,
+      PartitionLog log) {
     this.client = client;
     this.context = context;
     this.encoder = encoder;
     this.partition = partition;
     this.directory = new PartitionDirectory(client, config, partition);
+    this.cursor = new PartitionCursor(context, partition, log, directory);
     this.rollBytes = config.rollBytes();
     this.rollMillis = config.rollMillis();
   }
@@ -97,12 +55,7 @@ final class PartitionWriter {
   /** Sends this partition's records of a batch, or drops them if the consumer has to seek. */
   void write(List<SinkRecord> records, long nowMillis) throws OnceFsException {
     Segment current = segment();
-    long resume = directory.resumeOffset(current);
-    afterBatch = plan(records, resume);
-    if (resume < 0 && !records.isEmpty()) {
-      directory.saveStartOffset(records.get(0).originalKafkaOffset());
-    }
-    if (!afterBatch.seek()) {
+    if (cursor.admit(records, current, nowMillis)) {
       for (SinkRecord each : records) {
         if (each.originalKafkaOffset() >= current.nextOffset()) {
           append(current, each, nowMillis);
@@ -114,29 +67,18 @@ final class PartitionWriter {
   }
 
   /** Waits until the records of the batch are durable. */
-  void sync(long nowMillis) throws OnceFsException {
-    Segment current = Objects.requireNonNull(segment);
-    current.sync();
-    durableOffset = current.nextOffset();
-    if (lastAppended != null && nowMillis >= probeDueMillis) {
-      directory.saveProbe(ProbeRecord.of(lastAppended));
-      lastAppended = null;
-      probeDueMillis = nowMillis + PROBE_INTERVAL_MILLIS;
-    }
+  void sync() throws OnceFsException {
+    Objects.requireNonNull(segment).sync();
   }
 
-  /** Ends a batch that the worker will not deliver again. Only then is it safe to seek. */
+  /** Ends a batch that succeeded in all partitions of the task. */
   void complete() {
-    position = afterBatch;
-    if (position.seek()) {
-      context.offset(partition, position.offset());
-    }
+    cursor.complete();
   }
 
   /** Returns whether everything before the consumer's position is stored or was left out. */
   boolean isCommittable() {
-    return !position.seek()
-        && (position.phase() == Phase.AT_END || position.phase() == Phase.FOLLOWING);
+    return cursor.isCommittable();
   }
 
   /** Releases the open file without waiting. The next batch reads the state of the files again. */
@@ -145,40 +87,7 @@ final class PartitionWriter {
       segment.abort();
       segment = null;
     }
-    lastAppended = null;
-  }
-
-  /**
-   * Returns the consumer's position after these records, given where the files end, if anywhere.
-   */
-  private Position plan(List<SinkRecord> records, long end) {
-    SinkRecord first = records.isEmpty() ? null : records.get(0);
-    boolean wentBack = first != null && first.originalKafkaOffset() < position.offset();
-    Phase phase = position.phase();
-    if (end >= 0 && (phase == Phase.UNKNOWN || (phase == Phase.FOLLOWING && wentBack))) {
-      ProbeRecord probe = directory.probe();
-      return probe == null ? Position.seekTo(end) : Position.seekTo(probe);
-    }
-    if (first == null) {
-      return phase == Phase.UNKNOWN
-          ? Position.following(0)
-          : new Position(phase, position.offset(), false, position.expected());
-    }
-    if (end >= 0 && phase != Phase.FOLLOWING) {
-      ProbeRecord expected = position.expected();
-      if (wentBack || (expected != null && expected.isContradictedBy(first))) {
-        throw new ConnectException(
-            partition
-                + " no longer has the records that "
-                + directory.path()
-                + " holds: the topic was recreated or truncated. Move that directory away and reset"
-                + " the connector's offsets, or use another directory.");
-      }
-      if (phase == Phase.AT_PROBE) {
-        return Position.seekTo(end);
-      }
-    }
-    return Position.following(records.get(records.size() - 1).originalKafkaOffset() + 1);
+    cursor.reset();
   }
 
   private void append(Segment current, SinkRecord record, long nowMillis) throws OnceFsException {
@@ -190,12 +99,15 @@ final class PartitionWriter {
             "it has " + bytes.length + " bytes, but the limit is " + current.recordBytesMax());
       }
     } catch (DataException invalid) {
+      // If the task fails now, skipping this record must not skip the ones before it.
+      if (context.errantRecordReporter() == null) {
+        current.sync();
+      }
       reject(record, invalid);
       return;
     }
     if (bytes.length > 0) {
       current.append(record.originalKafkaOffset(), bytes, nowMillis);
-      lastAppended = record;
     }
   }
 
@@ -229,28 +141,22 @@ final class PartitionWriter {
     if (!current.hasReached(rollBytes, rollMillis, nowMillis)) {
       return current;
     }
-    sync(nowMillis);
+    current.sync();
     client.finish(current.file().path());
     LOG.info("finished {}", current.file().path());
     current.abort();
     segment = null;
-    return segment();
+    Segment next = segment();
+    if (next.nextOffset() < current.nextOffset()) {
+      throw new NotFound("the last file of " + directory.path() + " was removed");
+    }
+    return next;
   }
 
   private Segment segment() throws OnceFsException {
-    if (segment != null) {
-      return segment;
+    if (segment == null) {
+      segment = directory.openLast();
     }
-    Segment opened = directory.openLast();
-    boolean lost = opened.nextOffset() < durableOffset;
-    durableOffset = opened.nextOffset();
-    if (lost) {
-      opened.abort();
-      position = Position.UNKNOWN;
-      probeDueMillis = Long.MIN_VALUE;
-      throw new NotFound("the last file of " + directory.path() + " was removed");
-    }
-    segment = opened;
-    return opened;
+    return segment;
   }
 }

@@ -1,12 +1,14 @@
 package io.oncefs.kafka;
 
 import static io.oncefs.interop.kafka.Deployment.ADMIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.client.Appender;
 import io.oncefs.client.FileInfo;
 import io.oncefs.client.PermissionDenied;
 import io.oncefs.client.QuotaInfo;
@@ -21,14 +23,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
@@ -47,7 +48,7 @@ class SinkTaskTest {
 
   private final Map<String, String> settings = Deployment.settings();
   private final String directory = settings.get("directory") + "/t/0";
-  private final Map<TopicPartition, NavigableMap<Long, SinkRecord>> logs = new LinkedHashMap<>();
+  private final Map<TopicPartition, FakeLog> logs = new LinkedHashMap<>();
   private final List<FakeWorker> workers = new ArrayList<>();
   private long nowMillis = System.currentTimeMillis();
 
@@ -57,17 +58,18 @@ class SinkTaskTest {
   }
 
   private FakeWorker worker(long committedOffset) {
-    workers.add(
-        new FakeWorker(settings, logs, committedOffset, () -> Instant.ofEpochMilli(nowMillis)));
-    return workers.get(workers.size() - 1);
+    FakeWorker worker = new FakeWorker(settings, logs, () -> Instant.ofEpochMilli(nowMillis));
+    workers.add(worker);
+    logs.values().forEach(log -> log.committed = committedOffset);
+    worker.assign(logs.keySet());
+    return worker;
   }
 
   /** Adds records whose values are their offsets. */
   private void produce(TopicPartition partition, long... offsets) {
     for (long each : offsets) {
-      logs.computeIfAbsent(partition, key -> new TreeMap<>())
-          .put(
-              each,
+      logs.computeIfAbsent(partition, key -> new FakeLog())
+          .add(
               new SinkRecord(
                   "t",
                   partition.partition(),
@@ -131,7 +133,8 @@ class SinkTaskTest {
     produce(FIRST, 0, 1, 2, 3);
     worker(0).poll(2);
     FakeWorker next = worker(committed);
-    next.poll(10);
+    next.fetch(10);
+    next.deliver();
     assertEquals(Set.of(), next.committable());
     next.drain();
     assertEquals(Set.of(FIRST), next.committable());
@@ -143,7 +146,6 @@ class SinkTaskTest {
     produce(FIRST, 0, 1, 2, 3);
     produce(SECOND, 0, 1, 2, 3);
     worker(0).poll(1);
-    ADMIN.removeAttribute(directory, ProbeRecord.ATTRIBUTE);
     String second = settings.get("directory") + "/t/1";
     ADMIN.chmod(second, 0);
     FakeWorker next = worker(3);
@@ -196,7 +198,7 @@ class SinkTaskTest {
     racing.forEach(CompletableFuture::join);
     worker(0).drain();
     assertEquals(
-        logs.get(FIRST).keySet().stream().map(String::valueOf).toList(),
+        logs.get(FIRST).records.keySet().stream().map(String::valueOf).toList(),
         Deployment.lines(directory));
   }
 
@@ -213,10 +215,10 @@ class SinkTaskTest {
   }
 
   @Test
-  void aCompactedProbeIsNoError() throws Exception {
+  void aCompactedFingerprintIsNoError() throws Exception {
     produce(FIRST, 0, 1);
     worker(0).drain();
-    logs.get(FIRST).remove(1L);
+    logs.get(FIRST).records.clear();
     produce(FIRST, 2);
     worker(0).drain();
     assertEquals("0=[0, 1, 2]", files());
@@ -242,6 +244,97 @@ class SinkTaskTest {
     logs.clear();
     produce(FIRST, 0);
     assertFails(worker, "was recreated");
+  }
+
+  @Test
+  void noStoredRecordIsConvertedAgain() throws Exception {
+    produce(FIRST, 0, 1, 2);
+    worker(0).drain();
+    produce(FIRST, 3);
+    FakeWorker next = worker(0);
+    List<Long> converted = new ArrayList<>();
+    next.converter =
+        record -> {
+          converted.add(record.kafkaOffset());
+          return record;
+        };
+    next.drain();
+    assertEquals(List.of(3L), converted);
+  }
+
+  @Test
+  void expiredRecordsThatWereStoredOrLeftOutAreNoLoss() throws Exception {
+    produce(FIRST, 0, 1);
+    logs.get(FIRST).end++;
+    FakeWorker first = worker(0);
+    first.drain();
+    first.poll(1);
+    logs.get(FIRST).expireBefore(3);
+    produce(FIRST, 3);
+    FakeWorker next = worker(2);
+    next.consumer.resetPolicy = "none";
+    next.drain();
+    assertEquals("0=[0, 1, 3]", files());
+    assertFalse(ADMIN.attributes(directory).containsKey("kafka.expired"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"earliest", "latest"})
+  void recordsThatExpireUnderARunningTaskAreReported(String resetPolicy) throws Exception {
+    produce(FIRST, 0);
+    FakeWorker worker = worker(0);
+    worker.consumer.resetPolicy = resetPolicy;
+    worker.drain();
+    produce(FIRST, 1, 2, 3);
+    logs.get(FIRST).expireBefore(3);
+    worker.drain();
+    assertEquals("0=[0, 3]", files());
+    assertEquals("1-2", new String(ADMIN.attributes(directory).get("kafka.expired"), UTF_8));
+  }
+
+  @Test
+  void aDirectoryOfRelease56713a07Resumes() throws Exception {
+    produce(FIRST, 4, 5, 6);
+    ADMIN.mkdirs(directory);
+    ADMIN.setAttribute(directory, "kafka.connector", settings.get("name").getBytes(UTF_8));
+    ADMIN.setAttribute(directory, "kafka.start-offset", "4".getBytes(UTF_8));
+    ADMIN.setAttribute(directory, "kafka.probe", ("5 " + nowMillis).getBytes(UTF_8));
+    try (Appender old = ADMIN.appender(file(0)).writer("kafka-connect").open()) {
+      old.append(6, "4\n5\n".getBytes(UTF_8));
+    }
+    Deployment.CLUSTER.oncefs("chown", "-R", "kafka", "/kafka");
+    worker(0).drain();
+    assertEquals("0=[4, 5, 6]", files());
+  }
+
+  @Test
+  void aDirectoryThatIsDeletedUnderATaskContinuesWithTheFailedBatch() throws Exception {
+    produce(FIRST, 0);
+    FakeWorker worker = worker(0);
+    worker.drain();
+    ADMIN.seal(ADMIN.stat(file(0)).id());
+    ADMIN.delete(directory, true);
+    produce(FIRST, 1, 2);
+    worker.drain();
+    assertEquals("0=[1, 2]", files());
+  }
+
+  @Test
+  void aWakeupIsLeftToTheWorker() throws Exception {
+    produce(FIRST, 0);
+    FakeWorker worker = worker(0);
+    worker.consumer.nextFailure = new WakeupException();
+    worker.drain();
+    assertEquals(1, worker.consumer.wakeups);
+    assertEquals("0=[0]", files());
+  }
+
+  @Test
+  void theRecordsBeforeOneThatDoesNotFitTheFormatAreStored() throws Exception {
+    produce(FIRST, 0, 1);
+    logs.get(FIRST).add(new SinkRecord("t", 0, null, null, null, 42, 2));
+    assertFails(worker(0), "offset 2");
+    assertEquals("0=[0, 1]", files());
   }
 
   @Test
@@ -301,7 +394,7 @@ class SinkTaskTest {
   @Test
   void noRecordOvertakesOneThatHasNotReachedTheDeadLetterQueue() throws Exception {
     produce(FIRST, 1);
-    logs.get(FIRST).put(0L, new SinkRecord("t", 0, null, null, null, 42, 0));
+    logs.get(FIRST).add(new SinkRecord("t", 0, null, null, null, 42, 0));
     FakeWorker worker = worker(0);
     worker.reportErrorsTo((record, error) -> CompletableFuture.failedFuture(new IOException()));
     assertFails(worker, "offset 0");
@@ -326,7 +419,7 @@ class SinkTaskTest {
   void aLackingPermissionOrQuotaOrAnOversizedRecordFailsTheTask() throws Exception {
     produce(FIRST, 0);
     worker(0).drain();
-    logs.get(FIRST).put(1L, new SinkRecord("t", 0, null, null, null, new byte[8 << 20], 1));
+    logs.get(FIRST).add(new SinkRecord("t", 0, null, null, null, new byte[8 << 20], 1));
     assertThrows(DataException.class, worker(0)::drain);
     ADMIN.finish(file(0));
     ADMIN.setQuota(directory, 1, QuotaInfo.UNLIMITED);

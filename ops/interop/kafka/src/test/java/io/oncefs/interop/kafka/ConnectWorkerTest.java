@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -228,6 +230,85 @@ class ConnectWorkerTest {
     assertEquals(List.of("{\"a\":1}", "[2]"), Deployment.lines(directoryOf("events", 0)));
     assertEquals(List.of(oversized), broker.values("dead", 0));
     survivor.delete("events");
+  }
+
+  /**
+   * The transforms swap two topics. So whichever partition a retrying task gives up, its worker
+   * drops the pending records of the other one.
+   */
+  @Test
+  void aCooperativeRebalanceDuringARetryLosesNoRenamedRecord() throws Exception {
+    List<String> topics = List.of("left", "right");
+    settings.putAll(
+        Map.of(
+            "name", "swapped",
+            "topics", "left,right",
+            "retry.backoff.ms", "200",
+            "oncefs.client.append.delivery-timeout", "1s",
+            "oncefs.client.request-timeout", "1s",
+            "consumer.override.partition.assignment.strategy",
+                CooperativeStickyAssignor.class.getName(),
+            "transforms", "left,right,spare"));
+    Map.of("left", "spare", "right", "left", "spare", "right")
+        .forEach(
+            (from, to) -> {
+              String key = "transforms." + from;
+              settings.put(key + ".type", "org.apache.kafka.connect.transforms.RegexRouter");
+              settings.put(key + ".regex", from);
+              settings.put(key + ".replacement", to);
+            });
+    try (Worker staying = Worker.distributed(directory, broker);
+        Worker returning = Worker.distributed(directory, broker);
+        KafkaProducer<String, String> producer = broker.producer(Map.of("linger.ms", 60_000))) {
+      for (String each : topics) {
+        broker.createTopic(each, 1);
+      }
+      returning.awaitReady();
+      staying.run(settings);
+      patiently().until(() -> Set.copyOf(staying.ofTasks("swapped", "worker_id")).size() == 2);
+      awaitTasks(2);
+      returning.signal("STOP");
+      awaitTasks(1);
+      sendToAll(producer, topics, "0");
+      awaitLastLine(topics, "0");
+
+      // No chunk can be opened with more replicas than there are chunkservers.
+      setReplicas(topics, 4);
+      sendToAll(producer, topics, "1");
+      patiently().until(() -> staying.hasLogged("too few chunkservers"));
+      returning.signal("CONT");
+      awaitTasks(2);
+      setReplicas(topics, 2);
+      sendToAll(producer, topics, "2");
+      awaitLastLine(topics, "2");
+      assertEquals(List.of(), staying.failures("swapped"));
+    }
+    for (String each : topics) {
+      assertEquals(List.of("0", "1", "2"), Deployment.lines(directoryOf(each, 0)), each);
+    }
+  }
+
+  /** Sends in one request, so that a consumer gets the records in one batch. */
+  private static void sendToAll(
+      KafkaProducer<String, String> producer, List<String> topics, String value) {
+    for (String each : topics) {
+      var unused = producer.send(new ProducerRecord<>(each, value));
+    }
+    producer.flush();
+  }
+
+  private void awaitLastLine(List<String> topics, String line) {
+    for (String each : topics) {
+      patiently().until(() -> Deployment.lines(directoryOf(each, 0)).contains(line));
+    }
+  }
+
+  private void setReplicas(List<String> topics, int replicas) throws IOException {
+    for (String each : topics) {
+      FileInfo file = Deployment.ADMIN.list(directoryOf(each, 0)).get(0);
+      Deployment.ADMIN.setReplication(file.path(), replicas, replicas);
+      Deployment.ADMIN.seal(file.id());
+    }
   }
 
   @Test

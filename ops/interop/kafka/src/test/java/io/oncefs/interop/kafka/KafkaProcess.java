@@ -1,10 +1,13 @@
 package io.oncefs.interop.kafka;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.oncefs.interop.cluster.Processes;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +56,10 @@ final class KafkaProcess implements AutoCloseable {
     Processes.run(
         new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()),
         Duration.ofMinutes(1));
+  }
+
+  boolean hasLogged(String text) throws IOException {
+    return Files.readString(log, ISO_8859_1).contains(text);
   }
 
   void checkAlive() throws IOException {

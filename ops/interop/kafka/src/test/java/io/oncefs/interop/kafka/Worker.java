@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * A standalone Connect worker in its own process, with the packaged archive as its only plugin.
- * Workers that run a connector of the same name share its partitions.
+ * A Connect worker in its own process, with the packaged archive as its only plugin. Standalone
+ * workers that run a connector of the same name share its partitions.
  */
 final class Worker implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -29,7 +30,32 @@ final class Worker implements AutoCloseable {
   private final String url = "http://127.0.0.1:" + KafkaProcess.freePort();
   private final KafkaProcess process;
 
+  /** Starts a standalone worker. */
   Worker(Path parent, Broker broker) throws IOException {
+    this(parent, broker, "ConnectStandalone", List.of());
+  }
+
+  /** Starts a member of the one distributed cluster. A pause does not cost it its tasks. */
+  static Worker distributed(Path parent, Broker broker) throws IOException {
+    return new Worker(
+        parent,
+        broker,
+        "ConnectDistributed",
+        List.of(
+            "group.id=workers",
+            "session.timeout.ms=120000",
+            "heartbeat.interval.ms=300",
+            "config.storage.topic=connect-configs",
+            "config.storage.replication.factor=1",
+            "offset.storage.topic=connect-offsets",
+            "offset.storage.partitions=1",
+            "offset.storage.replication.factor=1",
+            "status.storage.topic=connect-status",
+            "status.storage.partitions=1",
+            "status.storage.replication.factor=1"));
+  }
+
+  private Worker(Path parent, Broker broker, String program, List<String> more) throws IOException {
     Path directory = Files.createTempDirectory(parent, "worker");
     Path config = directory.resolve("worker.properties");
     Files.write(
@@ -46,10 +72,11 @@ final class Worker implements AutoCloseable {
             "consumer.session.timeout.ms=4000",
             "consumer.heartbeat.interval.ms=300",
             "consumer.fetch.max.wait.ms=100"));
+    Files.write(config, more, StandardOpenOption.APPEND);
     process =
         new KafkaProcess(
             directory.resolve("worker.log"),
-            "org.apache.kafka.connect.cli.ConnectStandalone",
+            "org.apache.kafka.connect.cli." + program,
             config.toString());
   }
 
@@ -65,13 +92,17 @@ final class Worker implements AutoCloseable {
     return plugins;
   }
 
-  /** Waits until the worker is ready, and submits a connector. Returns the worker's answer. */
-  HttpResponse<String> submit(Map<String, String> settings) throws Exception {
+  void awaitReady() {
     await()
         .atMost(Duration.ofMinutes(3))
         .failFast(process::checkAlive)
         .ignoreExceptions()
         .until(() -> send("GET", "/health", "").statusCode() == 200);
+  }
+
+  /** Waits until the worker is ready, and submits a connector. Returns the worker's answer. */
+  HttpResponse<String> submit(Map<String, String> settings) throws Exception {
+    awaitReady();
     String path = "/connectors/" + settings.get("name") + "/config";
     return send("PUT", path, JSON.writeValueAsString(settings));
   }
@@ -87,8 +118,17 @@ final class Worker implements AutoCloseable {
 
   /** Returns the stack traces of the connector's failed tasks. */
   List<String> failures(String connector) throws Exception {
+    return ofTasks(connector, "trace");
+  }
+
+  /** Returns a field of the status of each task that has it. */
+  List<String> ofTasks(String connector, String field) throws Exception {
     String status = send("GET", "/connectors/" + connector + "/status", "").body();
-    return JSON.readTree(status).findValuesAsText("trace");
+    return JSON.readTree(status).path("tasks").findValuesAsText(field);
+  }
+
+  boolean hasLogged(String text) throws IOException {
+    return process.hasLogged(text);
   }
 
   private HttpResponse<String> send(String method, String path, String body) throws Exception {

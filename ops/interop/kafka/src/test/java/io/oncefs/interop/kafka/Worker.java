@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
@@ -32,7 +33,11 @@ final class Worker implements AutoCloseable {
 
   /** Starts a standalone worker. */
   Worker(Path parent, Broker broker) throws IOException {
-    this(parent, broker, "ConnectStandalone", List.of());
+    this(
+        parent,
+        broker,
+        "ConnectStandalone",
+        List.of("offset.storage.file.filename=" + parent.resolve("offsets-" + UUID.randomUUID())));
   }
 
   /** Starts a member of the one distributed cluster. A pause does not cost it its tasks. */
@@ -67,7 +72,6 @@ final class Worker implements AutoCloseable {
             "plugin.discovery=service_load",
             "key.converter=org.apache.kafka.connect.storage.StringConverter",
             "value.converter=org.apache.kafka.connect.storage.StringConverter",
-            "offset.storage.file.filename=" + directory.resolve("offsets"),
             "offset.flush.interval.ms=1000",
             "consumer.session.timeout.ms=4000",
             "consumer.heartbeat.interval.ms=300",

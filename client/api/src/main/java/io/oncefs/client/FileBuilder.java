@@ -42,7 +42,7 @@ public final class FileBuilder {
 
   /**
    * Sets whether {@link #put} replaces an existing file, which then goes to the trash. The default
-   * is false.
+   * is false. The new file takes over its permissions, as {@link OnceFs#setPermissions} sets them.
    */
   public FileBuilder overwrite(boolean overwrite) {
     this.overwrite = overwrite;

@@ -4,6 +4,7 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.ChunkInfo;
+import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
 import io.oncefs.protocol.FileChange.CreateWithAttributes;
@@ -27,17 +28,26 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends the changes that edit, share or atomically create the content of files. */
 final class FileEditor {
+  private static final Logger LOG = LoggerFactory.getLogger(FileEditor.class);
+
   private static final FileProperties.Retention KEEP_ALL = new FileProperties.Retention(0, 0);
   private static final long CLOSE_PAUSE_MILLIS_MAX = 512;
+  private static final int PRIVATE_FILE = 0b110_000_000;
+  private static final int PRIVATE_DIRECTORY = 0b111_000_000;
 
   private final ClusterSession session;
   private final NamespaceClient namespace;
+  private final SecurityClient security;
   private final AppenderFactory appenders;
   private final SharedAppenderCache shared;
   private final Entropy entropy;
@@ -45,11 +55,13 @@ final class FileEditor {
   FileEditor(
       ClusterSession session,
       NamespaceClient namespace,
+      SecurityClient security,
       AppenderFactory appenders,
       SharedAppenderCache shared,
       Entropy entropy) {
     this.session = session;
     this.namespace = namespace;
+    this.security = security;
     this.appenders = appenders;
     this.shared = shared;
     this.entropy = entropy;
@@ -97,13 +109,93 @@ final class FileEditor {
         Stream.concat(Stream.of(target), sources.stream()).toArray(String[]::new));
   }
 
-  FileInfo cloneFile(String from, String to) throws OnceFsException {
+  /**
+   * The masters give a clone the mode of its source and the group of its directory. If that would
+   * grant too much, the clone is made in a private directory and corrected there.
+   */
+  FileInfo cloneFile(String from, String to, int modeMask) throws OnceFsException {
+    SecurityClient.requireMode(modeMask);
+    String directory = TextChecks.path(to).substring(0, Math.max(1, to.lastIndexOf('/')));
+    FilePermissions source = security.find(from);
+    FilePermissions parent = source == null ? null : security.find(directory);
+    if (source == null || parent == null) {
+      return cloneAsIs(from, to);
+    }
+    FilePermissions wanted = new FilePermissions("", source.group(), source.mode() & modeMask);
+    if (parent.withMode(source.mode()).limitedBy(wanted).mode() == source.mode()
+        && wanted.mode() == source.mode()) {
+      return cloneAsIs(from, to);
+    }
+    refuseEarly(to, false);
+    String staging = temporaryBeside(to);
+    String staged = staging + "/clone";
+    namespace.makeDirectory(staging, false);
+    try {
+      security.setMode(staging, PRIVATE_DIRECTORY);
+      cloneAsIs(from, staged);
+      security.approximate(staged, wanted);
+      return change(request -> new MasterRequest.Rename(request, staged, to, false), to);
+    } finally {
+      try {
+        remove(staging);
+      } catch (OnceFsException leftBehind) {
+        LOG.warn("cannot remove {}: {}", staging, leftBehind.getMessage());
+      }
+    }
+  }
+
+  private FileInfo cloneAsIs(String from, String to) throws OnceFsException {
     String source = TextChecks.path(from);
     return change(request -> new Clone(request, to, source), to);
   }
 
-  FileInfo replaceIf(String from, String to, FileCondition condition) throws OnceFsException {
-    return change(request -> new ReplaceIf(request, to, from, condition.condition()), from, to);
+  /** Replaces a file with another, which first loses the permissions that the old one withheld. */
+  void replace(String from, String to, @Nullable FileCondition condition) throws OnceFsException {
+    FilePermissions before = restrict(from, security.find(to));
+    try {
+      change(
+          request ->
+              condition == null
+                  ? new MasterRequest.Rename(request, from, to, true)
+                  : new ReplaceIf(request, to, from, condition.condition()),
+          from,
+          to);
+    } catch (OnceFsException failed) {
+      // After a timeout, the replacement may still take effect.
+      if (before != null
+          && !(failed instanceof DeadlineExceeded || failed instanceof Interrupted)) {
+        try {
+          security.setMode(from, before.mode());
+        } catch (OnceFsException stillRestricted) {
+          failed.addSuppressed(stillRestricted);
+        }
+      }
+      throw failed;
+    }
+  }
+
+  /** Returns the earlier permissions if they were changed. */
+  private @Nullable FilePermissions restrict(String path, @Nullable FilePermissions limit)
+      throws OnceFsException {
+    FilePermissions current = limit == null ? null : security.find(path);
+    if (limit == null || current == null || current.limitedBy(limit).equals(current)) {
+      return null;
+    }
+    try {
+      security.setMode(path, current.limitedBy(limit).mode());
+      return current;
+    } catch (PermissionDenied anotherUsers) {
+      // Its owner has chosen who may use it, and the caller only moves it.
+      return null;
+    }
+  }
+
+  /** Closes a new, empty file to other users, unless a file with the limit would be as open. */
+  private void protect(String temporary, @Nullable FilePermissions limit) throws OnceFsException {
+    FilePermissions fresh = limit == null ? null : security.find(temporary);
+    if (limit != null && fresh != null && !fresh.limitedBy(limit).equals(fresh)) {
+      security.setMode(temporary, PRIVATE_FILE);
+    }
   }
 
   void deleteIf(String path, boolean recursive, FileCondition condition) throws OnceFsException {
@@ -142,9 +234,17 @@ final class FileEditor {
       throws IOException {
     refuseEarly(path, overwrite);
     String temporary = temporaryBeside(path);
-    FileInfo created = create(temporary, settings, parents, attributes);
+    FilePermissions replaced = overwrite ? security.find(path) : null;
+    FileInfo created =
+        create(temporary, settings, parents, replaced == null ? attributes : Map.of());
     FileId file = new FileId(created.id());
     try {
+      protect(temporary, replaced);
+      if (replaced != null && !attributes.isEmpty()) {
+        List<Attribute> checked = PropertyClient.checked(attributes);
+        namespace.change(
+            request -> new FileChange.SetAttributes(request, temporary, checked, List.of()));
+      }
       long length = write(temporary, content);
       if (length > 0) {
         awaitWriterClose(file);
@@ -153,6 +253,10 @@ final class FileEditor {
       if (length > created.chunkBytes()) {
         // If the last record filled its chunk, the primary may have just opened the next one.
         sealTail(file, length);
+      }
+      FilePermissions latest = overwrite ? security.find(path) : null;
+      if (latest != null || replaced != null) {
+        security.approximate(temporary, latest != null ? latest : Objects.requireNonNull(replaced));
       }
       FileStatus moved = shared.forgetAfter(() -> namespace.move(temporary, path, overwrite), path);
       return DirectoryLister.info(moved, length);
@@ -199,6 +303,7 @@ final class FileEditor {
         false,
         Map.of());
     try {
+      protect(temporary, security.find(path));
       // A retention that trimmed the temporary file would remove bytes from the middle of the file.
       namespace.change(request -> new SetRetention(request, temporary, KEEP_ALL));
       try (AppendStream out = appenders.at(temporary).create(false).open().outputStream()) {
@@ -266,10 +371,14 @@ final class FileEditor {
 
   private void discard(String temporary, Exception failed) {
     try {
-      namespace.delete(temporary, false);
-      new TrashClient(session).empty(temporary);
+      remove(temporary);
     } catch (OnceFsException leftBehind) {
       failed.addSuppressed(leftBehind);
     }
+  }
+
+  private void remove(String temporary) throws OnceFsException {
+    namespace.delete(temporary, true);
+    new TrashClient(session).empty(temporary);
   }
 }

@@ -12,6 +12,7 @@ import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileStatus;
+import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.SecurityChange;
 import io.oncefs.runtime.Host;
 import java.io.InputStream;
@@ -93,9 +94,9 @@ public final class OnceFs implements AutoCloseable {
     this.readers = new ReaderFactory(session, namespace, waits, config.readAhead());
     this.appenders = new AppenderFactory(session, namespace, config.appender(), host.faults());
     this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
-    this.editor = new FileEditor(session, namespace, appenders, shared, host.entropy());
     this.properties = new PropertyClient(session, namespace);
     this.security = new SecurityClient(session, namespace, host.entropy());
+    this.editor = new FileEditor(session, namespace, security, appenders, shared, host.entropy());
     this.snapshots = new SnapshotClient(session, namespace);
     this.transactions = new Transactions(session, namespace, appenders);
     this.parts = parts;
@@ -344,11 +345,14 @@ public final class OnceFs implements AutoCloseable {
    * goes to the trash. Readers of {@code to} find either the old file or the new one. If {@code to}
    * does not exist, this is the same as {@link #rename}.
    *
+   * <p>If the caller owns the moved file, its mode is first {@linkplain FilePermissions#limitedBy
+   * limited by} the permissions of the replaced one.
+   *
    * @throws NotFound if {@code from} or the parent of {@code to} does not exist
    * @throws IsADirectory if the paths differ, {@code to} exists, and either is a directory
    */
   public void replace(String from, String to) throws OnceFsException {
-    shared.forgetAfter(() -> namespace.move(from, to, true), from, to);
+    editor.replace(from, to, null);
   }
 
   /**
@@ -358,7 +362,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws PreconditionFailed if it does not; its length is -1 unless only the length differs
    */
   public void replace(String from, String to, FileCondition condition) throws OnceFsException {
-    editor.replaceIf(from, to, Objects.requireNonNull(condition, "condition"));
+    editor.replace(from, to, Objects.requireNonNull(condition, "condition"));
   }
 
   /**
@@ -495,7 +499,10 @@ public final class OnceFs implements AutoCloseable {
   /**
    * Creates a copy of a file that shares its chunks, so no data is copied. It has the same offsets,
    * settings and attributes, but no writers. Both files can be changed independently afterwards.
-   * Cloning a file of a snapshot restores it.
+   *
+   * <p>The caller owns the clone, which has the mode of its source and the group of its directory.
+   * If that would give a user more than the source does, it gets the source's group or a narrower
+   * mode instead, in a temporary directory named {@code .put-*}.
    *
    * @throws NotFound if {@code from} or the parent of {@code to} does not exist
    * @throws AlreadyExists if {@code to} exists
@@ -503,7 +510,16 @@ public final class OnceFs implements AutoCloseable {
    * @throws LimitExceeded if the file has more than 65,536 chunks
    */
   public FileInfo clone(String from, String to) throws OnceFsException {
-    return editor.cloneFile(from, to);
+    return editor.cloneFile(from, to, Permission.MODE_MAX);
+  }
+
+  /**
+   * Clones a file like {@link #clone(String, String)}, but without some permissions.
+   *
+   * @param modeMask the bits of the source's mode that the clone may have, such as {@code 0755}
+   */
+  public FileInfo clone(String from, String to, int modeMask) throws OnceFsException {
+    return editor.cloneFile(from, to, modeMask);
   }
 
   /**
@@ -560,6 +576,16 @@ public final class OnceFs implements AutoCloseable {
    */
   public SnapshotInfo createSnapshot(String directory, String path) throws OnceFsException {
     return snapshots.create(directory, path);
+  }
+
+  /**
+   * Returns what a snapshot records about the original of one of its entries. The result is empty
+   * outside snapshots, and for a snapshot that was taken below feature level 4.
+   *
+   * @throws NotFound if the path does not exist
+   */
+  public Optional<SavedProperties> savedProperties(String path) throws OnceFsException {
+    return properties.saved(path);
   }
 
   /** Returns all snapshots that are not in the trash, oldest first. */
@@ -680,6 +706,19 @@ public final class OnceFs implements AutoCloseable {
    */
   public void chown(String path, String owner, String group) throws OnceFsException {
     security.set(path, owner, group, FileChange.SetPermission.SAME_MODE);
+  }
+
+  /**
+   * Sets the owner, the group and the mode in one change, as far as the caller may. An owner or a
+   * group that is empty, or that the caller may not set, stays as it is. The mode is then
+   * {@linkplain FilePermissions#limitedBy limited}, so that no other user gets more than wanted.
+   *
+   * @return the permissions afterwards
+   * @throws PermissionDenied if something has to change, and the caller does not own the path
+   */
+  public FilePermissions setPermissions(String path, FilePermissions wanted)
+      throws OnceFsException {
+    return security.approximate(path, Objects.requireNonNull(wanted, "wanted"));
   }
 
   /**

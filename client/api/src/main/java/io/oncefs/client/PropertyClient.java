@@ -122,6 +122,24 @@ final class PropertyClient {
                     properties.retentionPath()));
   }
 
+  Optional<SavedProperties> saved(String path) throws OnceFsException {
+    FileProperties.Saved saved = get(path).saved();
+    if (saved == null) {
+      return Optional.empty();
+    }
+    FileProperties.Quota quota = saved.quota();
+    return Optional.of(
+        new SavedProperties(
+            saved.finished(),
+            Optional.ofNullable(saved.retention())
+                .map(
+                    each -> new Retention(Duration.ofMillis(each.maxAgeMillis()), each.maxBytes())),
+            saved.retentionUser(),
+            quota == null ? QuotaInfo.UNLIMITED : quota.names(),
+            quota == null ? QuotaInfo.UNLIMITED : quota.bytes(),
+            quota != null));
+  }
+
   Optional<QuotaInfo> quota(String path) throws OnceFsException {
     FileProperties properties = get(path);
     FileProperties.Quota quota = properties.quota();

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and sets permissions, and manages bearer tokens. */
 final class SecurityClient {
@@ -72,11 +73,51 @@ final class SecurityClient {
         .thenApply(found -> new FilePermissions(found.owner(), found.group(), found.mode()));
   }
 
-  void setMode(String path, int mode) throws OnceFsException {
+  static void requireMode(int mode) throws InvalidArgument {
     if (mode < 0 || mode > Permission.MODE_MAX) {
       throw new InvalidArgument("a mode is between 0 and 01777 (octal)");
     }
+  }
+
+  void setMode(String path, int mode) throws OnceFsException {
+    requireMode(mode);
     set(path, "", "", mode);
+  }
+
+  /**
+   * Returns null if the path cannot be looked up, or if the masters are of a release without
+   * permissions. The change that follows then reports the reason.
+   */
+  @Nullable FilePermissions find(String path) throws OnceFsException {
+    try {
+      return permissions(path);
+    } catch (NotFound | NotADirectory | PermissionDenied | InvalidArgument | UpgradeRequired none) {
+      return null;
+    }
+  }
+
+  /** Sets as much as the caller may, in one change, and returns the result. */
+  FilePermissions approximate(String path, FilePermissions wanted) throws OnceFsException {
+    requireMode(wanted.mode());
+    FilePermissions current = permissions(path);
+    String owner = wanted.owner().equals(current.owner()) ? "" : wanted.owner();
+    String group = wanted.group().equals(current.group()) ? "" : wanted.group();
+    if (!owner.isEmpty() || !group.isEmpty()) {
+      Identity caller = whoami();
+      boolean admin = caller.role().equals("admin");
+      owner = admin ? owner : "";
+      group = admin || caller.groups().contains(group) ? group : "";
+    }
+    FilePermissions result =
+        new FilePermissions(
+                owner.isEmpty() ? current.owner() : owner,
+                group.isEmpty() ? current.group() : group,
+                wanted.mode())
+            .limitedBy(wanted);
+    if (!result.equals(current)) {
+      set(path, owner, group, result.mode());
+    }
+    return result;
   }
 
   void set(String path, String owner, String group, int mode) throws OnceFsException {

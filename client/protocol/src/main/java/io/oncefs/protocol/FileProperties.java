@@ -14,15 +14,41 @@ import org.jspecify.annotations.Nullable;
  * @param quota null if it has no quota of its own
  * @param usage what lies below it; null unless it is a directory whose usage the masters count,
  *     which they do in every tree with a quota
+ * @param saved null unless it is in a snapshot that was taken at {@link FeatureLevel#V4} or later
  */
 public record FileProperties(
     List<Attribute> attributes,
     @Nullable Retention retention,
     String retentionPath,
     @Nullable Quota quota,
-    @Nullable Usage usage) {
+    @Nullable Usage usage,
+    @Nullable Saved saved) {
   public FileProperties {
     attributes = List.copyOf(attributes);
+  }
+
+  /** Creates the properties of something that is not in a snapshot. */
+  public FileProperties(
+      List<Attribute> attributes,
+      @Nullable Retention retention,
+      String retentionPath,
+      @Nullable Quota quota,
+      @Nullable Usage usage) {
+    this(attributes, retention, retentionPath, quota, usage, null);
+  }
+
+  /**
+   * What a snapshot records about the original of an entry, but does not apply to the entry.
+   *
+   * @param retention null if it had none of its own
+   * @param retentionUser who set that retention; empty for an administrator
+   */
+  public record Saved(
+      boolean finished,
+      @Nullable Retention retention,
+      String retentionUser,
+      @Nullable Quota quota) {
+    public static final Saved NONE = new Saved(false, null, "", null);
   }
 
   /** A named value on a file or directory. */

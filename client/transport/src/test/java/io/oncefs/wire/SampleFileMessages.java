@@ -92,6 +92,18 @@ final class SampleFileMessages {
             new FileProperties(
                 ATTRIBUTES, new Retention(1, 2), "/", new Quota(3, 4), new Usage(5, 6))),
         new MasterReply.Properties(TRIMMED, new FileProperties(List.of(), null, "", null, null)),
+        new MasterReply.Properties(
+            TRIMMED,
+            new FileProperties(List.of(), null, "", null, null, FileProperties.Saved.NONE)),
+        new MasterReply.Properties(
+            TRIMMED,
+            new FileProperties(
+                List.of(),
+                null,
+                "",
+                null,
+                null,
+                new FileProperties.Saved(true, new Retention(1, 2), "ann", new Quota(3, 4)))),
         new MasterReply.Snapshots(
             List.of(new MasterReply.Snapshot(SampleValues.FILE, "/s", "/d", 8, true)), 9),
         new MasterReply.Failed(MasterReply.Failed.Code.QUOTA_EXCEEDED, "over", 100));

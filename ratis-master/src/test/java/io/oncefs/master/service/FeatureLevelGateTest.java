@@ -1,11 +1,14 @@
 package io.oncefs.master.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.Generation;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -102,6 +105,39 @@ class FeatureLevelGateTest {
     world.pass(5_000);
 
     assertEquals(FeatureLevel.V1, level());
+  }
+
+  @Test
+  void onlyASnapshotThatIsTakenAtLevelFourSavesProperties() {
+    startWithOldThirdMaster(FeatureLevel.V3);
+    world.create("/d/file");
+    Retention retention = new Retention(0, 1 << 30);
+    world.ask(
+        1,
+        new FileChange.SetRetention(world.freshRequest(), "/d/file", retention),
+        MasterReply.class);
+    snapshot("/before");
+
+    world.levels.clear();
+    world.ask(1, RAISE, MasterReply.Noted.class);
+    snapshot("/after");
+
+    assertNull(saved("/before/file"));
+    assertEquals(Saved.NONE, saved("/after"));
+    assertEquals(new Saved(false, retention, "", null), saved("/after/file"));
+  }
+
+  private void snapshot(String path) {
+    world.ask(
+        1, new FileChange.CreateSnapshot(world.freshRequest(), path, "/d"), MasterReply.class);
+    world.pass(1_500);
+  }
+
+  private Saved saved(String path) {
+    return world
+        .ask(1, new MasterRequest.GetProperties(path), MasterReply.Properties.class)
+        .properties()
+        .saved();
   }
 
   private void startWithOldThirdMaster(FeatureLevel level) {

@@ -6,6 +6,7 @@ import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.wire.proto.AttributeProto;
@@ -13,6 +14,7 @@ import io.oncefs.wire.proto.FilePropertiesProto;
 import io.oncefs.wire.proto.NamesAndBytesProto;
 import io.oncefs.wire.proto.PropertiesReply;
 import io.oncefs.wire.proto.RetentionProto;
+import io.oncefs.wire.proto.SavedPropertiesProto;
 import io.oncefs.wire.proto.SnapshotProto;
 import io.oncefs.wire.proto.SnapshotsReply;
 import java.util.List;
@@ -71,6 +73,10 @@ final class PropertiesCodec {
     if (usage != null) {
       to.setUsage(write(usage.names(), usage.bytes()));
     }
+    Saved saved = properties.saved();
+    if (saved != null) {
+      to.setSaved(write(saved));
+    }
     return PropertiesReply.newBuilder()
         .setStatus(FileCodec.write(reply.status()))
         .setProperties(to)
@@ -90,7 +96,32 @@ final class PropertiesCodec {
                 : null,
             from.hasUsage()
                 ? new Usage(from.getUsage().getNames(), from.getUsage().getBytes())
-                : null));
+                : null,
+            from.hasSaved() ? read(from.getSaved()) : null));
+  }
+
+  private static SavedPropertiesProto write(Saved saved) {
+    SavedPropertiesProto.Builder to =
+        SavedPropertiesProto.newBuilder()
+            .setFinished(saved.finished())
+            .setRetentionUser(saved.retentionUser());
+    Retention retention = saved.retention();
+    if (retention != null) {
+      to.setRetention(write(retention));
+    }
+    Quota quota = saved.quota();
+    if (quota != null) {
+      to.setQuota(write(quota.names(), quota.bytes()));
+    }
+    return to.build();
+  }
+
+  private static Saved read(SavedPropertiesProto from) {
+    return new Saved(
+        from.getFinished(),
+        from.hasRetention() ? read(from.getRetention()) : null,
+        from.getRetentionUser(),
+        from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null);
   }
 
   static SnapshotsReply write(MasterReply.Snapshots reply) {

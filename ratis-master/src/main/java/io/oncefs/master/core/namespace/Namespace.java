@@ -322,6 +322,9 @@ public final class Namespace {
         }
       }
     }
+    if (row.isInSnapshot() && counters.supports(FeatureLevel.V4)) {
+      set(NamespaceTables.SAVED_PROPERTIES, row.id(), null);
+    }
     return 1;
   }
 

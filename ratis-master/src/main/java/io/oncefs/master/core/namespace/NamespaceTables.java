@@ -16,6 +16,7 @@ import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.User;
 import java.util.List;
@@ -89,6 +90,13 @@ public final class NamespaceTables {
   /** Snapshots, by the id of their top directory. */
   public static final TableSpec<FileId, SnapshotRow> SNAPSHOTS =
       new TableSpec<>("snapshots", Keys.FILE, FileRowCodecs.SNAPSHOT);
+
+  /**
+   * What entries of snapshots record about their originals, since feature level 4. The top
+   * directory always has a row, and another entry only if there is something to record.
+   */
+  public static final TableSpec<FileId, Saved> SAVED_PROPERTIES =
+      new TableSpec<>("saved-properties", Keys.FILE, FileRowCodecs.SAVED_PROPERTIES);
 
   /** Files without a path that hold the parts of undecided transactions, with the transaction. */
   public static final TableSpec<FileId, Long> STAGED =

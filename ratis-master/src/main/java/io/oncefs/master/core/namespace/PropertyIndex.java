@@ -9,7 +9,9 @@ import io.oncefs.master.model.UsageRow;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
+import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileProperties.Usage;
+import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.User;
@@ -85,7 +87,35 @@ public final class PropertyIndex {
         retention == null ? null : retention.row().retention(),
         retention == null ? "" : Objects.requireNonNullElse(tree.pathOf(retention.setOn()), ""),
         source.rows(NamespaceTables.QUOTAS).get(row.id()),
-        usage(row.id()));
+        usage(row.id()),
+        row.isInSnapshot() ? saved(row) : null);
+  }
+
+  /** Returns what a snapshot of the row has to record. */
+  public Saved toSave(FileRow row) {
+    if (row.isInSnapshot()) {
+      return Objects.requireNonNullElse(saved(row), Saved.NONE);
+    }
+    RetentionRow retention = source.rows(NamespaceTables.RETENTION).get(row.id());
+    User user =
+        retention == null ? null : source.rows(NamespaceTables.RETENTION_USERS).get(row.id());
+    return new Saved(
+        row.edits().access() == Access.FINISHED,
+        retention == null ? null : retention.retention(),
+        user == null ? "" : user.name(),
+        source.rows(NamespaceTables.QUOTAS).get(row.id()));
+  }
+
+  /** Returns null if the row's snapshot was begun before feature level 4. */
+  private @Nullable Saved saved(FileRow row) {
+    Saved own = source.rows(NamespaceTables.SAVED_PROPERTIES).get(row.id());
+    for (FileRow each : tree.lineage(row)) {
+      if (source.rows(NamespaceTables.SNAPSHOTS).get(each.id()) != null
+          && source.rows(NamespaceTables.SAVED_PROPERTIES).get(each.id()) != null) {
+        return Objects.requireNonNullElse(own, Saved.NONE);
+      }
+    }
+    return null;
   }
 
   /** Says which quota forbids opening another tail of the file; null if none does. */

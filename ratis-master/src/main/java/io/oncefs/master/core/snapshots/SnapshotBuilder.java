@@ -17,6 +17,8 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.SnapshotRow;
 import io.oncefs.master.tables.Table;
+import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.Permission;
 import java.util.List;
@@ -172,6 +174,12 @@ public final class SnapshotBuilder {
     Permission permission = namespace.tables().table(NamespaceTables.PERMISSIONS).get(source.id());
     if (permission != null) {
       namespace.set(NamespaceTables.PERMISSIONS, copy.id(), permission);
+    }
+    if (counters.supports(FeatureLevel.V4)) {
+      Saved saved = namespace.properties().toSave(source);
+      if (!parent.isInSnapshot() || !saved.equals(Saved.NONE)) {
+        namespace.set(NamespaceTables.SAVED_PROPERTIES, copy.id(), saved);
+      }
     }
     if (source.directory()) {
       pending.put(source.id(), new DirectoryCopy(copy.id(), ""));

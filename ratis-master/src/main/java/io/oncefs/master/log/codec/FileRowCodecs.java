@@ -17,6 +17,7 @@ import io.oncefs.protocol.FileLayout.Truncations;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Retention;
+import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileProperties.Usage;
 import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.wire.codec.TransactionCodec;
@@ -89,6 +90,12 @@ public final class FileRowCodecs {
                   .build(),
           from -> new Quota(from.getNames(), from.getBytes()));
 
+  public static final Codec<Saved> SAVED_PROPERTIES =
+      RowCodecs.codec(
+          TableRows.SavedPropertiesRow.parser(),
+          FileRowCodecs::writeSaved,
+          FileRowCodecs::readSaved);
+
   public static final Codec<UsageRow> USAGE =
       RowCodecs.codec(
           TableRows.UsageRow.parser(),
@@ -119,6 +126,35 @@ public final class FileRowCodecs {
           from -> new DirectoryCopy(new FileId(from.getCopy()), from.getCopiedThrough()));
 
   private FileRowCodecs() {}
+
+  private static TableRows.SavedPropertiesRow writeSaved(Saved saved) {
+    TableRows.SavedPropertiesRow.Builder to =
+        TableRows.SavedPropertiesRow.newBuilder()
+            .setFinished(saved.finished())
+            .setRetentionUser(saved.retentionUser());
+    Retention retention = saved.retention();
+    if (retention != null) {
+      to.getRetentionBuilder()
+          .setMaxAgeMillis(retention.maxAgeMillis())
+          .setMaxBytes(retention.maxBytes());
+    }
+    Quota quota = saved.quota();
+    if (quota != null) {
+      to.getQuotaBuilder().setNames(quota.names()).setBytes(quota.bytes());
+    }
+    return to.build();
+  }
+
+  private static Saved readSaved(TableRows.SavedPropertiesRow from) {
+    TableRows.RetentionRow retention = from.getRetention();
+    return new Saved(
+        from.getFinished(),
+        from.hasRetention()
+            ? new Retention(retention.getMaxAgeMillis(), retention.getMaxBytes())
+            : null,
+        from.getRetentionUser(),
+        from.hasQuota() ? new Quota(from.getQuota().getNames(), from.getQuota().getBytes()) : null);
+  }
 
   private static TableRows.AttributesRow write(List<Attribute> attributes) {
     TableRows.AttributesRow.Builder to = TableRows.AttributesRow.newBuilder();

@@ -5,6 +5,7 @@ import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.CopiedPermissions;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -19,7 +20,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Copies files and directories within the cluster. Each copy is a clone: it shares the"
-            + " chunks of its source, and has its settings and attributes.",
+            + " chunks of its source, and has its settings and attributes. No other user gets more"
+            + " access to it than to its source, or to a file that it replaces.",
     footer = {"oncefs cp /log /log.saved", "oncefs cp -r /tables/orders /backups"})
 public final class CopyCommand implements Callable<Integer> {
   @Mixin private ClusterOptions cluster = new ClusterOptions();
@@ -59,7 +61,9 @@ public final class CopyCommand implements Callable<Integer> {
     TreeCopy.Options how = trees.with(force);
     NewFile newFile = creation.newFile();
     try (OnceFs fs = cluster.connect()) {
-      ClusterTree tree = new ClusterTree(fs, newFile, !copyData && newFile.equals(NewFile.DEFAULT));
+      ClusterTree tree =
+          new ClusterTree(
+              fs, newFile, !copyData && newFile.equals(NewFile.DEFAULT), new CopiedPermissions(fs));
       new TreeCopy(tree, tree, how, options::say)
           .run(operands.expandForCopy(fs), operands.target(), options.output());
     }

@@ -1,6 +1,7 @@
 package io.oncefs.ops.gateway.protocol;
 
 import io.oncefs.ops.gateway.store.Caller;
+import io.oncefs.ops.gateway.store.ObjectPath;
 import io.oncefs.ops.gateway.store.S3Error;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
@@ -17,6 +18,10 @@ final class Exchange implements AutoCloseable {
   final HttpServletResponse response;
   final Caller caller;
   final Payload payload;
+
+  /** The object that an UploadPartCopy has opened. */
+  @Nullable ObjectPath partSource;
+
   private @Nullable Runnable release;
 
   Exchange(

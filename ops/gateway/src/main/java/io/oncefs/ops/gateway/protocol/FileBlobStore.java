@@ -396,6 +396,9 @@ final class FileBlobStore implements BlobStore {
             payload.compute(algorithm);
           }
           exchange.reserve(uploadBuffers(payload.length()));
+          if (exchange.partSource != null) {
+            uploads().addSource(upload, exchange.partSource);
+          }
           Digests digests = uploads().putPart(upload, request.partNumber(), payload);
           confirmChecksum(payload);
           return SdkResponses.uploadedPart(digests.etag());

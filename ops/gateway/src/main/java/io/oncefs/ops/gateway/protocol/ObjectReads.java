@@ -49,6 +49,7 @@ final class ObjectReads {
     boolean copying = exchange.operation == Operation.UploadPartCopy;
     if (copying) {
       exchange.request.preconditions("x-amz-copy-source-").require(info);
+      exchange.partSource = object;
     } else {
       prepareResponse(info);
     }

@@ -14,6 +14,7 @@ import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadOnly;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,6 +26,7 @@ import java.util.Map;
 final class Directories {
   private static final String MARKER = ObjectInfo.PREFIX + "directory";
   private static final int USUAL_MODE = Integer.parseInt("755", 8);
+  private static final int NEW_FILE_MODE = Integer.parseInt("644", 8);
   private static final int OWNER_WRITE = Integer.parseInt("200", 8);
   private static final int GROUP_WRITE = Integer.parseInt("20", 8);
   private static final int OTHERS_WRITE = 2;
@@ -84,11 +86,28 @@ final class Directories {
     return USUAL_MODE | (parent.mode() & INHERITED_BITS);
   }
 
-  /** Gives a staged file the group of the directory that it is going to. */
-  void inheritGroup(String staged, ObjectPath object) throws IOException {
-    if (caller.secure()) {
-      takeGroup(staged, nearestParent(object));
+  /**
+   * Gives a staged file the permissions of the object that it replaces, or those of a new file in
+   * its directory.
+   *
+   * @param sources the permissions of the objects that it is a copy of, which it must not exceed
+   */
+  void setAccess(String staged, ObjectPath object, List<FilePermissions> sources)
+      throws IOException {
+    if (!caller.secure()) {
+      return;
     }
+    FilePermissions wanted;
+    try {
+      wanted = fs.permissions(object.path());
+    } catch (NotFound absent) {
+      wanted = new FilePermissions("", nearestParent(object).group(), NEW_FILE_MODE);
+    }
+    for (FilePermissions source : sources) {
+      String owner = source.owner().equals(wanted.owner()) ? wanted.owner() : "";
+      wanted = new FilePermissions(owner, wanted.group(), wanted.mode()).limitedBy(source);
+    }
+    fs.setPermissions(staged, wanted);
   }
 
   /** Returns false if the caller is not in the parent's group, and so cannot set it. */

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -32,6 +34,7 @@ public final class MultipartUploads {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
   private static final String DESCRIPTION = "/upload";
   private static final String TARGET = ObjectInfo.PREFIX + "target";
+  private static final String SOURCE = ObjectInfo.PREFIX + "source.";
   private static final String CHECKSUM = ObjectInfo.PREFIX + "checksum";
 
   /** Concurrent clones share the masters' syncs. */
@@ -141,6 +144,37 @@ public final class MultipartUploads {
     }
   }
 
+  /**
+   * Records the permissions of an object that a part is copied from. They limit those of the
+   * completed object.
+   */
+  public void addSource(Upload upload, ObjectPath source) throws IOException {
+    if (!caller.secure()) {
+      return;
+    }
+    FilePermissions permissions = fs.permissions(source.path());
+    byte[] value =
+        (Integer.toOctalString(permissions.mode()) + " " + permissions.group()).getBytes(UTF_8);
+    try {
+      // Each distinct value has its own name, so concurrent parts do not overwrite each other's.
+      fs.setAttribute(
+          directory(upload.id()) + DESCRIPTION, SOURCE + UUID.nameUUIDFromBytes(value), value);
+    } catch (NotFound ended) {
+      throw missing();
+    }
+  }
+
+  private List<FilePermissions> sourcesOf(Upload upload) throws OnceFsException {
+    if (!caller.secure()) {
+      return List.of();
+    }
+    return fs.attributes(directory(upload.id()) + DESCRIPTION).entrySet().stream()
+        .filter(each -> each.getKey().startsWith(SOURCE))
+        .map(each -> new String(each.getValue(), UTF_8).split(" ", 2))
+        .map(words -> new FilePermissions("", words[1], Integer.parseInt(words[0], 8)))
+        .toList();
+  }
+
   /** Returns the parts by their numbers. */
   public SortedMap<Integer, ObjectInfo> parts(Upload upload) throws IOException {
     try {
@@ -181,7 +215,7 @@ public final class MultipartUploads {
       FileInfo file = fs.concat(whole, cloneAll(parts, work));
       Staging.requireWhole(file, parts.stream().mapToLong(each -> each.file().length()).sum());
       digests.store(fs, file);
-      objects.publish(whole, upload.object(), conditions);
+      objects.publish(whole, upload.object(), conditions, sourcesOf(upload));
     } finally {
       staging.discard(work);
     }

@@ -3,6 +3,7 @@ package io.oncefs.ops.gateway.store;
 import io.oncefs.client.AlreadyExists;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.IsADirectory;
 import io.oncefs.client.NotADirectory;
 import io.oncefs.client.NotFound;
@@ -12,6 +13,7 @@ import io.oncefs.client.PreconditionFailed;
 import io.oncefs.client.ReadChannel;
 import io.oncefs.ops.gateway.store.S3Error.Code;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectStore {
   /** How often an operation starts again because another request changed the same path. */
   static final int ATTEMPTS = 50;
+
+  private static final int PRIVATE_MODE = Integer.parseInt("600", 8);
 
   private final Caller caller;
   private final OnceFs fs;
@@ -134,8 +138,15 @@ public final class ObjectStore {
 
   /** Moves a staged file to its key if the conditions hold, and otherwise discards it. */
   void publish(String staged, ObjectPath object, Preconditions conditions) throws IOException {
+    publish(staged, object, conditions, List.of());
+  }
+
+  /** Publishes a copy, which gives no other user more than any of its sources does. */
+  void publish(
+      String staged, ObjectPath object, Preconditions conditions, List<FilePermissions> sources)
+      throws IOException {
     try {
-      directories.inheritGroup(staged, object);
+      directories.setAccess(staged, object, sources);
       withParent(object, () -> move(staged, object, conditions));
     } catch (IOException failed) {
       staging.discard(staged);
@@ -222,7 +233,10 @@ public final class ObjectStore {
       }
       String staged = staging.newPath();
       try {
-        FileInfo copy = cloneOf(source.file(), staged);
+        // Read before the clone, which checks that the path still leads to the same file.
+        FilePermissions limit =
+            caller.secure() ? fs.permissionsOf(List.of(from.path())).get(from.path()) : null;
+        FileInfo copy = caller.secure() && limit == null ? null : cloneOf(source.file(), staged);
         if (copy != null) {
           boolean known = source.digests().areOfContent(source.file());
           if (known) {
@@ -231,7 +245,7 @@ public final class ObjectStore {
           if (headers != null) {
             ObjectInfo.replaceHeaders(fs, staged, headers);
           }
-          publish(staged, to, conditions);
+          publish(staged, to, conditions, limit == null ? List.of() : List.of(limit));
           return new ObjectInfo(copy, known ? source.digests() : Digests.of(copy, null), wanted);
         }
       } catch (IOException failed) {
@@ -247,6 +261,10 @@ public final class ObjectStore {
   private @Nullable FileInfo cloneOf(FileInfo source, String staged) throws OnceFsException {
     try {
       FileInfo copy = fs.clone(source.path(), staged);
+      if (caller.secure()) {
+        // The source may be read-only, and the copy still needs its attributes.
+        fs.chmod(staged, PRIVATE_MODE);
+      }
       if (fs.stat(source.path()).id() != source.id() || copy.length() < source.length()) {
         return null;
       }

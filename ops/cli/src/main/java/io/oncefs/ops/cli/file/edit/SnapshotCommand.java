@@ -2,6 +2,8 @@ package io.oncefs.ops.cli.file.edit;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.RetentionInfo;
 import io.oncefs.client.SnapshotInfo;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.cli.command.ClusterPath;
@@ -12,10 +14,14 @@ import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cli.file.transfer.NewFile;
 import io.oncefs.ops.cli.file.tree.ClusterTree;
+import io.oncefs.ops.cli.file.tree.RestoredMetadata;
 import io.oncefs.ops.cli.file.tree.TreeCopy;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,8 +88,9 @@ public final class SnapshotCommand {
       name = "restore",
       mixinStandardHelpOptions = true,
       description =
-          "Restores a file or directory from a snapshot by cloning it. Files that were created"
-              + " after the snapshot are kept.",
+          "Restores a file or directory from a snapshot by cloning it, with its permissions and"
+              + " properties as far as you may set them. Files that were created after the snapshot"
+              + " are kept.",
       footer = "oncefs snapshot restore /snapshots/monday/orders")
   int restore(
       @Mixin ClusterOptions cluster,
@@ -103,49 +110,101 @@ public final class SnapshotCommand {
           @Nullable String to,
       @Option(
               names = {"-f", "--force"},
-              description = "Replace files that differ. The replaced files go to the trash.")
+              description =
+                  "Replace files that differ, and reset the permissions and properties of what"
+                      + " exists. The replaced files go to the trash.")
           boolean force)
       throws CommandFailure, IOException {
     try (OnceFs fs = cluster.connect()) {
       boolean directory = fs.stat(path).directory();
-      String original = originalPath(fs, path);
+      SnapshotInfo snapshot = snapshotOf(fs, path);
+      String original =
+          ClusterPath.normalize(snapshot.source() + path.substring(snapshot.path().length()));
       if (to == null && !directory && fs.exists(original) && fs.stat(original).directory()) {
         throw new CommandFailure(
             ExitCode.EXISTS,
             original + " is a directory now; name another path to restore the file to");
       }
-      warnOfRetention(fs, to == null ? original : to, options);
-      ClusterTree tree = new ClusterTree(fs, NewFile.DEFAULT, true);
-      new TreeCopy(tree, tree, new TreeCopy.Options(true, force, RESTORE_THREADS), options::say)
-          .run(
-              List.of(directory ? path + "/." : path),
-              to == null ? original : to,
-              options.output());
+      String target = to == null ? original : to;
+      if (fs.savedProperties(path).isEmpty()) {
+        options.say(
+            "warning: this snapshot was taken below feature level 4, so it has no quotas,"
+                + " retention or finished states to restore");
+      }
+      RestoredMetadata metadata = new RestoredMetadata(fs, force, options::say);
+      Map<String, String> parents = new LinkedHashMap<>();
+      makeParents(
+          fs, metadata, path, target, target.equals(original) ? snapshot.path() : path, parents);
+      ClusterTree tree = new ClusterTree(fs, NewFile.DEFAULT, true, metadata);
+      try {
+        new TreeCopy(tree, tree, new TreeCopy.Options(true, force, RESTORE_THREADS), options::say)
+            .run(List.of(directory ? path + "/." : path), target, options.output());
+      } finally {
+        for (Map.Entry<String, String> each : parents.entrySet()) {
+          metadata.leaveDirectory(each.getValue(), each.getKey());
+        }
+      }
+      warnOfRetention(fs, target, options);
     }
     return 0;
   }
 
+  /**
+   * Creates the missing directories above a target. They protect it as they do in the snapshot.
+   *
+   * @param top the highest directory of the snapshot that corresponds to one above the target
+   * @param restored receives the source of each restored directory, the lowest first
+   */
+  private static void makeParents(
+      OnceFs fs,
+      RestoredMetadata metadata,
+      String source,
+      String target,
+      String top,
+      Map<String, String> restored)
+      throws OnceFsException, CommandFailure {
+    String parent = ClusterPath.parent(target);
+    if (fs.exists(parent)) {
+      return;
+    }
+    boolean inSnapshot = !source.equals(top);
+    String above = inSnapshot ? ClusterPath.parent(source) : top;
+    if (inSnapshot) {
+      restored.put(parent, above);
+    }
+    makeParents(fs, metadata, above, parent, top, restored);
+    if (inSnapshot) {
+      fs.mkdir(parent);
+      metadata.enterDirectory(above, parent, true);
+    } else {
+      metadata.makePrivateDirectory(parent, top);
+    }
+  }
+
   private static void warnOfRetention(OnceFs fs, String target, OutputOptions options)
       throws OnceFsException {
-    String existing = target;
-    while (!fs.exists(existing)) {
-      existing = ClusterPath.parent(existing);
+    Optional<RetentionInfo> applied;
+    try {
+      applied = fs.retention(target);
+    } catch (PermissionDenied unreadable) {
+      return;
     }
-    fs.retention(existing)
+    applied
         .filter(found -> !found.retention().maxAge().isZero())
         .ifPresent(
             found ->
                 options.say(
                     "warning: restored data keeps its age, and the retention of "
                         + Printable.of(found.path())
-                        + " drops it again if it has expired; restore to another path to keep it"));
+                        + " drops it again if it has expired; to keep it, cp it from the snapshot"
+                        + " to a path without a retention"));
   }
 
-  private static String originalPath(OnceFs fs, String path)
+  private static SnapshotInfo snapshotOf(OnceFs fs, String path)
       throws OnceFsException, CommandFailure {
     for (SnapshotInfo each : fs.snapshots()) {
       if ((path + "/").startsWith(each.path() + "/")) {
-        return ClusterPath.normalize(each.source() + path.substring(each.path().length()));
+        return each;
       }
     }
     throw new CommandFailure(ExitCode.USAGE, path + " is not in a snapshot", "oncefs snapshot ls");

@@ -3,14 +3,21 @@ package io.oncefs.ops.cli.file.transfer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileBuilder;
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.FileSettings;
+import io.oncefs.client.NotFound;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The settings and attributes with which a command creates files. */
 public record NewFile(FileSettings settings, Map<String, String> attributes) {
   public static final NewFile DEFAULT = new NewFile(FileSettings.DEFAULT, Map.of());
+
+  private static final int READ_BY_ALL = 0b000_100_100;
+  private static final int PRIVATE = 0b110_000_000;
 
   /**
    * Creates an empty file and its parents. Without attributes, masters of every release can do it.
@@ -22,6 +29,33 @@ public record NewFile(FileSettings settings, Map<String, String> attributes) {
       FileBuilder file = fs.newFile(path).settings(settings);
       attributes.forEach((name, value) -> file.attribute(name, value.getBytes(UTF_8)));
       file.create();
+    }
+  }
+
+  /**
+   * Creates an empty file that only its owner can use, unless the limits let everybody read.
+   *
+   * @param limits the permissions of the files whose content or place it is going to take
+   */
+  public void create(OnceFs fs, String path, List<FilePermissions> limits) throws OnceFsException {
+    if (limits.stream().allMatch(each -> (each.mode() & READ_BY_ALL) == READ_BY_ALL)) {
+      create(fs, path);
+      return;
+    }
+    fs.create(path, settings);
+    fs.chmod(path, PRIVATE);
+    for (Map.Entry<String, String> each : attributes.entrySet()) {
+      fs.setAttribute(path, each.getKey(), each.getValue().getBytes(UTF_8));
+    }
+  }
+
+  /** Returns the permissions of a path; none if it is missing, or the masters are too old. */
+  public static Optional<FilePermissions> permissionsAt(OnceFs fs, String path)
+      throws OnceFsException {
+    try {
+      return OptionalRequest.attempt(() -> fs.permissions(path));
+    } catch (NotFound absent) {
+      return Optional.empty();
     }
   }
 }

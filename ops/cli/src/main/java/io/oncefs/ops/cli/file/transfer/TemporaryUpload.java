@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.transfer;
 
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.LimitExceeded;
 import io.oncefs.client.NotADirectory;
@@ -13,7 +14,9 @@ import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.runtime.real.Threads;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -69,20 +72,26 @@ public final class TemporaryUpload {
 
   private synchronized void create(NewFile newFile) throws OnceFsException, InterruptedIOException {
     requireGoingOn();
+    List<FilePermissions> replaced = NewFile.permissionsAt(fs, target).stream().toList();
     there = true;
     try {
-      newFile.create(fs, path);
+      newFile.create(fs, path, replaced);
     } catch (ReadOnly | QuotaExceeded | InvalidArgument | LimitExceeded | NotADirectory refused) {
       there = false;
       throw refused;
     }
   }
 
-  /** Takes its name, in one step. */
+  /** Takes its name in one step, and the permissions of a file that it replaces. */
   public synchronized void complete(boolean replace)
       throws OnceFsException, InterruptedIOException {
     requireGoingOn();
+    Optional<FilePermissions> replaced =
+        replace ? NewFile.permissionsAt(fs, target) : Optional.empty();
     completing = true;
+    if (replaced.isPresent()) {
+      fs.setPermissions(path, replaced.get());
+    }
     if (replace) {
       fs.replace(path, target);
     } else {

@@ -3,6 +3,7 @@ package io.oncefs.ops.cli.file.tree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.LimitExceeded;
 import io.oncefs.client.NotFound;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as one end of a copy. */
@@ -30,6 +32,7 @@ public final class ClusterTree implements FileTree {
   private final OnceFs fs;
   private final boolean cloning;
   private final NewFile newFile;
+  private final Metadata metadata;
 
   /**
    * Uses a client, which the caller closes.
@@ -38,9 +41,20 @@ public final class ClusterTree implements FileTree {
    * @param cloning whether a copy within this tree shares the chunks of its source
    */
   public ClusterTree(OnceFs fs, NewFile newFile, boolean cloning) {
+    this(fs, newFile, cloning, Metadata.NONE);
+  }
+
+  /** The same for a copy within the cluster. */
+  public ClusterTree(OnceFs fs, NewFile newFile, boolean cloning, Metadata metadata) {
+    this.metadata = metadata;
     this.cloning = cloning;
     this.fs = fs;
     this.newFile = newFile;
+  }
+
+  @Override
+  public Metadata metadata() {
+    return metadata;
   }
 
   @Override
@@ -123,6 +137,12 @@ public final class ClusterTree implements FileTree {
     var unused = fs.exists(target);
     try {
       fill(temporary, transfer, progress);
+      Optional<FilePermissions> replaced = replaced(transfer);
+      if (transfer.from().equals(this)) {
+        metadata.stageFile(transfer.source().path(), temporary, target);
+      } else if (replaced.isPresent()) {
+        fs.setPermissions(temporary, replaced.get());
+      }
       if (transfer.replace()) {
         fs.replace(temporary, target);
       } else {
@@ -136,21 +156,37 @@ public final class ClusterTree implements FileTree {
       }
       throw failed;
     }
+    if (transfer.replace()) {
+      metadata.replacedFile(transfer.source().path(), target);
+    }
+  }
+
+  private Optional<FilePermissions> replaced(Transfer transfer) throws OnceFsException {
+    return transfer.replace() ? NewFile.permissionsAt(fs, transfer.target()) : Optional.empty();
+  }
+
+  /** Creates an empty file that is no more open than the transfer's source and target. */
+  private void create(NewFile file, String path, Transfer transfer) throws OnceFsException {
+    List<FilePermissions> limits = new ArrayList<>(replaced(transfer).stream().toList());
+    if (transfer.from().equals(this)) {
+      NewFile.permissionsAt(fs, transfer.source().path()).ifPresent(limits::add);
+    }
+    file.create(fs, path, limits);
   }
 
   private void fill(String path, Transfer transfer, Progress progress)
       throws IOException, CommandFailure {
     Entry source = transfer.source();
-    if (source.kind() == Kind.LINK) {
-      new NewFile(FileSettings.DEFAULT, Map.of(LINK, source.detail())).create(fs, path);
-      return;
-    }
     if (cloning && transfer.from().equals(this) && tryClone(source.path(), path)) {
       progress.step(source.bytes());
       return;
     }
+    if (source.kind() == Kind.LINK) {
+      create(new NewFile(FileSettings.DEFAULT, Map.of(LINK, source.detail())), path, transfer);
+      return;
+    }
     try (InputStream in = transfer.from().open(source.path())) {
-      newFile.create(fs, path);
+      create(newFile, path, transfer);
       long length = Upload.fill(fs, path, in, progress).length();
       // This seals the last chunk, which a quota would otherwise charge at its capacity.
       var unused = OptionalRequest.attempt(() -> fs.truncate(path, length));
@@ -162,7 +198,8 @@ public final class ClusterTree implements FileTree {
       fs.mkdirs(ClusterPath.parent(to));
     }
     try {
-      return OptionalRequest.attempt(() -> fs.clone(from, to)).isPresent();
+      return OptionalRequest.attempt(() -> fs.clone(from, to, CopiedPermissions.MODE_MASK))
+          .isPresent();
     } catch (LimitExceeded tooManyExtents) {
       return false;
     }

@@ -34,6 +34,11 @@ public interface FileTree {
     }
   }
 
+  /** Returns what gives the targets in this tree their permissions and other properties. */
+  default Metadata metadata() {
+    return Metadata.NONE;
+  }
+
   /** Returns the absolute form of a path as it was typed. */
   String absolute(String typed);
 

@@ -51,6 +51,10 @@ public final class TreeCopy {
   private final Consumer<String> say;
   private final PathFailures failures = new PathFailures();
   private final List<Task> tasks = new ArrayList<>();
+
+  /** The source and the target of each directory, after those below it. */
+  private final List<Map.Entry<String, String>> entered = new ArrayList<>();
+
   private final AtomicLong copied = new AtomicLong();
   private final AtomicLong copiedBytes = new AtomicLong();
   private final AtomicLong unchanged = new AtomicLong();
@@ -127,6 +131,9 @@ public final class TreeCopy {
     copyFiles(target, names);
     if (failures.count() == 0 && directories > 0) {
       to.deleteAll(target, names.prefix(), names.prefix());
+    }
+    for (Map.Entry<String, String> each : entered) {
+      failures.attempt(() -> to.metadata().leaveDirectory(each.getKey(), each.getValue()));
     }
     if (failures.count() == 0 || copied.get() + unchanged.get() > 0) {
       output.print(totals());
@@ -224,13 +231,18 @@ public final class TreeCopy {
       to.deleteAll(target, names.prefix(), names.marker());
       to.list(target).forEach(each -> present.put(each.name(), each));
     }
+    List<Entry> entries = from.list(source.path());
+    to.metadata()
+        .enterDirectory(
+            source.path(), target, present.keySet().stream().allMatch(TemporaryNames::isTemporary));
     directories++;
-    for (Entry each : from.list(source.path())) {
+    for (Entry each : entries) {
       if (!TemporaryNames.isTemporary(each.name())) {
         String path = ClusterPath.child(target, each.name());
         failures.attempt(() -> plan(each, path, present.get(each.name()), names));
       }
     }
+    entered.add(Map.entry(source.path(), target));
   }
 
   private void copyFiles(String target, TemporaryNames names) throws InterruptedIOException {
@@ -281,7 +293,10 @@ public final class TreeCopy {
       throws IOException, CommandFailure {
     Entry source = task.source();
     Entry existing = task.existing();
-    if (existing != null && isSame(source, existing)) {
+    if (existing != null
+        && isSame(source, existing)
+        && !to.metadata().needsReplacing(source.path(), task.target())) {
+      to.metadata().keepFile(source.path(), task.target());
       unchanged.incrementAndGet();
       progress.step(source.bytes());
       return;
@@ -336,6 +351,7 @@ public final class TreeCopy {
     totals.put("unchanged", unchanged.get());
     totals.put("skipped", skipped);
     totals.put("failed", failures.count());
+    totals.putAll(to.metadata().totals());
     return totals;
   }
 }

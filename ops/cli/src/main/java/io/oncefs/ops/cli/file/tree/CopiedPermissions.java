@@ -1,0 +1,73 @@
+package io.oncefs.ops.cli.file.tree;
+
+import io.oncefs.client.FilePermissions;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.ops.cli.file.transfer.NewFile;
+import java.util.Optional;
+
+/**
+ * Gives a copy the mode of its source, so that no other user can do more with it. The user who
+ * copies owns it, and only that user can write it.
+ */
+public final class CopiedPermissions implements Metadata {
+  /** Leaves out the write permission of the group and of others, as the usual umask does. */
+  static final int MODE_MASK = 0b111_101_101;
+
+  private static final int OWNER_ALL = 0b111_000_000;
+  private static final int READ_AND_TRAVERSE = 0b000_101_101;
+
+  private final OnceFs fs;
+
+  /** Uses a client, which the caller closes. */
+  public CopiedPermissions(OnceFs fs) {
+    this.fs = fs;
+  }
+
+  @Override
+  public void enterDirectory(String source, String target, boolean empty) throws OnceFsException {
+    Optional<FilePermissions> limit = empty ? NewFile.permissionsAt(fs, source) : Optional.empty();
+    if (limit.isEmpty()) {
+      return;
+    }
+    FilePermissions current = fs.permissions(target);
+    if (((current.mode() ^ current.limitedBy(limit.get()).mode()) & READ_AND_TRAVERSE) != 0) {
+      int mode = (limit.get().mode() | OWNER_ALL) & current.mode() & MODE_MASK;
+      String group = limit.get().group();
+      try {
+        // Only a directory that everybody can read stays as closed under another group.
+        boolean open = (current.mode() & READ_AND_TRAVERSE) == READ_AND_TRAVERSE;
+        fs.setPermissions(
+            target, open ? new FilePermissions("", group, mode) : current.limitedBy(limit.get()));
+      } catch (PermissionDenied anotherUsers) {
+        // The user has chosen to copy into a directory of somebody else.
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void stageFile(String source, String temporary, String target) throws OnceFsException {
+    Optional<FilePermissions> found = NewFile.permissionsAt(fs, source);
+    if (found.isEmpty()) {
+      return;
+    }
+    FilePermissions limit = found.get();
+    Optional<FilePermissions> replaced = NewFile.permissionsAt(fs, target);
+    if (replaced.isPresent()) {
+      FilePermissions old = replaced.get();
+      // An owner can read anything, so the old one stays only if the source is theirs too.
+      String owner = old.owner().equals(limit.owner()) ? old.owner() : "";
+      fs.setPermissions(
+          temporary, new FilePermissions(owner, old.group(), old.mode()).limitedBy(limit));
+      return;
+    }
+    FilePermissions inPlace = fs.permissions(temporary).withMode(limit.mode() & MODE_MASK);
+    fs.setPermissions(
+        temporary,
+        inPlace.limitedBy(limit).equals(inPlace)
+            ? inPlace
+            : new FilePermissions("", limit.group(), inPlace.mode()));
+  }
+}

@@ -1,0 +1,351 @@
+package io.oncefs.ops.cli.file.tree;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
+import io.oncefs.client.Identity;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.PermissionDenied;
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.Retention;
+import io.oncefs.client.RetentionInfo;
+import io.oncefs.client.SavedProperties;
+import io.oncefs.common.Printable;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Gives restored files and directories everything that their snapshot records, as far as the user
+ * may set it, and names the rest.
+ *
+ * <p>A target is narrowed before it gets content, and gets its final permissions last. What exists
+ * already is changed only with {@code --force}, except that a directory is always narrowed.
+ */
+public final class RestoredMetadata implements Metadata {
+  private static final int OWNER_ALL = 0b111_000_000;
+  private static final int OWNER_READ_WRITE = 0b110_000_000;
+  private static final int READ_AND_TRAVERSE = 0b000_101_101;
+  private static final int WRITE_BY_OTHERS = 0b000_010_010;
+  private static final int STICKY = 0b1_000_000_000;
+
+  private final OnceFs fs;
+  private final boolean force;
+  private final Consumer<String> say;
+  private final Identity user;
+  private final boolean admin;
+
+  /** The directories that had no entries, and so are restored also without force. */
+  private final Set<String> fresh = ConcurrentHashMap.newKeySet();
+
+  private final Set<String> inexact = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Prepares one restore.
+   *
+   * @param say receives a warning for each target that differs from its snapshot afterwards
+   */
+  public RestoredMetadata(OnceFs fs, boolean force, Consumer<String> say) throws OnceFsException {
+    this.fs = fs;
+    this.force = force;
+    this.say = say;
+    this.user = fs.whoami();
+    this.admin = user.role().equals("admin");
+  }
+
+  /** Creates a missing directory that the snapshot does not have. Only the owner can enter it. */
+  public void makePrivateDirectory(String path, String ownerLike) throws OnceFsException {
+    fs.mkdir(path);
+    if (!user.method().equals("none")) {
+      fs.setPermissions(
+          path, new FilePermissions(fs.permissions(ownerLike).owner(), "", OWNER_ALL));
+      say.accept("created " + Printable.of(path) + " with mode 700; it is not in the snapshot");
+    }
+  }
+
+  @Override
+  public void enterDirectory(String source, String target, boolean empty)
+      throws OnceFsException, CommandFailure {
+    FilePermissions saved = fs.permissions(source);
+    FilePermissions current = fs.permissions(target);
+    boolean mine = admin || current.owner().equals(user.user());
+    // An empty directory that is more private than a new one was not made by a restore.
+    if (empty && mine && (isAsNew(current) || isAsEntered(current, saved))) {
+      fresh.add(target);
+      fs.setPermissions(target, whileFilled(saved));
+      return;
+    }
+    FilePermissions narrowed = current.limitedBy(saved);
+    boolean wider = ((current.mode() ^ narrowed.mode()) & READ_AND_TRAVERSE) != 0;
+    boolean otherOwner =
+        !current.owner().equals(saved.owner())
+            && !current.owner().equals(user.user())
+            && (saved.mode() & READ_AND_TRAVERSE) != READ_AND_TRAVERSE;
+    if ((wider && !mine) || (otherOwner && !(admin && force))) {
+      throw new CommandFailure(
+          ExitCode.DENIED,
+          target
+              + " belongs to another user, and would reveal more than "
+              + source
+              + " does; restore to another path"
+              + (admin ? ", or add --force" : ""));
+    }
+    if (mine && force) {
+      int mode = narrowed.mode() | (admin ? 0 : OWNER_ALL);
+      fs.setPermissions(target, new FilePermissions(saved.owner(), current.group(), mode));
+    } else if (wider) {
+      fs.setPermissions(target, narrowed);
+      say.accept(
+          "closed " + Printable.of(target) + " to those who cannot enter it in the snapshot");
+    }
+  }
+
+  private boolean isAsNew(FilePermissions current) {
+    return current.mode() == CopiedPermissions.MODE_MASK
+        && (current.owner().equals(user.user()) || user.method().equals("none"));
+  }
+
+  /** Whether an interrupted restore may have left these permissions. */
+  private boolean isAsEntered(FilePermissions current, FilePermissions saved) {
+    return current.equals(whileFilled(saved));
+  }
+
+  /** Nobody else may write a directory while it is filled, and the user has to. */
+  private FilePermissions whileFilled(FilePermissions saved) {
+    return saved.withMode((saved.mode() | OWNER_ALL) & ~WRITE_BY_OTHERS & ~STICKY);
+  }
+
+  @Override
+  public void leaveDirectory(String source, String target) throws OnceFsException {
+    restore(source, target, target, force || fresh.contains(target));
+  }
+
+  @Override
+  public boolean needsReplacing(String source, String target) throws OnceFsException {
+    FileInfo saved = fs.stat(source);
+    FileInfo current = fs.stat(target);
+    boolean unfinished = fs.savedProperties(source).filter(each -> !each.finished()).isPresent();
+    return force
+        && (saved.firstOffset() != current.firstOffset()
+            || saved.chunkBytes() != current.chunkBytes()
+            || (unfinished && current.finished()));
+  }
+
+  @Override
+  public void keepFile(String source, String target) throws OnceFsException {
+    restore(source, target, target, force);
+  }
+
+  @Override
+  public void stageFile(String source, String temporary, String target) throws OnceFsException {
+    restore(source, temporary, target, true);
+  }
+
+  @Override
+  public void replacedFile(String source, String target) throws OnceFsException {
+    fs.setPermissions(target, fs.permissions(source));
+  }
+
+  @Override
+  public Map<String, Long> totals() {
+    return Map.of("inexact", (long) inexact.size());
+  }
+
+  /** One property that differs, and how to restore it. */
+  private record Difference(String name, Repair repair) {}
+
+  private interface Repair {
+    /** Returns false if it cannot be done. */
+    boolean run() throws OnceFsException;
+  }
+
+  private interface Change {
+    void run() throws OnceFsException;
+  }
+
+  private static Difference fixable(String name, Change change) {
+    return new Difference(
+        name,
+        () -> {
+          change.run();
+          return true;
+        });
+  }
+
+  /**
+   * Makes a path like its source, or only compares them.
+   *
+   * @param shown the path's final name
+   */
+  private void restore(String source, String path, String shown, boolean change)
+      throws OnceFsException {
+    FilePermissions saved = fs.permissions(source);
+    FilePermissions current = fs.permissions(path);
+    boolean mine = change && (admin || current.owner().equals(user.user()));
+    if (mine && !admin && (current.mode() & OWNER_READ_WRITE) != OWNER_READ_WRITE) {
+      fs.chmod(path, current.mode() | OWNER_READ_WRITE);
+    }
+    List<String> missed = new ArrayList<>();
+    try {
+      for (Difference each : differences(source, path)) {
+        if (!(change && attempt(each.repair()))) {
+          missed.add(each.name());
+        }
+      }
+      FileInfo original = fs.stat(source);
+      // Restoring an entry changes the time of its directory, so that time needs no force.
+      if (fs.stat(path).modifiedMillis() != original.modifiedMillis()
+          && !((change || original.directory())
+              && attempt(
+                  fixable("", () -> fs.setModifiedTime(path, original.modifiedMillis()))
+                      .repair()))) {
+        missed.add("modification time");
+      }
+    } catch (PermissionDenied unreadable) {
+      missed.add("properties that you may not read");
+    } finally {
+      current = mine ? fs.setPermissions(path, saved) : current;
+    }
+    if (!current.owner().equals(saved.owner())) {
+      missed.add("owner " + (saved.owner().isEmpty() ? "(none)" : saved.owner()));
+    }
+    if (!current.group().equals(saved.group())) {
+      missed.add("group " + (saved.group().isEmpty() ? "(none)" : saved.group()));
+    }
+    if (current.mode() != saved.mode()) {
+      missed.add("mode " + Integer.toOctalString(saved.mode()));
+    }
+    if (!missed.isEmpty()) {
+      inexact.add(shown);
+      say.accept(
+          "warning: not restored for "
+              + Printable.of(shown)
+              + ": "
+              + String.join(", ", missed)
+              + (change ? "" : "; it exists, so this needs --force"));
+    }
+  }
+
+  private static boolean attempt(Repair repair) throws OnceFsException {
+    try {
+      return repair.run();
+    } catch (PermissionDenied refused) {
+      return false;
+    }
+  }
+
+  private List<Difference> differences(String source, String path) throws OnceFsException {
+    List<Difference> found = new ArrayList<>();
+    Map<String, byte[]> wanted = fs.attributes(source);
+    Map<String, byte[]> present = fs.attributes(path);
+    if (!wanted.keySet().equals(present.keySet())
+        || !wanted.keySet().stream()
+            .allMatch(each -> Arrays.equals(wanted.get(each), present.get(each)))) {
+      found.add(fixable("attributes", () -> setAttributes(path, wanted, present.keySet())));
+    }
+    FileInfo original = fs.stat(source);
+    FileInfo current = fs.stat(path);
+    if (!original.directory()) {
+      if (original.replication() != current.replication()
+          || original.minimumReplicas() != current.minimumReplicas()) {
+        found.add(
+            fixable(
+                "replication",
+                () -> fs.setReplication(path, original.replication(), original.minimumReplicas())));
+      }
+      if (original.chunkBytes() != current.chunkBytes()) {
+        found.add(new Difference("chunk size", () -> false));
+      }
+      if (original.firstOffset() != current.firstOffset()) {
+        found.add(new Difference("first offset", () -> false));
+      }
+    }
+    Optional<SavedProperties> saved = fs.savedProperties(source);
+    if (saved.isPresent()) {
+      compare(saved.get(), source, current, found);
+    }
+    return found;
+  }
+
+  private void setAttributes(String path, Map<String, byte[]> wanted, Set<String> present)
+      throws OnceFsException {
+    for (String name : present) {
+      if (!wanted.containsKey(name)) {
+        fs.removeAttribute(path, name);
+      }
+    }
+    for (Map.Entry<String, byte[]> each : wanted.entrySet()) {
+      fs.setAttribute(path, each.getKey(), each.getValue());
+    }
+  }
+
+  private void compare(
+      SavedProperties saved, String source, FileInfo current, List<Difference> found)
+      throws OnceFsException {
+    String path = current.path();
+    if (saved.finished() != current.finished()) {
+      found.add(
+          new Difference("finished state", () -> saved.finished() && fs.finish(path).finished()));
+    }
+    Optional<Retention> retention =
+        fs.retention(path).filter(each -> each.path().equals(path)).map(RetentionInfo::retention);
+    if (!retention.equals(saved.retention())) {
+      found.add(new Difference("retention", () -> setRetention(saved, source, current)));
+    }
+    Optional<QuotaInfo> quota = current.directory() ? fs.quota(path) : Optional.empty();
+    if (quota.isPresent() && !saved.hasQuota()) {
+      found.add(fixable("quota", () -> fs.clearQuota(path)));
+    } else if (saved.hasQuota()
+        && quota
+            .filter(
+                each -> each.maxNames() == saved.maxNames() && each.maxBytes() == saved.maxBytes())
+            .isEmpty()) {
+      found.add(fixable("quota", () -> fs.setQuota(path, saved.maxNames(), saved.maxBytes())));
+    }
+  }
+
+  /**
+   * A user's retention covers only what that user may write. Set by somebody else, it could trim
+   * the files of other users, so it is restored only on a tree that is the first user's alone.
+   */
+  private boolean setRetention(SavedProperties saved, String source, FileInfo current)
+      throws OnceFsException {
+    String setter = saved.retentionUser();
+    if (saved.retention().isEmpty()) {
+      fs.clearRetention(current.path());
+      return true;
+    }
+    if (current.directory()
+        && !setter.isEmpty()
+        && !setter.equals(user.user())
+        && !(isOnlyOf(setter, source) && entriesAreOnlyOf(setter, current.path()))) {
+      return false;
+    }
+    fs.setRetention(current.path(), saved.retention().get());
+    return true;
+  }
+
+  private boolean isOnlyOf(String owner, String path) throws OnceFsException {
+    FilePermissions permissions = fs.permissions(path);
+    return permissions.owner().equals(owner) && (permissions.mode() & WRITE_BY_OTHERS) == 0;
+  }
+
+  private boolean entriesAreOnlyOf(String owner, String directory) throws OnceFsException {
+    for (FileInfo each : fs.list(directory)) {
+      String path = each.path();
+      if (!(each.directory()
+          ? isOnlyOf(owner, path) && entriesAreOnlyOf(owner, path)
+          : fs.permissions(path).owner().equals(owner))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Waits until the cluster can do without a server. It applies the conditions"
             + " of rolling-restart, and stops nothing. Exits with 10 if they do not hold in time.",
-    footer = "oncefs can-stop host1:9650 && systemctl restart oncefs-chunkserver")
+    footer = "oncefs can-stop host1:9650")
 public final class CanStopCommand implements Callable<Integer> {
   private static final int SECONDS_MIN = 5;
   private static final int SECONDS_MAX = 604_800;

@@ -67,6 +67,6 @@ final class VersionChecks {
                             + level
                             + " of "
                             + newest,
-                        "once you no longer need to go back, run oncefs feature-level raise"));
+                        "once you no longer need to go back: oncefs feature-level raise"));
   }
 }

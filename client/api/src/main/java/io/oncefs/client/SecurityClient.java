@@ -164,7 +164,8 @@ final class SecurityClient {
                 each.groups(),
                 each.admin(),
                 Instant.ofEpochMilli(each.expiresMillis()),
-                Instant.ofEpochMilli(each.renewableUntilMillis())));
+                Instant.ofEpochMilli(each.renewableUntilMillis()),
+                each.issuer()));
       }
     } while (page.size() == Limits.PAGE_MAX);
     return all;

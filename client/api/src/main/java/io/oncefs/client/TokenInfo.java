@@ -10,6 +10,8 @@ import java.util.List;
  * @param id names the token for {@link OnceFs#renewToken} and {@link OnceFs#revokeToken}
  * @param admin whether it has the admin role
  * @param renewableUntil the time beyond which no renewal extends it
+ * @param issuer the name in the certificate that issued it; empty if the cluster was below feature
+ *     level 4 then
  */
 public record TokenInfo(
     String id,
@@ -17,10 +19,22 @@ public record TokenInfo(
     List<String> groups,
     boolean admin,
     Instant expires,
-    Instant renewableUntil) {
+    Instant renewableUntil,
+    String issuer) {
   /** Copies the groups. */
   public TokenInfo {
     groups = List.copyOf(groups);
+  }
+
+  /** Describes a token whose issuer is not known. */
+  public TokenInfo(
+      String id,
+      String user,
+      List<String> groups,
+      boolean admin,
+      Instant expires,
+      Instant renewableUntil) {
+    this(id, user, groups, admin, expires, renewableUntil, "");
   }
 
   /** Returns the id of a token that {@link OnceFs#issueToken} returned. */

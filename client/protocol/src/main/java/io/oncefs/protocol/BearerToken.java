@@ -13,6 +13,8 @@ import java.util.List;
  * @param id the first bytes of that hash, in hexadecimal
  * @param lifetimeMillis how long it lasts after it is issued or renewed
  * @param renewableUntilMillis the wall-clock time beyond which no renewal extends it
+ * @param issuer the name in the certificate that issued it; empty if it was issued below feature
+ *     level 4
  */
 public record BearerToken(
     String id,
@@ -21,7 +23,8 @@ public record BearerToken(
     boolean admin,
     long lifetimeMillis,
     long expiresMillis,
-    long renewableUntilMillis) {
+    long renewableUntilMillis,
+    String issuer) {
   /** Distinguishes these tokens from JWTs, and lets secret scanners find them. */
   public static final String PREFIX = "oncefs_";
 
@@ -48,6 +51,7 @@ public record BearerToken(
   /** Returns the token as it is after a renewal at this time. */
   public BearerToken renewed(long nowMillis) {
     long expires = Math.min(renewableUntilMillis, nowMillis + lifetimeMillis);
-    return new BearerToken(id, user, groups, admin, lifetimeMillis, expires, renewableUntilMillis);
+    return new BearerToken(
+        id, user, groups, admin, lifetimeMillis, expires, renewableUntilMillis, issuer);
   }
 }

@@ -39,7 +39,8 @@ final class SampleSecurityMessages {
             .sign(SECRET);
     return List.of(
         new MasterReply.Permissions(new Permission("alice", "dev", Permission.MODE_MAX)),
-        new MasterReply.Tokens(List.of(new BearerToken(TOKEN, "bob", List.of("a"), true, 1, 2, 3))),
+        new MasterReply.Tokens(
+            List.of(new BearerToken(TOKEN, "bob", List.of("a"), true, 1, 2, 3, "admin"))),
         new MasterReply.Caller("alice", "client", List.of("dev"), "token"),
         new MasterReply.Granted(
             new MasterReply.Noted(),

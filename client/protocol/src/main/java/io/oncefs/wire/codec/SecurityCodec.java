@@ -54,6 +54,7 @@ final class SecurityCodec {
         .setLifetimeMillis(token.lifetimeMillis())
         .setExpiresMillis(token.expiresMillis())
         .setRenewableUntilMillis(token.renewableUntilMillis())
+        .setIssuer(token.issuer())
         .build();
   }
 
@@ -65,7 +66,8 @@ final class SecurityCodec {
         from.getAdmin(),
         from.getLifetimeMillis(),
         from.getExpiresMillis(),
-        from.getRenewableUntilMillis());
+        from.getRenewableUntilMillis(),
+        name(from.getIssuer()));
   }
 
   static TokensReply write(MasterReply.Tokens reply) {

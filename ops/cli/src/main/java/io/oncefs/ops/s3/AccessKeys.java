@@ -71,6 +71,7 @@ public final class AccessKeys {
     User.checkGroups(groups);
     Identity caller = fs.whoami();
     String token = "";
+    String issuer = "";
     if (!caller.method().equals("none")) {
       // Only an administrator gets past the first of these.
       claim(HOME, "admin", PUBLIC);
@@ -78,13 +79,16 @@ public final class AccessKeys {
       claim(UPLOADS + "/" + user, user, PRIVATE);
       claim(KEYS, PkiDirectory.GATEWAY_USER, PRIVATE);
       token = fs.issueToken(new TokenRequest(user, groups, false, LIFETIME, LIFETIME));
+      issuer = caller.user();
     }
     AccessKey key =
-        new AccessKey("OFS" + random(ID_LETTERS, 17), random(SECRET_LETTERS, 40), user, token);
+        new AccessKey(
+            "OFS" + random(ID_LETTERS, 17), random(SECRET_LETTERS, 40), user, token, issuer);
     fs.newFile(KEYS + "/" + key.id())
         .attribute("secret", key.secret().getBytes(UTF_8))
         .attribute("user", user.getBytes(UTF_8))
         .attribute("token", token.getBytes(UTF_8))
+        .attribute("issuer", issuer.getBytes(UTF_8))
         .create();
     return key;
   }
@@ -114,7 +118,12 @@ public final class AccessKeys {
       Function<String, String> text =
           name -> new String(stored.getOrDefault(name, new byte[0]), UTF_8);
       return Optional.of(
-              new AccessKey(id, text.apply("secret"), text.apply("user"), text.apply("token")))
+              new AccessKey(
+                  id,
+                  text.apply("secret"),
+                  text.apply("user"),
+                  text.apply("token"),
+                  text.apply("issuer")))
           .filter(key -> !key.secret().isEmpty() && User.isValidName(key.user()));
     } catch (NotFound none) {
       return Optional.empty();

@@ -26,9 +26,6 @@ public final class TokenTables {
       new TableSpec<>("token-keys", KeyCodecs.text(), SecurityRowCodecs.KEYS);
   private static final String RING = "chunks";
 
-  /** The newest key, the one that signs until chunkservers have it, and the one before. */
-  private static final int KEYS_KEPT = 3;
-
   private TokenTables() {}
 
   /** Returns the keys, oldest first. */
@@ -40,7 +37,7 @@ public final class TokenTables {
     List<TokenKey> keys = new ArrayList<>(keys(tables::table));
     long id = keys.isEmpty() ? nowMillis : Math.max(nowMillis, keys.get(keys.size() - 1).id() + 1);
     keys.add(new TokenKey(id, secret));
-    List<TokenKey> kept = keys.subList(Math.max(0, keys.size() - KEYS_KEPT), keys.size());
+    List<TokenKey> kept = keys.subList(Math.max(0, keys.size() - TokenKey.KEPT), keys.size());
     tables.table(KEYS).put(RING, List.copyOf(kept));
   }
 

@@ -1,7 +1,6 @@
 package io.oncefs.master.core.operations;
 
 import io.oncefs.master.core.access.TokenTables;
-import io.oncefs.master.core.rows.TableSource;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
@@ -38,10 +37,10 @@ final class TokenOperations {
     @Override
     default Result apply(C change, OperationContext context, Stamp now) {
       context.counters().raiseTo(FeatureLevel.V3);
-      return apply(change, context.namespace().tables(), now.wallMillis());
+      return apply(change, context, now.wallMillis());
     }
 
-    Result apply(C change, TableSource tables, long nowMillis);
+    Result apply(C change, OperationContext context, long nowMillis);
   }
 
   static final class Issue implements TokenOperation<IssueToken> {
@@ -63,10 +62,10 @@ final class TokenOperations {
     }
 
     @Override
-    public Result apply(IssueToken change, TableSource tables, long nowMillis) {
-      Table<String, TokenRow> table = tables.table(TokenTables.TOKENS);
+    public Result apply(IssueToken change, OperationContext context, long nowMillis) {
+      Table<String, TokenRow> table = context.namespace().tables().table(TokenTables.TOKENS);
       String id = BearerToken.idOf(change.hash());
-      List<BearerToken> all = TokenTables.tokens(tables::table);
+      List<BearerToken> all = TokenTables.tokens(context.namespace().tables()::table);
       List<BearerToken> valid = all.stream().filter(t -> t.expiresMillis() > nowMillis).toList();
       if (table.get(id) != null) {
         return new Refused(Code.ALREADY_EXISTS, "token " + id + " already exists");
@@ -84,6 +83,7 @@ final class TokenOperations {
             TOKENS_PER_USER_MAX);
       }
       all.stream().filter(t -> t.expiresMillis() <= nowMillis).forEach(t -> table.delete(t.id()));
+      User issuer = context.counters().supports(FeatureLevel.V4) ? context.user() : null;
       BearerToken token =
           new BearerToken(
               id,
@@ -92,7 +92,8 @@ final class TokenOperations {
               change.admin(),
               change.lifetimeMillis(),
               nowMillis + change.lifetimeMillis(),
-              nowMillis + change.maxLifetimeMillis());
+              nowMillis + change.maxLifetimeMillis(),
+              issuer == null ? "" : issuer.name());
       table.put(id, new TokenRow(change.hash(), token));
       return DONE;
     }
@@ -100,8 +101,8 @@ final class TokenOperations {
 
   static final class Renew implements TokenOperation<RenewToken> {
     @Override
-    public Result apply(RenewToken change, TableSource tables, long nowMillis) {
-      Table<String, TokenRow> table = tables.table(TokenTables.TOKENS);
+    public Result apply(RenewToken change, OperationContext context, long nowMillis) {
+      Table<String, TokenRow> table = context.namespace().tables().table(TokenTables.TOKENS);
       TokenRow row = table.get(change.id());
       if (row == null || row.token().expiresMillis() <= nowMillis) {
         return noSuchToken(change.id());
@@ -113,8 +114,8 @@ final class TokenOperations {
 
   static final class Revoke implements TokenOperation<RevokeToken> {
     @Override
-    public Result apply(RevokeToken change, TableSource tables, long nowMillis) {
-      Table<String, TokenRow> table = tables.table(TokenTables.TOKENS);
+    public Result apply(RevokeToken change, OperationContext context, long nowMillis) {
+      Table<String, TokenRow> table = context.namespace().tables().table(TokenTables.TOKENS);
       if (table.get(change.id()) == null) {
         return noSuchToken(change.id());
       }
@@ -130,8 +131,8 @@ final class TokenOperations {
     }
 
     @Override
-    public Result apply(RotateKey change, TableSource tables, long nowMillis) {
-      TokenTables.addKey(tables, change.secret(), nowMillis);
+    public Result apply(RotateKey change, OperationContext context, long nowMillis) {
+      TokenTables.addKey(context.namespace().tables(), change.secret(), nowMillis);
       return DONE;
     }
   }

@@ -60,6 +60,7 @@ public final class SecurityRowCodecs {
         .setLifetimeMillis(token.lifetimeMillis())
         .setExpiresMillis(token.expiresMillis())
         .setRenewableUntilMillis(token.renewableUntilMillis())
+        .setIssuer(token.issuer())
         .build();
   }
 
@@ -74,7 +75,8 @@ public final class SecurityRowCodecs {
             from.getAdmin(),
             from.getLifetimeMillis(),
             from.getExpiresMillis(),
-            from.getRenewableUntilMillis()));
+            from.getRenewableUntilMillis(),
+            from.getIssuer()));
   }
 
   private static SecurityRows.KeyRingRow write(List<TokenKey> keys) {

@@ -69,11 +69,14 @@ public final class AccessKeyCommand {
   @Command(name = "ls", mixinStandardHelpOptions = true, description = "Lists the keys.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, OnceFsException {
-    Grid grid = Grid.of("id", "user", "token");
+    Grid grid = Grid.of("id", "user", "token", "issuer");
     try (OnceFs fs = cluster.connect()) {
       for (AccessKey each : new AccessKeys(fs).list()) {
         grid.row(
-            each.id(), each.user(), each.token().isEmpty() ? null : TokenInfo.idOf(each.token()));
+            each.id(),
+            each.user(),
+            each.token().isEmpty() ? null : TokenInfo.idOf(each.token()),
+            each.issuer().isEmpty() ? null : each.issuer());
       }
     }
     options.output().print(grid);
@@ -83,14 +86,28 @@ public final class AccessKeyCommand {
   @Command(
       name = "revoke",
       mixinStandardHelpOptions = true,
-      description = "Revokes a key. The gateways refuse it within a few seconds.")
+      description =
+          "Revokes a key, or all keys of an issuer. The gateways refuse them within a few seconds.",
+      footer = "oncefs access-key revoke --issuer admin@host1")
   int revoke(
       @Mixin ClusterOptions cluster,
-      @Parameters(index = "0", paramLabel = "ID", description = "The id that access-key ls shows.")
-          String id)
+      @Parameters(
+              index = "0",
+              arity = "0..1",
+              paramLabel = "ID",
+              description = "The id that access-key ls shows.")
+          @Nullable String id,
+      @Mixin RevocationOptions selection,
+      @Mixin OutputOptions options)
       throws CommandFailure, OnceFsException {
+    selection.check(id);
     try (OnceFs fs = cluster.connect()) {
-      new AccessKeys(fs).revoke(id);
+      AccessKeys keys = new AccessKeys(fs);
+      if (id != null) {
+        keys.revoke(id);
+      } else {
+        selection.revoke(keys.list(), AccessKey::id, AccessKey::issuer, keys::revoke, options);
+      }
     } catch (NotFound none) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND, "no such access key: " + id, "oncefs access-key ls", none);

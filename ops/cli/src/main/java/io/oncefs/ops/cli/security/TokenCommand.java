@@ -9,6 +9,7 @@ import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.config.Quantities;
 import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.protocol.TokenKey;
 import io.oncefs.protocol.User;
 import java.time.Duration;
 import java.util.Collections;
@@ -91,7 +92,7 @@ public final class TokenCommand {
       description = "Lists your tokens, or all of them for an administrator.")
   int list(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, OnceFsException {
-    Grid grid = Grid.of("id", "user", "groups", "admin", "expires", "renewableUntil");
+    Grid grid = Grid.of("id", "user", "groups", "admin", "expires", "renewableUntil", "issuer");
     try (OnceFs fs = cluster.connect()) {
       for (TokenInfo each : fs.tokens()) {
         grid.row(
@@ -100,7 +101,8 @@ public final class TokenCommand {
             String.join(",", each.groups()),
             each.admin(),
             each.expires().toString(),
-            each.renewableUntil().toString());
+            each.renewableUntil().toString(),
+            each.issuer().isEmpty() ? null : each.issuer());
       }
     }
     options.output().print(grid);
@@ -122,14 +124,29 @@ public final class TokenCommand {
     return 0;
   }
 
-  @Command(name = "revoke", mixinStandardHelpOptions = true, description = "Ends a token.")
+  @Command(
+      name = "revoke",
+      mixinStandardHelpOptions = true,
+      description = "Ends a token, or all tokens of an issuer.",
+      footer = "oncefs token revoke --issuer admin@host1")
   int revoke(
       @Mixin ClusterOptions cluster,
-      @Parameters(index = "0", paramLabel = "ID", description = "The id that token ls shows.")
-          String id)
+      @Mixin OutputOptions options,
+      @Parameters(
+              index = "0",
+              arity = "0..1",
+              paramLabel = "ID",
+              description = "The id that token ls shows.")
+          @Nullable String id,
+      @Mixin RevocationOptions selection)
       throws CommandFailure, OnceFsException {
+    selection.check(id);
     try (OnceFs fs = cluster.connect()) {
-      fs.revokeToken(id);
+      if (id != null) {
+        fs.revokeToken(id);
+        return 0;
+      }
+      selection.revoke(fs.tokens(), TokenInfo::id, TokenInfo::issuer, fs::revokeToken, options);
     }
     return 0;
   }
@@ -140,9 +157,19 @@ public final class TokenCommand {
       description =
           "Replaces the key that signs chunk tokens. The masters also do this daily. The last three"
               + " keys stay valid.")
-  int rotateKey(@Mixin ClusterOptions cluster) throws CommandFailure, OnceFsException {
+  int rotateKey(
+      @Mixin ClusterOptions cluster,
+      @Option(
+              names = "--all",
+              description =
+                  "Replace all three keys, which ends every chunk token. Clients get new ones by"
+                      + " themselves.")
+          boolean all)
+      throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
-      fs.rotateTokenKey();
+      for (int i = 0; i < (all ? TokenKey.KEPT : 1); i++) {
+        fs.rotateTokenKey();
+      }
     }
     return 0;
   }

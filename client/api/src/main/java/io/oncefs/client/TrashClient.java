@@ -4,6 +4,8 @@ import io.oncefs.client.session.ClusterSession;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.TrashEntry;
 import io.oncefs.protocol.MasterRequest.Expunge;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -30,8 +32,26 @@ final class TrashClient {
   long empty(String path) throws OnceFsException {
     long gone = 0;
     TrashPager pages = new TrashPager(session, path);
+    PermissionDenied denied = null;
     while (pages.hasNext()) {
-      gone += expunge(pages.next());
+      Deque<List<TrashEntry>> batches = new ArrayDeque<>(List.of(pages.next()));
+      while (!batches.isEmpty()) {
+        List<TrashEntry> batch = batches.pop();
+        try {
+          gone += expunge(batch);
+        } catch (PermissionDenied refused) {
+          // One entry refuses its whole batch, and so do too many files in all of them.
+          if (batch.size() > 1) {
+            batches.push(batch.subList(batch.size() / 2, batch.size()));
+            batches.push(batch.subList(0, batch.size() / 2));
+          } else if (denied == null) {
+            denied = refused;
+          }
+        }
+      }
+    }
+    if (denied != null) {
+      throw denied;
     }
     return gone;
   }

@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  * operation reports it.
  */
 public final class AccessCheck {
-  /** The entries that a recursive delete examines within its one log entry. */
+  /** The entries that a recursive delete or an expunge examines within its one log entry. */
   static final int SUBTREE_ENTRIES_MAX = 50_000;
 
   private static final int ALL = Permission.READ | Permission.WRITE | Permission.TRAVERSE;
 
   private final PermissionIndex index;
   private final User user;
+  private int entriesLeft = SUBTREE_ENTRIES_MAX;
   private @Nullable Refused refusal;
 
   public AccessCheck(RowSource rows, User user) {
@@ -131,21 +132,25 @@ public final class AccessCheck {
   public AccessCheck delete(String path, boolean recursive) {
     remove(path);
     FileRow top = traverse(path);
-    if (recursive && top != null && top.directory() && !user.superuser()) {
-      emptyTree(top, path);
+    return recursive && top != null ? deleteContents(top, path) : this;
+  }
+
+  /** Checks that everything below a row can be deleted. The name is for the message. */
+  public AccessCheck deleteContents(FileRow top, String name) {
+    if (top.directory() && !user.superuser()) {
+      emptyTree(top, name);
     }
     return this;
   }
 
   private void emptyTree(FileRow top, String path) {
     Deque<FileRow> directories = new ArrayDeque<>(List.of(top));
-    int left = SUBTREE_ENTRIES_MAX;
     while (refusal == null && !directories.isEmpty()) {
       FileRow directory = directories.remove();
-      List<FileRow> entries = index.tree().children(directory.id(), "", left + 1);
-      left -= entries.size();
+      List<FileRow> entries = index.tree().children(directory.id(), "", entriesLeft + 1);
+      entriesLeft -= entries.size();
       require(
-          left >= 0,
+          entriesLeft >= 0,
           "can delete at most "
               + SUBTREE_ENTRIES_MAX
               + " entries at once; delete "

@@ -1,11 +1,13 @@
 package io.oncefs.master.core.namespace;
 
 import io.oncefs.common.FileId;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.RetentionRow;
 import io.oncefs.master.model.UsageRow;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
@@ -15,6 +17,7 @@ import io.oncefs.protocol.FileStatus.Access;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.User;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,15 +44,73 @@ public final class PropertyIndex {
     return Objects.requireNonNullElse(source.rows(NamespaceTables.ATTRIBUTES).get(id), List.of());
   }
 
-  /** Returns the nearest retention at or above a row. None applies in a snapshot. */
+  /**
+   * Returns the nearest retention at or above a row that applies to it. None applies in a snapshot.
+   *
+   * <p>A user's retention applies to what that user could trim. To another user's file it applies
+   * only if it keeps no more than the nearest retention of an administrator. Below feature level 4,
+   * the nearest retention hides those above it even where it does not apply.
+   */
   public @Nullable AppliedRetention retention(FileRow row) {
+    List<FileRow> holders = new ArrayList<>();
     for (FileRow each : row.isInSnapshot() ? List.<FileRow>of() : tree.lineage(row)) {
-      RetentionRow retention = source.rows(NamespaceTables.RETENTION).get(each.id());
-      if (retention != null) {
-        return covers(each, row) ? new AppliedRetention(each.id(), retention) : null;
+      if (source.rows(NamespaceTables.RETENTION).get(each.id()) != null) {
+        holders.add(each);
+      }
+    }
+    if (holders.isEmpty()) {
+      return null;
+    } else if (!Counters.level(source).includes(FeatureLevel.V4)) {
+      return covers(holders.get(0), row) ? retentionOn(holders.get(0)) : null;
+    }
+    AppliedRetention imposed =
+        holders.stream()
+            .filter(each -> hasAdministratorsRetention(each.id()))
+            .findFirst()
+            .map(this::retentionOn)
+            .orElse(null);
+    for (FileRow each : holders) {
+      User user = source.rows(NamespaceTables.RETENTION_USERS).get(each.id());
+      AppliedRetention own = retentionOn(each);
+      if (user == null
+          || (covers(each, row)
+              && (imposed == null
+                  || permissionOf(row).isOwnedBy(user)
+                  || keepsNoMore(own, imposed)))) {
+        return own;
       }
     }
     return null;
+  }
+
+  /** Whether the row has a retention of its own that an administrator set. */
+  public boolean hasAdministratorsRetention(FileId id) {
+    return source.rows(NamespaceTables.RETENTION).get(id) != null
+        && source.rows(NamespaceTables.RETENTION_USERS).get(id) == null;
+  }
+
+  private AppliedRetention retentionOn(FileRow holder) {
+    return new AppliedRetention(
+        holder.id(),
+        Objects.requireNonNull(source.rows(NamespaceTables.RETENTION).get(holder.id())));
+  }
+
+  private static boolean keepsNoMore(AppliedRetention one, AppliedRetention other) {
+    FileProperties.Retention limits = one.row().retention();
+    FileProperties.Retention bounds = other.row().retention();
+    return isWithin(limits.maxAgeMillis(), bounds.maxAgeMillis())
+        && isWithin(limits.maxBytes(), bounds.maxBytes());
+  }
+
+  /** Compares two limits, of which 0 stands for none. */
+  private static boolean isWithin(long limit, long bound) {
+    return bound == 0 || (limit > 0 && limit <= bound);
+  }
+
+  private Permission permissionOf(FileRow row) {
+    return Objects.requireNonNullElse(
+        source.rows(NamespaceTables.PERMISSIONS).get(row.id()),
+        Permission.ofNew("", "", row.directory()));
   }
 
   /** Whether the user who set the retention of {@code holder} could trim the row itself. */
@@ -62,10 +123,7 @@ public final class PropertyIndex {
       if (each.id().equals(holder.id())) {
         break;
       }
-      Permission permission =
-          Objects.requireNonNullElse(
-              source.rows(NamespaceTables.PERMISSIONS).get(each.id()),
-              Permission.ofNew("", "", each.directory()));
+      Permission permission = permissionOf(each);
       int bits = each.directory() ? Permission.TRAVERSE : Permission.WRITE;
       if (!permission.isOwnedBy(user) && !permission.allows(user, bits)) {
         return false;

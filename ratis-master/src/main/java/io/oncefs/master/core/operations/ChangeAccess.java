@@ -6,10 +6,14 @@ import static io.oncefs.protocol.Permission.WRITE;
 import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.access.TokenTables;
 import io.oncefs.master.core.namespace.Namespace;
+import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.Trash;
+import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.TokenRow;
+import io.oncefs.master.model.TrashRow;
+import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.FileChange.Concat;
@@ -67,7 +71,7 @@ final class ChangeAccess {
     simple(Delete.class, (c, check) -> check.delete(c.path(), c.recursive()));
     simple(DeleteIf.class, (c, check) -> check.delete(c.path(), c.recursive()));
     rule(Undelete.class, ChangeAccess::undelete);
-    simple(Expunge.class, (c, check) -> c.deletions().forEach(each -> controls(each, check)));
+    rule(Expunge.class, ChangeAccess::expunge);
     simple(Touch.class, (c, check) -> check.access(c.path(), WRITE));
     simple(Truncate.class, (c, check) -> check.access(c.path(), WRITE));
     simple(Trim.class, (c, check) -> check.access(c.path(), WRITE));
@@ -78,7 +82,7 @@ final class ChangeAccess {
     simple(Clone.class, (c, check) -> check.access(c.source(), READ).create(c.path()));
     simple(CreateSnapshot.class, (c, check) -> check.own(c.source()).create(c.path()));
     simple(DeleteSnapshot.class, (c, check) -> check.own(c.path()).remove(c.path()));
-    simple(SetRetention.class, (c, check) -> check.own(c.path()));
+    rule(SetRetention.class, ChangeAccess::setRetention);
     simple(SetQuota.class, (c, check) -> check.require(false, "is not an administrator"));
     simple(FileChange.SetPermission.class, ChangeAccess::setPermission);
     simple(IssueToken.class, ChangeAccess::issueToken);
@@ -144,6 +148,31 @@ final class ChangeAccess {
     if (latest != null) {
       controls(latest.key().number(), check);
     }
+  }
+
+  private static void expunge(Expunge change, AccessCheck check, Namespace namespace) {
+    for (long each : change.deletions()) {
+      controls(each, check);
+      TrashRow deletion = namespace.tables().table(NamespaceTables.TRASH).get(each);
+      if (deletion != null && isV4(namespace)) {
+        check.deleteContents(namespace.tree().existing(deletion.file()), deletion.path());
+      }
+    }
+  }
+
+  /** An administrator's retention on a directory also governs other users' files in it. */
+  private static void setRetention(SetRetention change, AccessCheck check, Namespace namespace) {
+    FileRow found = check.own(change.path()).traverse(change.path());
+    check.require(
+        found == null
+            || !found.directory()
+            || !isV4(namespace)
+            || !namespace.properties().hasAdministratorsRetention(found.id()),
+        "may not change the retention that an administrator set on " + change.path());
+  }
+
+  private static boolean isV4(Namespace namespace) {
+    return Counters.level(namespace.tables()::table).includes(FeatureLevel.V4);
   }
 
   private static void controls(long deletion, AccessCheck check) {

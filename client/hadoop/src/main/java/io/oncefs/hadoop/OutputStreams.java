@@ -25,6 +25,7 @@ import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -125,6 +126,9 @@ final class OutputStreams implements Closeable {
     OnceFs fs = session.client();
     try {
       FileInfo old = fs.stat(path);
+      if (!old.directory()) {
+        requireWritable(path);
+      }
       if (old.open()) {
         fenceAll(fs.writers(old.id()));
       }
@@ -138,6 +142,13 @@ final class OutputStreams implements Closeable {
       throw new FileAlreadyExistsException(path + " already exists as a directory");
     }
     return streamOfNew(file, request);
+  }
+
+  /** As in HDFS, overwriting needs the file's write permission as well as its directory's. */
+  private void requireWritable(String path) throws IOException {
+    if (!session.identity().method().equals("none")) {
+      session.checkAccess(path, FsAction.WRITE);
+    }
   }
 
   private FileBuilder builder(String path, Request request) throws IOException {

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -113,35 +115,71 @@ public final class MultipartUploads {
   /** Returns the uploads into a bucket. */
   public List<Summary> list(ObjectPath bucket) throws IOException {
     new Buckets(caller).requireReadable(bucket);
-    List<FileInfo> all = fs.exists(staging.directory()) ? fs.list(staging.directory()) : List.of();
-    Map<String, byte[]> targets =
-        fs.attributeOfEach(all.stream().map(each -> each.path() + DESCRIPTION).toList(), TARGET);
     String inside = bucket.path() + "/";
     List<Summary> uploads = new ArrayList<>();
+    targets()
+        .forEach(
+            (each, target) -> {
+              if (target.startsWith(inside)) {
+                uploads.add(
+                    new Summary(
+                        each.name(),
+                        target.substring(inside.length()),
+                        Instant.ofEpochMilli(each.createdMillis())));
+              }
+            });
+    return uploads;
+  }
+
+  /** Returns the directories of the user's uploads, each with the path of its object. */
+  private Map<FileInfo, String> targets() throws OnceFsException {
+    List<FileInfo> all = fs.exists(staging.directory()) ? fs.list(staging.directory()) : List.of();
+    Map<String, byte[]> stored =
+        fs.attributeOfEach(all.stream().map(each -> each.path() + DESCRIPTION).toList(), TARGET);
+    Map<FileInfo, String> targets = new LinkedHashMap<>();
     for (FileInfo each : all) {
-      String target =
-          new String(targets.getOrDefault(each.path() + DESCRIPTION, new byte[0]), UTF_8);
-      if (target.startsWith(inside)) {
-        uploads.add(
-            new Summary(
-                each.name(),
-                target.substring(inside.length()),
-                Instant.ofEpochMilli(each.createdMillis())));
+      byte[] target = stored.get(each.path() + DESCRIPTION);
+      if (target != null) {
+        targets.put(each, new String(target, UTF_8));
       }
     }
-    return uploads;
+    return targets;
   }
 
   /** Stores a part, in place of an earlier one with its number. */
   public Digests putPart(Upload upload, int number, Content content) throws IOException {
+    String part = directory(upload.id()) + "/" + number;
+    PartQuotas quotas = new PartQuotas(fs, upload.object());
+    quotas.require(this::bytesByTarget, part, content.length());
     String staged = staging.write(content, Map.of()).path();
     try {
-      fs.replace(staged, directory(upload.id()) + "/" + number);
-      return content.digests();
+      fs.replace(staged, part);
     } catch (OnceFsException failed) {
       staging.discard(staged);
       throw failed instanceof NotFound ? missing() : failed;
     }
+    try {
+      // Parts that arrive together have each passed the first check without the others.
+      quotas.require(this::bytesByTarget, part, content.length());
+    } catch (S3Error overQuota) {
+      staging.discard(part);
+      throw overQuota;
+    }
+    return content.digests();
+  }
+
+  /** Returns the bytes that the user's unfinished uploads hold, by the path of their object. */
+  private Map<String, Long> bytesByTarget() throws OnceFsException {
+    Map<String, Long> bytes = new HashMap<>();
+    for (Map.Entry<FileInfo, String> each : targets().entrySet()) {
+      try {
+        long sum = fs.list(each.getKey().path()).stream().mapToLong(FileInfo::length).sum();
+        bytes.merge(each.getValue(), sum, Long::sum);
+      } catch (NotFound ended) {
+        // It holds nothing any more.
+      }
+    }
+    return bytes;
   }
 
   /**

@@ -138,16 +138,11 @@ public final class MasterServer implements AutoCloseable {
           opened.keep(
               RatisCommandLog.start(raft, storage, tables, state::apply, others, raftLimit, host));
       GrpcChunkCalls calls = opened.keep(new GrpcChunkCalls(network));
+      NodeSettings settings = settings(config, storage.self().id(), log);
       MasterNode node =
           opened.keep(
               new MasterNode(
-                  settings(config, storage.self().id(), log),
-                  host,
-                  calls,
-                  asking,
-                  log,
-                  tables,
-                  new MasterMetrics(metrics)));
+                  settings, host, calls, asking, log, tables, new MasterMetrics(metrics)));
       node.start();
       SecureMasterService secure = null;
       if (credentials.isEnabled()) {
@@ -159,6 +154,7 @@ public final class MasterServer implements AutoCloseable {
                     network.authenticator(),
                     tables,
                     log::isReadyLeader,
+                    () -> new MasterReply.NotLeader(settings.addressOfOther(log.status().leader())),
                     host));
         secure.start();
       }

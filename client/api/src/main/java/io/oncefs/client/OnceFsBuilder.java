@@ -4,9 +4,11 @@ import com.typesafe.config.Config;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.context.ChunkTokens;
+import io.oncefs.client.session.context.FileHandles;
 import io.oncefs.common.config.MasterList;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.protocol.ChunkCalls;
+import io.oncefs.protocol.MasterCalls;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
@@ -117,11 +119,20 @@ public final class OnceFsBuilder {
     ChunkTokens tokens = new ChunkTokens(host.clock());
     GrpcChunkCalls chunkCalls =
         secure ? new GrpcChunkCalls(network, tokens::tokenFor) : new GrpcChunkCalls(network);
-    GrpcMasterCalls masterCalls = new GrpcMasterCalls(network, tokens::onGrant);
+    FileHandles handles = new FileHandles();
+    GrpcMasterCalls masterCalls =
+        new GrpcMasterCalls(
+            network,
+            (request, granted) -> {
+              tokens.onGrant(request, granted);
+              handles.onGrant(granted);
+            },
+            handles::handlesFor);
+    MasterCalls asking = secure ? handles.repeatingWithHandle(masterCalls) : masterCalls;
     ChunkCalls calls = secure ? tokens.renewingOnRejection(chunkCalls) : chunkCalls;
     SessionEvents heard = new SessionEventAdapter(events);
     ClusterSession session =
-        new ClusterSession(host, calls, masterCalls, masters, config.session(), heard);
+        new ClusterSession(host, calls, asking, masters, config.session(), heard);
     session.use(tokens);
     broken.closes(session);
     SpinWait waits =

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param method how the caller proved who it is
  * @param address where the connection comes from, for the audit log
  * @param chunkToken the {@link ChunkToken} that came with a request to a chunkserver, or no bytes
+ * @param handles the file handles that came with a request to a master
  */
 public record CallContext(
     String principal,
@@ -22,7 +23,8 @@ public record CallContext(
     List<String> groups,
     Method method,
     String address,
-    Slice chunkToken) {
+    Slice chunkToken,
+    List<FileHandle> handles) {
   /** A caller on a connection without authentication, who is trusted in every role. */
   public static final CallContext UNAUTHENTICATED =
       new CallContext("anonymous", Set.of(Role.values()));
@@ -59,26 +61,31 @@ public record CallContext(
   public CallContext {
     roles = Set.copyOf(roles);
     groups = List.copyOf(groups);
+    handles = List.copyOf(handles);
   }
 
   /** A caller that has these roles without proof. */
   public CallContext(String principal, Set<Role> roles) {
-    this(principal, roles, List.of(), Method.NONE, "", Slice.EMPTY);
+    this(principal, roles, List.of(), Method.NONE, "", Slice.EMPTY, List.of());
   }
 
   /** A caller that has proved to have a role. Administrators and gateways are clients too. */
   public static CallContext of(String principal, Role role, List<String> groups, Method method) {
     boolean alsoClient = role == Role.ADMIN || role == Role.GATEWAY;
     Set<Role> roles = alsoClient ? Set.of(role, Role.CLIENT) : Set.of(role);
-    return new CallContext(principal, roles, groups, method, "", Slice.EMPTY);
+    return new CallContext(principal, roles, groups, method, "", Slice.EMPTY, List.of());
   }
 
   public CallContext from(String peer) {
-    return new CallContext(principal, roles, groups, method, peer, chunkToken);
+    return new CallContext(principal, roles, groups, method, peer, chunkToken, handles);
   }
 
   public CallContext withChunkToken(Slice token) {
-    return new CallContext(principal, roles, groups, method, address, token);
+    return new CallContext(principal, roles, groups, method, address, token, handles);
+  }
+
+  public CallContext withHandles(List<FileHandle> presented) {
+    return new CallContext(principal, roles, groups, method, address, chunkToken, presented);
   }
 
   public boolean isServer() {

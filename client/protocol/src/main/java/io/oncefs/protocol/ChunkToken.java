@@ -99,7 +99,7 @@ public record ChunkToken(
         mac(secret, token.slice(0, signed)), token.slice(signed, MAC_BYTES).toBytes());
   }
 
-  private static byte[] mac(Slice secret, Slice text) {
+  static byte[] mac(Slice secret, Slice text) {
     Mac mac = MAC.get();
     try {
       mac.init(new SecretKeySpec(secret.array(), secret.arrayOffset(), secret.length(), ALGORITHM));

@@ -306,7 +306,7 @@ public sealed interface MasterReply {
       QUOTA_EXCEEDED,
       /** The detail is the length of the file at the path, or -1 if it is another file or none. */
       PRECONDITION_FAILED,
-      /** The caller lacks a role or a file permission. */
+      /** The caller lacks a role, a file permission, or the handle of the file in the detail. */
       PERMISSION_DENIED,
       /** A server is too old for the request, or the cluster's feature level is too low. */
       UPGRADE_REQUIRED

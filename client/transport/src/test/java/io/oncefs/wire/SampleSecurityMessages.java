@@ -1,9 +1,11 @@
 package io.oncefs.wire;
 
+import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.BearerToken;
 import io.oncefs.protocol.ChunkToken;
 import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileHandle;
 import io.oncefs.protocol.Grant;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -44,7 +46,12 @@ final class SampleSecurityMessages {
         new MasterReply.Caller("alice", "client", List.of("dev"), "token"),
         new MasterReply.Granted(
             new MasterReply.Noted(),
-            new Grant("bob", List.of(chunkToken), 4, List.of(new TokenKey(5, SECRET)))),
+            new Grant(
+                "bob",
+                List.of(chunkToken),
+                4,
+                List.of(new TokenKey(5, SECRET)),
+                FileHandle.of(new FileId(6), "/f", "bob", new TokenKey(5, SECRET)))),
         new MasterReply.Failed(MasterReply.Failed.Code.PERMISSION_DENIED, "no"));
   }
 }

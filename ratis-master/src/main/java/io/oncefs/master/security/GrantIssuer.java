@@ -10,6 +10,7 @@ import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkToken;
+import io.oncefs.protocol.FileHandle;
 import io.oncefs.protocol.Grant;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Works out what goes with a reply: chunk tokens for a user, and their keys for a chunkserver. */
 final class GrantIssuer {
@@ -37,7 +39,8 @@ final class GrantIssuer {
     this.lifetimeMillis = lifetime.toMillis();
   }
 
-  MasterReply attach(CallContext caller, MasterRequest request, MasterReply reply) {
+  MasterReply attach(
+      CallContext caller, MasterRequest request, MasterReply reply, @Nullable FileHandle handle) {
     User user = caller.user();
     List<Slice> tokens = List.of();
     List<TokenKey> keys = List.of();
@@ -57,7 +60,7 @@ final class GrantIssuer {
       return reply;
     }
     return new MasterReply.Granted(
-        reply, new Grant(caller.principal(), tokens, lifetimeMillis, keys));
+        reply, new Grant(caller.principal(), tokens, lifetimeMillis, keys, handle));
   }
 
   private List<Slice> sign(RowSource rows, User user, FileId file, List<ChunkInfo> chunks) {

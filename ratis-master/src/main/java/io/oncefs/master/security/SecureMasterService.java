@@ -10,6 +10,8 @@ import io.oncefs.protocol.BearerToken;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.FileChange;
+import io.oncefs.protocol.FileHandle;
+import io.oncefs.protocol.IdReferences;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
@@ -20,6 +22,7 @@ import io.oncefs.protocol.SecurityChange.IssueToken;
 import io.oncefs.protocol.SecurityChange.RotateKey;
 import io.oncefs.protocol.TokenKey;
 import io.oncefs.protocol.TransactionChange;
+import io.oncefs.protocol.User;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.wire.security.Audit;
@@ -27,22 +30,26 @@ import io.oncefs.wire.security.Authenticator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Surrounds the service of a master that has certificates. It audits mutations and denials,
- * attaches grants to replies, and has the leader rotate the key of the chunk tokens.
+ * Surrounds the service of a master that has certificates. It audits mutations and denials, guards
+ * the use of file ids, attaches grants to replies, and has the leader rotate the key of the chunk
+ * tokens.
  */
 public final class SecureMasterService implements MasterService, AutoCloseable {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int TICKS_PER_RELOAD = 5;
   private static final long ROTATION_MILLIS = TimeUnit.DAYS.toMillis(1);
   private static final Pattern REQUEST_ID = Pattern.compile("request=RequestId\\[.*?](, )?");
+  private static final Set<Code> ABOUT_THE_FILE = Set.of(Code.INVALID, Code.IS_A_DIRECTORY);
   private static final CallContext LEADER =
       CallContext.of("master", Role.ADMIN, List.of(), CallContext.Method.CERTIFICATE);
 
@@ -50,9 +57,11 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   private final SecuritySettings settings;
   private final Host host;
   private final BooleanSupplier leads;
+  private final Supplier<MasterReply.NotLeader> referral;
   private final TableViews views;
   private final Audit audit;
   private final GrantIssuer grants;
+  private final IdAccess ids = new IdAccess();
   private final @Nullable JwtVerifier jwts;
   private final EventLoop loop;
   private final AtomicBoolean rotating = new AtomicBoolean();
@@ -62,6 +71,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
    * Makes the authenticator accept bearer tokens.
    *
    * @param leads whether this master is a ready leader
+   * @param referral returns the reply that sends a client to the leader
    */
   public SecureMasterService(
       MasterService service,
@@ -69,12 +79,14 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
       Authenticator authenticator,
       TableStore tables,
       BooleanSupplier leads,
+      Supplier<MasterReply.NotLeader> referral,
       Host host)
       throws IOException {
     this.service = service;
     this.settings = settings;
     this.host = host;
     this.leads = leads;
+    this.referral = referral;
     this.views = new TableViews(tables);
     this.audit = authenticator.audit();
     this.grants = new GrantIssuer(views, host.clock(), settings.chunkAccess());
@@ -112,13 +124,73 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   public void handle(CallContext caller, MasterRequest sent, Consumer<MasterReply> answer) {
     MasterRequest request = complete(caller, sent);
     MasterRequest asked = request instanceof MasterRequest.Witnessed read ? read.look() : request;
-    service.handle(
-        caller,
-        request,
-        reply -> {
-          record(caller, asked, reply instanceof MasterReply.Claimed it ? it.reply() : reply);
-          answer.accept(grants.attach(caller, asked, reply));
-        });
+    if (asked instanceof MasterRequest.Look) {
+      // A read is checked afterwards, when this master's tables are known to be current.
+      service.handle(
+          caller,
+          request,
+          reply -> answer.accept(finish(caller, asked, screen(caller, asked, reply))));
+      return;
+    }
+    Failed denied = refusalById(caller, asked);
+    if (denied == null) {
+      service.handle(caller, request, reply -> answer.accept(finish(caller, asked, reply)));
+    } else {
+      answer.accept(finish(caller, asked, leads.getAsBoolean() ? denied : referral.get()));
+    }
+  }
+
+  /**
+   * Replaces the answer to a read if the caller may not name its file by id. For clients without
+   * handles, the leader must know every lookup that matters. So a follower refers these lookups to
+   * the leader, and leaves refusals to it.
+   */
+  private MasterReply screen(CallContext caller, MasterRequest read, MasterReply reply) {
+    if (reply instanceof MasterReply.Claimed claimed) {
+      MasterReply screened = screen(caller, read, claimed.reply());
+      return screened instanceof MasterReply.NotLeader
+          ? screened
+          : new MasterReply.Claimed(screened, claimed.claim());
+    }
+    boolean revealsNothing =
+        reply instanceof MasterReply.NotLeader
+            || (reply instanceof Failed failed && !ABOUT_THE_FILE.contains(failed.code()));
+    Failed denied = revealsNothing ? null : refusalById(caller, read);
+    if (leads.getAsBoolean()) {
+      return denied == null ? reply : denied;
+    }
+    return denied != null || findsHiddenFile(caller, read, reply) ? referral.get() : reply;
+  }
+
+  private boolean findsHiddenFile(CallContext caller, MasterRequest read, MasterReply reply) {
+    User user = caller.user();
+    return user != null
+        && !user.superuser()
+        && views.look(rows -> IdAccess.findsHiddenFile(rows, user, read, reply));
+  }
+
+  private @Nullable Failed refusalById(CallContext caller, MasterRequest request) {
+    User user = caller.user();
+    return user == null
+            || user.superuser()
+            || (IdReferences.chunk(request) == null && IdReferences.files(request).isEmpty())
+        ? null
+        : views.look(rows -> ids.refusal(rows, user, caller.handles(), request));
+  }
+
+  /** Audits a request, and attaches the grant to its reply. */
+  private MasterReply finish(CallContext caller, MasterRequest request, MasterReply reply) {
+    MasterReply plain = reply instanceof MasterReply.Claimed it ? it.reply() : reply;
+    record(caller, request, plain);
+    User user = caller.user();
+    FileHandle handle =
+        user == null
+                || user.superuser()
+                || plain instanceof Failed
+                || plain instanceof MasterReply.NotLeader
+            ? null
+            : views.look(rows -> ids.issue(rows, user, request, plain));
+    return grants.attach(caller, request, reply, handle);
   }
 
   /** Fills in what the sender leaves to the master. */

@@ -9,7 +9,9 @@ import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.AdminState;
+import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.FeatureLevel;
+import io.oncefs.protocol.FileHandle;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.AssignDuty;
 import io.oncefs.protocol.MasterRequest.Change;
@@ -54,6 +56,7 @@ import io.oncefs.wire.proto.StatFileRequest;
 import io.oncefs.wire.proto.StatRequest;
 import io.oncefs.wire.proto.SwitchBalancingRequest;
 import io.oncefs.wire.proto.WhoAmIRequest;
+import java.util.List;
 
 /**
  * Converts master requests to and from Protobuf. {@link NamespaceChangeCodec} handles namespace
@@ -67,7 +70,13 @@ public final class MasterRequestCodec {
   private MasterRequestCodec() {}
 
   public static MasterCall write(long id, MasterRequest request) {
+    return write(id, request, List.of());
+  }
+
+  /** Writes a request with the handles of the files that it names by id. */
+  public static MasterCall write(long id, MasterRequest request, List<FileHandle> handles) {
     MasterCall.Builder call = MasterCall.newBuilder().setId(id);
+    handles.forEach(each -> call.addHandles(SecurityCodec.write(each)));
     if (request instanceof Witnessed witnessed) {
       write(witnessed.look(), call.setWitnessed(true));
     } else {
@@ -149,6 +158,22 @@ public final class MasterRequestCodec {
 
   public static MasterRequest read(MasterCall call) throws MalformedMessage {
     return MalformedMessage.guard(call, MasterRequestCodec::readUnguarded);
+  }
+
+  /** Returns the caller, with the file handles that came with the call. */
+  public static CallContext callerOf(MasterCall call, CallContext caller) throws MalformedMessage {
+    return call.getHandlesCount() == 0
+        ? caller
+        : caller.withHandles(MalformedMessage.guard(call, MasterRequestCodec::readHandles));
+  }
+
+  private static List<FileHandle> readHandles(MasterCall call) {
+    return FieldChecks.list(
+        0,
+        Limits.TRANSACTION_PARTS_MAX,
+        "file handles",
+        call.getHandlesList(),
+        SecurityCodec::read);
   }
 
   private static MasterRequest readUnguarded(MasterCall call) {

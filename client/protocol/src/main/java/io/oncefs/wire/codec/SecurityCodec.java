@@ -2,10 +2,12 @@ package io.oncefs.wire.codec;
 
 import com.google.protobuf.ByteString;
 import io.oncefs.common.Checks;
+import io.oncefs.common.FileId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.BearerToken;
 import io.oncefs.protocol.ChunkToken;
+import io.oncefs.protocol.FileHandle;
 import io.oncefs.protocol.Grant;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.Permission;
@@ -15,6 +17,7 @@ import io.oncefs.protocol.TokenKey;
 import io.oncefs.protocol.User;
 import io.oncefs.wire.proto.BearerTokenProto;
 import io.oncefs.wire.proto.CallerReply;
+import io.oncefs.wire.proto.FileHandleProto;
 import io.oncefs.wire.proto.GrantProto;
 import io.oncefs.wire.proto.IssueTokenProto;
 import io.oncefs.wire.proto.PermissionProto;
@@ -108,7 +111,32 @@ final class SecurityCodec {
       to.addKeys(
           TokenKeyProto.newBuilder().setId(key.id()).setSecret(ByteStrings.write(key.secret())));
     }
+    FileHandle handle = grant.handle();
+    if (handle != null) {
+      to.setHandle(write(handle));
+    }
     return to.build();
+  }
+
+  static FileHandleProto write(FileHandle handle) {
+    return FileHandleProto.newBuilder()
+        .setFile(handle.file().value())
+        .setKey(handle.key())
+        .setSignature(ByteStrings.write(handle.signature()))
+        .setPathDigest(ByteStrings.write(handle.pathDigest()))
+        .build();
+  }
+
+  static FileHandle read(FileHandleProto from) {
+    return new FileHandle(
+        new FileId(from.getFile()),
+        from.getKey(),
+        digestOrNothing(from.getSignature()),
+        digestOrNothing(from.getPathDigest()));
+  }
+
+  private static Slice digestOrNothing(ByteString bytes) {
+    return bytes.isEmpty() ? Slice.EMPTY : exactly(FileHandle.DIGEST_BYTES, bytes);
   }
 
   static Grant read(GrantProto from) {
@@ -126,7 +154,8 @@ final class SecurityCodec {
             KEYS_MAX,
             "keys",
             from.getKeysList(),
-            key -> new TokenKey(key.getId(), exactly(TokenKey.SECRET_BYTES, key.getSecret()))));
+            key -> new TokenKey(key.getId(), exactly(TokenKey.SECRET_BYTES, key.getSecret()))),
+        from.hasHandle() ? read(from.getHandle()) : null);
   }
 
   private static Slice chunkToken(ByteString bytes) {

@@ -2,6 +2,7 @@ package io.oncefs.wire.client;
 
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.FileHandle;
 import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
@@ -10,9 +11,11 @@ import io.oncefs.wire.codec.MasterErrorReplies;
 import io.oncefs.wire.codec.MasterRequestCodec;
 import io.oncefs.wire.proto.MasterAnswer;
 import io.oncefs.wire.proto.MasterCall;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Asks masters over gRPC: one stream for each, as a call of its own costs gRPC several times what a
@@ -26,6 +29,7 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
   private final Network network;
   private final CallStreamPool<String, String, MasterCall, MasterAnswer, MasterReply> streams;
   private final BiConsumer<MasterRequest, MasterReply.Granted> grants;
+  private final Function<MasterRequest, List<FileHandle>> handles;
   private final AtomicLong lastId = new AtomicLong();
 
   /** Close it before the network. */
@@ -39,7 +43,20 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
    * @param grants gets each reply that has a grant before its listener does; must not block
    */
   public GrpcMasterCalls(Network network, BiConsumer<MasterRequest, MasterReply.Granted> grants) {
+    this(network, grants, request -> List.of());
+  }
+
+  /**
+   * The same for a caller that names files by their ids.
+   *
+   * @param handles returns the handles to send with a request; must not block
+   */
+  public GrpcMasterCalls(
+      Network network,
+      BiConsumer<MasterRequest, MasterReply.Granted> grants,
+      Function<MasterRequest, List<FileHandle>> handles) {
     this.grants = grants;
+    this.handles = handles;
     this.network = network;
     this.streams = new CallStreamPool<>(network, new MasterClientCodec(), Limits.MESSAGE_BYTES_MAX);
   }
@@ -51,7 +68,7 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
       long timeoutNanos,
       CallListener<MasterReply> listener) {
     long id = lastId.incrementAndGet();
-    MasterCall message = MasterRequestCodec.write(id, request);
+    MasterCall message = MasterRequestCodec.write(id, request, handles.apply(request));
     int bytes = message.getSerializedSize();
     if (bytes > Limits.MASTER_REQUEST_BYTES_MAX) {
       MasterReply refused = MasterErrorReplies.tooLarge(bytes);

@@ -45,7 +45,8 @@ record MasterServerCodec(MasterService service, CallContext caller)
   @Override
   public Runnable taken(MasterCall call, Consumer<MasterReply> answer) throws MalformedMessage {
     MasterRequest request = MasterRequestCodec.read(call);
-    return () -> service.handle(caller, request, answer);
+    CallContext sender = MasterRequestCodec.callerOf(call, caller);
+    return () -> service.handle(sender, request, answer);
   }
 
   @Override

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.slf4j.LoggerFactory;
 
 /** A secure cluster in this process, with its CA, that the tests of a class share. */
-final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
+public final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
   static final String NAME = "test";
   static final long WAIT_SECONDS = 60;
 
@@ -71,12 +71,12 @@ final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
         }
       };
 
-  DeploymentHome home;
+  public DeploymentHome home;
   PkiDirectory pki;
-  LocalCluster servers;
-  OnceFs admin;
+  public LocalCluster servers;
+  public OnceFs admin;
 
-  SecureCluster(int masters, int chunkservers, Map<String, String> settings) {
+  public SecureCluster(int masters, int chunkservers, Map<String, String> settings) {
     this.masters = masters;
     this.chunkservers = chunkservers;
     this.settings = settings;
@@ -110,12 +110,12 @@ final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
     DurableFiles.deleteTree(home.directory());
   }
 
-  <T extends AutoCloseable> T keep(T closeable) {
+  public <T extends AutoCloseable> T keep(T closeable) {
     opened.push(closeable);
     return closeable;
   }
 
-  Path adminDirectory() {
+  public Path adminDirectory() {
     return DeploymentTls.pki(home).resolve("admin");
   }
 
@@ -145,13 +145,13 @@ final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
   }
 
   /** Makes a directory for a user. */
-  void give(String path, String owner, int mode) throws IOException {
+  public void give(String path, String owner, int mode) throws IOException {
     admin.mkdirs(path);
     admin.chown(path, owner, "");
     admin.chmod(path, mode);
   }
 
-  static int mode(String octal) {
+  public static int mode(String octal) {
     return Integer.parseInt(octal, 8);
   }
 
@@ -172,8 +172,13 @@ final class SecureCluster implements BeforeAllCallback, AfterAllCallback {
 
   /** Returns a master's reply, or the text of the call's failure. */
   Object ask(GrpcMasterCalls calls, MasterRequest request) throws Exception {
+    return ask(calls, servers.masterAddresses().get(0), request);
+  }
+
+  /** The same for the master at this address. */
+  static Object ask(GrpcMasterCalls calls, String master, MasterRequest request) throws Exception {
     CompletableFuture<Object> outcome = new CompletableFuture<>();
-    calls.call(servers.masterAddresses().get(0), request, waitNanos(), completing(outcome));
+    calls.call(master, request, waitNanos(), completing(outcome));
     return outcome.get();
   }
 

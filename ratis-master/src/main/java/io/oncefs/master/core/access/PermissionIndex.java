@@ -8,6 +8,8 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.TrashRow;
 import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.User;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the permissions of files, and says who can reach them. It changes nothing. */
@@ -59,7 +61,28 @@ public final class PermissionIndex {
     return true;
   }
 
-  /** Whether the user may see, restore and expunge something in the trash. */
+  /**
+   * Whether the user could learn of the row without guessing a name. That is so if listings lead to
+   * it from the root, from something that the user owns, or from something that it has found. In a
+   * deleted tree they lead only from what it owns.
+   */
+  public boolean canFind(User user, FileRow row, Predicate<FileId> found) {
+    List<FileRow> lineage = tree.lineage(row);
+    boolean deleted = !lineage.get(lineage.size() - 1).id().equals(FileRow.ROOT);
+    for (FileRow each : lineage) {
+      Permission permission = of(each);
+      if (permission.isOwnedBy(user)) {
+        return true;
+      } else if (!each.id().equals(row.id()) && !permission.allows(user, Permission.READ)) {
+        return false;
+      } else if (!deleted && found.test(each.id())) {
+        return true;
+      }
+    }
+    return !deleted;
+  }
+
+  /** Whether the user may see and restore something in the trash. */
   public boolean controlsDeleted(User user, FileRow top) {
     FileRow from = above(top);
     return canReach(user, top)

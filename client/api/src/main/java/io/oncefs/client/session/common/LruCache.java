@@ -1,6 +1,6 @@
 package io.oncefs.client.session.common;
 
-import java.util.LinkedHashMap;
+import io.oncefs.common.RecentlyUsed;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -14,15 +14,7 @@ public final class LruCache<K, V> {
 
   public LruCache(int max, Function<K, V> maker) {
     this.maker = maker;
-    this.values =
-        new LinkedHashMap<>(16, 0.75f, true) {
-          private static final long serialVersionUID = 1L;
-
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-            return size() > max;
-          }
-        };
+    this.values = RecentlyUsed.map(max);
   }
 
   public V get(K key) {

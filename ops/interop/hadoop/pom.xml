@@ -34,6 +34,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The permission model. The connector's classes must come from its shaded jar alone. -->
+      <groupId>io.oncefs</groupId>
+      <artifactId>oncefs-protocol</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-common</artifactId>
       <version>${hadoop.version}</version>

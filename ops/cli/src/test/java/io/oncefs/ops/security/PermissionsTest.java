@@ -17,6 +17,7 @@ import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.Transaction;
 import io.oncefs.common.FileId;
+import io.oncefs.permissions.PermissionCheck;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.wire.client.GrpcMasterCalls;
 import java.io.IOException;
@@ -36,6 +37,28 @@ class PermissionsTest {
   static void connect() throws IOException {
     alice = CLUSTER.user("alice", "dev");
     bob = CLUSTER.user("bob", "ops");
+  }
+
+  @Test
+  void randomOperationsAgreeWithTheManual() throws IOException {
+    ClientDriver client = new ClientDriver(CLUSTER);
+    PermissionCheck.run("model", client, client);
+  }
+
+  @Test
+  void aTreeThatCannotBeExpungedDoesNotKeepTheOtherEntriesInTheTrash() throws IOException {
+    CLUSTER.give("/bin", "bob", mode("755"));
+    CLUSTER.give("/bin/b", "alice", mode("700"));
+    alice.create("/bin/b/f");
+    bob.create("/bin/a");
+    bob.create("/bin/c");
+    for (String each : List.of("/bin/a", "/bin/b", "/bin/c")) {
+      CLUSTER.admin.delete(each, true);
+    }
+
+    assertDenied("needs rwx on /bin/b", () -> bob.emptyTrash("/bin"));
+
+    assertEquals(1, CLUSTER.admin.emptyTrash("/bin"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.oncefs.permissions.PermissionCheck;
 import java.nio.file.Files;
 import java.security.PrivilegedExceptionAction;
 import org.apache.hadoop.conf.Configuration;
@@ -37,6 +38,13 @@ class SecurityTest {
     bob =
         FileSystem.newInstance(
             SharedCluster.ROOT, SharedCluster.configuration(SharedCluster.get().addUser("bob")));
+  }
+
+  @Test
+  void randomOperationsAgreeWithTheManual() throws Exception {
+    try (HadoopDriver hadoop = new HadoopDriver()) {
+      PermissionCheck.run("model", hadoop, hadoop);
+    }
   }
 
   @Test

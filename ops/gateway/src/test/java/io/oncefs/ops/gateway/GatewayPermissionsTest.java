@@ -1,0 +1,132 @@
+package io.oncefs.ops.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.common.config.TlsSettings;
+import io.oncefs.ops.cluster.DeploymentTls;
+import io.oncefs.ops.cluster.Ports;
+import io.oncefs.ops.http.AdminGuard;
+import io.oncefs.ops.s3.AccessKey;
+import io.oncefs.ops.s3.AccessKeys;
+import io.oncefs.ops.s3.Gateway;
+import io.oncefs.ops.s3.GatewaySettings;
+import io.oncefs.ops.security.ClientDriver;
+import io.oncefs.ops.security.SecureCluster;
+import io.oncefs.permissions.Operation.Account;
+import io.oncefs.permissions.PermissionCheck;
+import io.oncefs.wire.security.PemFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.security.KeyStore;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Permissions and quotas of several users, through a gateway of a secure cluster. */
+class GatewayPermissionsTest {
+  @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
+
+  private static final Map<Account, S3Client> CLIENTS = new HashMap<>();
+
+  @BeforeAll
+  static void start() throws Exception {
+    TlsSettings tls = TlsSettings.PLAINTEXT.withDirectory(DeploymentTls.directory(CLUSTER.home));
+    GatewaySettings settings =
+        GatewaySettings.onLoopback(CLUSTER.servers.masters(), tls, new Ports().freeRow(3));
+    Gateway gateway =
+        CLUSTER.keep(
+            new GatewayProvider().start(settings, "", new AdminGuard("", caller -> false)));
+    KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+    authorities.load(null, null);
+    authorities.setCertificateEntry(
+        "ca", PemFiles.certificates(CLUSTER.adminDirectory().resolve(PemFiles.AUTHORITIES))[0]);
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(authorities);
+    for (Account user : Account.USERS) {
+      AccessKey key = new AccessKeys(CLUSTER.admin).create(user.name(), user.groups());
+      CLIENTS.put(
+          user,
+          CLUSTER.keep(
+              S3Client.builder()
+                  .endpointOverride(URI.create(gateway.endpoint()))
+                  .forcePathStyle(true)
+                  .region(Region.US_EAST_1)
+                  .credentialsProvider(() -> AwsBasicCredentials.create(key.id(), key.secret()))
+                  .httpClientBuilder(
+                      UrlConnectionHttpClient.builder()
+                          .tlsTrustManagersProvider(trust::getTrustManagers))
+                  .build()));
+    }
+  }
+
+  @Test
+  void randomOperationsAgreeWithTheManual() throws IOException {
+    PermissionCheck.run("model", new S3Driver(CLIENTS::get), new ClientDriver(CLUSTER));
+  }
+
+  @Test
+  void thePartsOfAllUploadsOfAUserCountAgainstTheQuotasAboveTheirObjects() throws IOException {
+    Account ann = Account.USERS.get(0);
+    S3Client s3 = CLIENTS.get(ann);
+    CLUSTER.give("/limited", ann.name(), SecureCluster.mode("700"));
+    CLUSTER.give("/limited/d", ann.name(), SecureCluster.mode("700"));
+    CLUSTER.admin.setQuota("/limited/d", QuotaInfo.UNLIMITED, 100);
+    s3.putObject(it -> it.bucket("limited").key("d/0"), RequestBody.fromBytes(new byte[30]));
+    List<String> keys = List.of("d/0", "d/e/1", "outside");
+    List<String> ids =
+        keys.stream()
+            .map(key -> s3.createMultipartUpload(it -> it.bucket("limited").key(key)).uploadId())
+            .toList();
+    int[][] stored = new int[keys.size()][3];
+    Random random = new Random(1);
+    Set<Boolean> outcomes = new HashSet<>();
+
+    for (int step = 0; step < 40; step++) {
+      int upload = random.nextInt(keys.size());
+      int part = random.nextInt(3);
+      int length = 1 + random.nextInt(40);
+      int pending = IntStream.of(stored[0]).sum() + IntStream.of(stored[1]).sum();
+      // The first upload replaces the object that is there.
+      int free = upload == 0 ? 100 : 70;
+      boolean fits = upload == 2 || pending - stored[upload][part] + length <= free;
+      Executable put =
+          () ->
+              s3.uploadPart(
+                  it ->
+                      it.bucket("limited")
+                          .key(keys.get(upload))
+                          .uploadId(ids.get(upload))
+                          .partNumber(part + 1),
+                  RequestBody.fromBytes(new byte[length]));
+      if (fits) {
+        assertDoesNotThrow(put, "step " + step);
+        stored[upload][part] = length;
+      } else {
+        assertEquals(
+            "QuotaExceeded",
+            assertThrows(S3Exception.class, put, "step " + step).awsErrorDetails().errorCode());
+      }
+      outcomes.add(fits);
+    }
+    assertEquals(Set.of(true, false), outcomes);
+  }
+}

@@ -1,0 +1,93 @@
+package io.oncefs.ops.gateway;
+
+import io.oncefs.permissions.Driver;
+import io.oncefs.permissions.Operation;
+import io.oncefs.permissions.Operation.Account;
+import io.oncefs.permissions.Operation.Kind;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Function;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Carries out the operations of the permission model with the AWS SDK. */
+final class S3Driver implements Driver {
+  private static final byte[] BYTE = {1};
+
+  private final Function<Account, S3Client> clients;
+  private int uploads;
+
+  S3Driver(Function<Account, S3Client> clients) {
+    this.clients = clients;
+  }
+
+  @Override
+  public Set<Kind> kinds() {
+    return EnumSet.of(
+        Kind.READ,
+        Kind.GET_ATTRIBUTES,
+        Kind.LIST,
+        Kind.APPEND,
+        Kind.CREATE,
+        Kind.REPLACE,
+        Kind.COPY,
+        Kind.DELETE_FILE);
+  }
+
+  @Override
+  public boolean attempt(Operation operation) {
+    S3Client s3 = clients.apply(operation.user());
+    String bucket = operation.path().split("/", 3)[1];
+    String key = keyOf(operation.path());
+    try {
+      switch (operation.kind()) {
+        case READ -> s3.getObjectAsBytes(it -> it.bucket(bucket).key(key));
+        case GET_ATTRIBUTES -> s3.headObject(it -> it.bucket(bucket).key(key));
+        case LIST -> s3.listObjectsV2(it -> it.bucket(bucket).prefix(key + "/").delimiter("/"));
+        case APPEND ->
+            s3.putObject(
+                it -> it.bucket(bucket).key(key).writeOffsetBytes((long) operation.number()),
+                RequestBody.fromBytes(BYTE));
+        case CREATE, REPLACE -> put(s3, bucket, key);
+        case COPY ->
+            s3.copyObject(
+                it ->
+                    it.sourceBucket(bucket)
+                        .sourceKey(key)
+                        .destinationBucket(bucket)
+                        .destinationKey(keyOf(operation.other())));
+        case DELETE_FILE -> s3.deleteObject(it -> it.bucket(bucket).key(key));
+        default -> throw new UnsupportedOperationException(operation.toString());
+      }
+      return true;
+    } catch (S3Exception failed) {
+      if (failed.statusCode() != 403) {
+        throw failed;
+      }
+      return false;
+    }
+  }
+
+  private static String keyOf(String path) {
+    return path.split("/", 3)[2];
+  }
+
+  /** Every other upload is a multipart upload. */
+  private void put(S3Client s3, String bucket, String key) {
+    if (uploads++ % 2 == 0) {
+      s3.putObject(it -> it.bucket(bucket).key(key), RequestBody.fromBytes(BYTE));
+      return;
+    }
+    String id = s3.createMultipartUpload(it -> it.bucket(bucket).key(key)).uploadId();
+    String etag =
+        s3.uploadPart(
+                it -> it.bucket(bucket).key(key).uploadId(id).partNumber(1),
+                RequestBody.fromBytes(BYTE))
+            .eTag();
+    CompletedPart part = CompletedPart.builder().partNumber(1).eTag(etag).build();
+    s3.completeMultipartUpload(
+        it -> it.bucket(bucket).key(key).uploadId(id).multipartUpload(all -> all.parts(part)));
+  }
+}

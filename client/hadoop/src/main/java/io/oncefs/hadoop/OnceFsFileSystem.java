@@ -475,7 +475,10 @@ public final class OnceFsFileSystem extends FileSystem implements LeaseRecoverab
   @Override
   public void setXAttr(Path path, String name, byte @Nullable [] value, EnumSet<XAttrSetFlag> flags)
       throws IOException {
-    XAttrSetFlag.validate(name, getXAttrs(path).containsKey(name), flags);
+    // Reading the attributes needs read permission, and the default flags do not depend on them.
+    if (!EnumSet.of(XAttrSetFlag.CREATE, XAttrSetFlag.REPLACE).equals(flags)) {
+      XAttrSetFlag.validate(name, getXAttrs(path).containsKey(name), flags);
+    }
     change(path, (fs, at) -> fs.setAttribute(at, name, value == null ? new byte[0] : value));
   }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** Prints the version of this command, or of the servers of a cluster. */
 @Command(
     name = "version",
-    description = "Prints the version, the commit and the newest formats that it supports.",
+    description = "Prints the version, the commit and the newest formats.",
     footer = {"oncefs version", "oncefs version --servers"},
     mixinStandardHelpOptions = true)
 public final class Version implements Callable<Integer>, IVersionProvider {

@@ -11,6 +11,21 @@ public interface Driver {
   /** Returns false if the operation was denied. Any other failure is thrown. */
   boolean attempt(Operation operation) throws IOException;
 
+  /** Returns this driver, limited to one kind of operation. */
+  default Driver only(Operation.Kind kind) {
+    return new Driver() {
+      @Override
+      public Set<Operation.Kind> kinds() {
+        return Set.of(kind);
+      }
+
+      @Override
+      public boolean attempt(Operation operation) throws IOException {
+        return Driver.this.attempt(operation);
+      }
+    };
+  }
+
   /** A driver that also prepares and inspects the tree, as an administrator. */
   interface Administrator extends Driver {
     void setPermission(String path, String owner, String group, int mode) throws IOException;

@@ -15,8 +15,10 @@ import io.oncefs.client.FilePermissions;
 import io.oncefs.client.Identity;
 import io.oncefs.client.InvalidArgument;
 import io.oncefs.client.OnceFs;
+import io.oncefs.client.Retention;
 import io.oncefs.client.Transaction;
 import io.oncefs.common.FileId;
+import io.oncefs.permissions.Operation;
 import io.oncefs.permissions.PermissionCheck;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.wire.client.GrpcMasterCalls;
@@ -43,6 +45,30 @@ class PermissionsTest {
   void randomOperationsAgreeWithTheManual() throws IOException {
     ClientDriver client = new ClientDriver(CLUSTER);
     PermissionCheck.run("model", client, client);
+  }
+
+  /** A mix of all operations sets too few retentions for them to overlap. */
+  @Test
+  void randomRetentionsAgreeWithTheManual() throws IOException {
+    ClientDriver client = new ClientDriver(CLUSTER);
+    PermissionCheck.run("retention", client.only(Operation.Kind.SET_RETENTION), client);
+  }
+
+  @Test
+  void aUsersRetentionExemptsOnlyItsOwnFilesFromTheAdministrators() throws IOException {
+    CLUSTER.give("/kept/team", "alice", mode("777"));
+    alice.create("/kept/team/own");
+    bob.create("/kept/team/private");
+    bob.create("/kept/team/shared");
+    bob.chmod("/kept/team/shared", mode("666"));
+    CLUSTER.admin.setRetention("/kept", Retention.ofBytes(1 << 20));
+
+    alice.setRetention("/kept/team", Retention.FOREVER);
+
+    ClientDriver admin = new ClientDriver(CLUSTER);
+    assertEquals("/kept/team", admin.retentionSource("/kept/team/own"));
+    assertEquals("/kept", admin.retentionSource("/kept/team/private"));
+    assertEquals("/kept", admin.retentionSource("/kept/team/shared"));
   }
 
   @Test

@@ -111,7 +111,7 @@ final class OutputStreams implements Closeable {
       }
       return reuse(path, request);
     }
-    return streamOfNew(file, request);
+    return streamOfNew(file, request, NEW_FILE_MODE);
   }
 
   /** Appends to or overwrites a file that must exist. */
@@ -141,26 +141,36 @@ final class OutputStreams implements Closeable {
     } catch (IsADirectory directory) {
       throw new FileAlreadyExistsException(path + " already exists as a directory");
     }
-    return streamOfNew(file, request);
+    return streamOfNew(file, request, isSecure() ? fs.permissions(path).mode() : NEW_FILE_MODE);
   }
 
   /** As in HDFS, overwriting needs the file's write permission as well as its directory's. */
   private void requireWritable(String path) throws IOException {
-    if (!session.identity().method().equals("none")) {
+    if (isSecure()) {
       session.checkAccess(path, FsAction.WRITE);
     }
+  }
+
+  private boolean isSecure() throws IOException {
+    return !session.identity().method().equals("none");
   }
 
   private FileBuilder builder(String path, Request request) throws IOException {
     return session.client().newFile(path).parents(request.parents()).settings(request.settings());
   }
 
-  /** The owner needs to read and write the file until the stream is closed. */
-  private FSDataOutputStream streamOfNew(FileInfo file, Request request) throws IOException {
+  /**
+   * The owner needs to read and write the file until the stream is closed.
+   *
+   * @param initialMode the file's mode now, which stays if the request has the default one
+   */
+  private FSDataOutputStream streamOfNew(FileInfo file, Request request, int initialMode)
+      throws IOException {
     OnceFs fs = session.client();
-    int mode = request.permission().toShort();
+    int requested = request.permission().toShort();
+    int mode = requested == NEW_FILE_MODE ? initialMode : requested;
     int modeWhileOpen = mode | OWNER_READ_WRITE;
-    if (modeWhileOpen != NEW_FILE_MODE) {
+    if (modeWhileOpen != initialMode) {
       fs.chmod(file.path(), modeWhileOpen);
     }
     Appender appender = writer(file, request);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.ops.cluster.DeploymentTls;
@@ -21,6 +22,7 @@ import io.oncefs.wire.security.PemFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.security.KeyStore;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +40,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Permissions and quotas of several users, through a gateway of a secure cluster. */
@@ -128,5 +131,86 @@ class GatewayPermissionsTest {
       outcomes.add(fits);
     }
     assertEquals(Set.of(true, false), outcomes);
+  }
+
+  @Test
+  void aCopyOrOverwriteGivesNobodyMoreThanItsSourceOrTheReplacedObject() throws IOException {
+    Account user = Account.USERS.get(0);
+    S3Client s3 = CLIENTS.get(user);
+    CLUSTER.give("/copies", user.name(), SecureCluster.mode("755"));
+    Random random = new Random(1);
+
+    for (int step = 0; step < 18; step++) {
+      String key = "target" + step;
+      String source = "source" + step;
+      int way = step % 3;
+      List<FilePermissions> limits = new ArrayList<>();
+      if (way != 0) {
+        limits.add(putWithRandomAccess(user, source, random));
+      }
+      if (way == 0 || step % 2 == 0) {
+        limits.add(putWithRandomAccess(user, key, random));
+      }
+
+      if (way == 0) {
+        s3.putObject(it -> it.bucket("copies").key(key), RequestBody.fromString(source));
+      } else if (way == 1) {
+        s3.copyObject(
+            it ->
+                it.sourceBucket("copies")
+                    .sourceKey(source)
+                    .destinationBucket("copies")
+                    .destinationKey(key));
+      } else {
+        String id = s3.createMultipartUpload(it -> it.bucket("copies").key(key)).uploadId();
+        String etag =
+            s3.uploadPartCopy(
+                    it ->
+                        it.sourceBucket("copies")
+                            .sourceKey(source)
+                            .destinationBucket("copies")
+                            .destinationKey(key)
+                            .uploadId(id)
+                            .partNumber(1))
+                .copyPartResult()
+                .eTag();
+        s3.completeMultipartUpload(
+            it ->
+                it.bucket("copies")
+                    .key(key)
+                    .uploadId(id)
+                    .multipartUpload(
+                        all ->
+                            all.parts(CompletedPart.builder().partNumber(1).eTag(etag).build())));
+      }
+
+      FilePermissions result = CLUSTER.admin.permissions("/copies/" + key);
+      String context = "step " + step + ": " + result + " from " + limits;
+      assertEquals(source, s3.getObjectAsBytes(it -> it.bucket("copies").key(key)).asUtf8String());
+      if (way != 0 && limits.size() == 1) {
+        assertEquals(0, result.mode() & SecureCluster.mode("22"), context);
+      }
+      for (String group : List.of(user.groups().get(0), "strangers", "others")) {
+        for (FilePermissions limit : limits) {
+          assertEquals(
+              0, rightsOf(group, result) & ~rightsOf(group, limit), group + ", " + context);
+        }
+      }
+    }
+  }
+
+  private static FilePermissions putWithRandomAccess(Account user, String key, Random random)
+      throws IOException {
+    CLIENTS.get(user).putObject(it -> it.bucket("copies").key(key), RequestBody.fromString(key));
+    String path = "/copies/" + key;
+    List<String> modes = List.of("600", "640", "604", "660", "666", "400");
+    CLUSTER.admin.chown(path, "", random.nextBoolean() ? user.groups().get(0) : "strangers");
+    CLUSTER.admin.chmod(path, SecureCluster.mode(modes.get(random.nextInt(modes.size()))));
+    return CLUSTER.admin.permissions(path);
+  }
+
+  /** Returns the bits that apply to a member of one group who is not the owner. */
+  private static int rightsOf(String group, FilePermissions permissions) {
+    return (permissions.mode() >> (group.equals(permissions.group()) ? 3 : 0)) & 7;
   }
 }

@@ -45,6 +45,8 @@ final class SampleSecurityMessages {
             List.of(new BearerToken(TOKEN, "bob", List.of("a"), true, 1, 2, 3, "admin"))),
         new MasterReply.Caller("alice", "client", List.of("dev"), "token"),
         new MasterReply.Granted(
+            new MasterReply.Noted(), new Grant("bob", List.of(), 4, List.of(), null)),
+        new MasterReply.Granted(
             new MasterReply.Noted(),
             new Grant(
                 "bob",

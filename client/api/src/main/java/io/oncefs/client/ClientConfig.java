@@ -19,11 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /** The keys under {@code oncefs.client}, each explained in {@code reference.conf}. */
 record ClientConfig(
-    SessionSettings session,
-    AppenderSettings appender,
-    long readAhead,
-    Duration rebind,
-    boolean polls) {
+    SessionSettings session, AppenderSettings appender, long readAhead, Duration rebind) {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientConfig.class);
 
@@ -98,8 +94,7 @@ record ClientConfig(
         new AppenderSettings(
             terms, append.getBytes("max-unacked"), append.getDuration("max-block")),
         Math.min(client.getBytes("read-ahead"), Runtime.getRuntime().maxMemory() / 16),
-        append.getDuration("rebind"),
-        client.getBoolean("poll"));
+        append.getDuration("rebind"));
   }
 
   ClientConfig withRequestTimeout(Duration timeout) {
@@ -110,10 +105,10 @@ record ClientConfig(
             session.readAttemptNanos(),
             session.aheadBytes(),
             session.writer());
-    return new ClientConfig(changed, appender, readAhead, rebind, polls);
+    return new ClientConfig(changed, appender, readAhead, rebind);
   }
 
   ClientConfig withAppender(AppenderSettings changed) {
-    return new ClientConfig(session, changed, readAhead, rebind, polls);
+    return new ClientConfig(session, changed, readAhead, rebind);
   }
 }

@@ -22,16 +22,14 @@ final class NamespaceClient {
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY);
 
   private final ClusterSession session;
-  private final SpinWait waits;
 
-  NamespaceClient(ClusterSession session, SpinWait waits) {
+  NamespaceClient(ClusterSession session) {
     this.session = session;
-    this.waits = waits;
   }
 
   FileStatus status(String path) throws OnceFsException {
     MasterRequest.Stat question = new MasterRequest.Stat(TextChecks.path(path));
-    return waits.await(session.ask(question, MasterReply.Status.class)).status();
+    return ExceptionMapper.await(session.ask(question, MasterReply.Status.class)).status();
   }
 
   /** The same; a directory is refused. */
@@ -91,8 +89,8 @@ final class NamespaceClient {
   }
 
   FileStatus status(long id) throws OnceFsException {
-    return waits
-        .await(session.ask(new MasterRequest.StatFile(fileId(id)), MasterReply.Status.class))
+    return ExceptionMapper.await(
+            session.ask(new MasterRequest.StatFile(fileId(id)), MasterReply.Status.class))
         .status();
   }
 

@@ -81,17 +81,12 @@ public final class OnceFs implements AutoCloseable {
   /**
    * @param parts closed behind the session, in this order
    */
-  OnceFs(
-      Host host,
-      ClusterSession session,
-      SpinWait waits,
-      ClientConfig config,
-      List<AutoCloseable> parts) {
+  OnceFs(Host host, ClusterSession session, ClientConfig config, List<AutoCloseable> parts) {
     this.session = session;
-    this.namespace = new NamespaceClient(session, waits);
+    this.namespace = new NamespaceClient(session);
     this.listing = new DirectoryLister(session);
     this.trash = new TrashClient(session);
-    this.readers = new ReaderFactory(session, namespace, waits, config.readAhead());
+    this.readers = new ReaderFactory(session, namespace, config.readAhead());
     this.appenders = new AppenderFactory(session, namespace, config.appender(), host.faults());
     this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
     this.properties = new PropertyClient(session, namespace);

@@ -135,9 +135,7 @@ public final class OnceFsBuilder {
         new ClusterSession(host, calls, asking, masters, config.session(), heard);
     session.use(tokens);
     broken.closes(session);
-    SpinWait waits =
-        config.polls() ? new SpinWait.Awake(host.clock(), network::alert) : SpinWait.ASLEEP;
-    return new OnceFs(host, session, waits, config, List.of(chunkCalls, masterCalls, network));
+    return new OnceFs(host, session, config, List.of(chunkCalls, masterCalls, network));
   }
 
   private Credentials credentials() {

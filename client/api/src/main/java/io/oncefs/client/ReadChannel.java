@@ -19,7 +19,6 @@ public final class ReadChannel implements SeekableByteChannel {
   private static final int READ_BYTES_MAX = 8 << 20;
 
   private final FileReadSession file;
-  private final SpinWait waits;
   private final long readAheadBytes;
   private long position;
 
@@ -34,10 +33,9 @@ public final class ReadChannel implements SeekableByteChannel {
   /**
    * @param readAheadBytes for who follows the file
    */
-  ReadChannel(FileReadSession file, long firstOffset, SpinWait waits, long readAheadBytes) {
+  ReadChannel(FileReadSession file, long firstOffset, long readAheadBytes) {
     this.file = file;
     this.position = firstOffset;
-    this.waits = waits;
     this.readAheadBytes = readAheadBytes;
   }
 
@@ -83,7 +81,7 @@ public final class ReadChannel implements SeekableByteChannel {
       return -1;
     }
     int count = (int) Math.min(wanted, length - offset);
-    for (Slice each : waits.await(file.read(offset, count, length))) {
+    for (Slice each : ExceptionMapper.await(file.read(offset, count, length))) {
       target.put(each.buffer());
     }
     return count;

@@ -17,16 +17,14 @@ import java.util.List;
 final class ReaderFactory {
   private final ClusterSession session;
   private final NamespaceClient namespace;
-  private final SpinWait waits;
   private final long readAhead;
 
   /**
    * @param readAhead bytes that a stream may have read ahead
    */
-  ReaderFactory(ClusterSession session, NamespaceClient namespace, SpinWait waits, long readAhead) {
+  ReaderFactory(ClusterSession session, NamespaceClient namespace, long readAhead) {
     this.session = session;
     this.namespace = namespace;
-    this.waits = waits;
     this.readAhead = readAhead;
   }
 
@@ -78,7 +76,7 @@ final class ReaderFactory {
   }
 
   ReadChannel channel(FileStatus there) throws OnceFsException {
-    return new ReadChannel(reading(there), there.firstOffset(), waits, readAhead);
+    return new ReadChannel(reading(there), there.firstOffset(), readAhead);
   }
 
   private FileReadSession reading(FileStatus there) throws OnceFsException {

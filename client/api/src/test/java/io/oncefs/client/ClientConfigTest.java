@@ -36,7 +36,6 @@ class ClientConfigTest {
                 "oncefs.tls.dir", "/etc/a #b",
                 "not a ${key}", "x"));
     assertEquals(7_000_000_000L, ClientConfig.load(sources).session().requestNanos());
-    assertEquals(false, ClientConfig.load(sources).polls());
     assertEquals(Path.of("/etc/a #b"), ClientConfig.loadTls(sources).directory());
     Map<String, String> bad = Map.of("oncefs.client.read-ahead", "lots");
     String message =
@@ -50,7 +49,6 @@ class ClientConfigTest {
         load("oncefs.client { request-timeout = 45S, append.max-unacked = 1gb, poll = OFF }");
     assertEquals(45_000_000_000L, config.session().requestNanos());
     assertEquals(1_000_000_000L, config.appender().maxUnacked());
-    assertEquals(false, config.polls());
     assertEquals(List.of(), warnings);
   }
 

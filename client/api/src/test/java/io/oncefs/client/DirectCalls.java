@@ -54,7 +54,7 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
   OnceFs connect(Duration requestTimeout, SessionEvents events) {
     ClientConfig config =
         ClientConfig.load(ClientConfig.sources(Map.of())).withRequestTimeout(requestTimeout);
-    return new OnceFs(HOST, session(config, events), SpinWait.ASLEEP, config, List.of());
+    return new OnceFs(HOST, session(config, events), config, List.of());
   }
 
   ClusterSession session(ClientConfig config, SessionEvents events) {

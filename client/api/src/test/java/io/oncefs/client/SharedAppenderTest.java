@@ -28,7 +28,7 @@ class SharedAppenderTest {
   private final ClientConfig config =
       ClientConfig.load(ClientConfig.sources(Map.of())).withRequestTimeout(Duration.ofMillis(300));
   private final ClusterSession session = calls.session(config, SessionEvents.NONE);
-  private final NamespaceClient namespace = new NamespaceClient(session, SpinWait.ASLEEP);
+  private final NamespaceClient namespace = new NamespaceClient(session);
   private final AppenderFactory appenders =
       new AppenderFactory(session, namespace, config.appender(), DirectCalls.HOST.faults());
   private final SharedAppender shared = new SharedAppender(appenders, namespace, LOG);

@@ -2,10 +2,7 @@ package io.oncefs.wire;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.IoHandler;
-import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.SelectStrategyFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
@@ -16,16 +13,12 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
-import io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor;
-import io.grpc.netty.shaded.io.netty.util.concurrent.ThreadAwareExecutor;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.real.DaemonPool;
-import io.oncefs.runtime.real.Polling;
 import io.oncefs.wire.security.Authenticator;
 import io.oncefs.wire.security.Credentials;
 import io.oncefs.wire.security.TlsContexts;
-import java.nio.channels.spi.SelectorProvider;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -45,9 +38,6 @@ public final class Network implements AutoCloseable {
   private static final long CLOSE_MILLIS_MAX = 1_000;
   private static final long RELOAD_NANOS = 1_000_000_000L;
 
-  /** For so long after {@link #alert} the next message is expected at once. */
-  private static final long ALERT_NANOS = 1_000_000L;
-
   private static volatile int serverThreads = THREADS;
 
   private final Host host;
@@ -60,21 +50,18 @@ public final class Network implements AutoCloseable {
   private final EventLoop loop;
   private final DeadlineTracker deadlines;
 
-  private volatile long alertUntilNanos;
-
   private Network(Host host, boolean server, Credentials credentials) {
     this.credentials = credentials;
     this.tls = new TlsContexts(credentials);
     this.authenticator = new Authenticator(credentials);
     this.host = host;
     this.server = server;
-    this.alertUntilNanos = host.clock().nanos();
     // Netty's own threads, not those of runtime.real: they carry its buffer caches in plain fields.
     this.threads =
         new MultiThreadIoEventLoopGroup(
             server ? serverThreads : THREADS,
             new DefaultThreadFactory("oncefs-net", true),
-            this::newHandler);
+            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     this.lookups = DaemonPool.of("oncefs-lookup", LOOKUP_THREADS_MAX);
     this.loop = host.newLoop("oncefs-net-deadlines");
     this.deadlines = new DeadlineTracker(host.clock(), loop);
@@ -140,31 +127,6 @@ public final class Network implements AutoCloseable {
 
   public boolean isServer() {
     return server;
-  }
-
-  private IoHandler newHandler(ThreadAwareExecutor thread) {
-    SingleThreadEventExecutor executor = (SingleThreadEventExecutor) thread;
-    SelectStrategyFactory vigil =
-        () ->
-            new BusyPoll(
-                new Polling(host.clock()), this::isAlert, () -> executor.pendingTasks() > 0);
-    IoHandlerFactory handlers =
-        Epoll.isAvailable()
-            ? EpollIoHandler.newFactory(0, vigil)
-            : NioIoHandler.newFactory(SelectorProvider.provider(), vigil);
-    return handlers.newHandler(thread);
-  }
-
-  /**
-   * An answer is expected at once, and the next call behind it: the threads poll before they sleep,
-   * where that pays. On any thread; wakes none.
-   */
-  public void alert() {
-    alertUntilNanos = host.clock().nanos() + ALERT_NANOS;
-  }
-
-  private boolean isAlert() {
-    return alertUntilNanos - host.clock().nanos() > 0;
   }
 
   public Host host() {

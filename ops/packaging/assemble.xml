@@ -2,6 +2,7 @@
 <!--
   Builds the directory that bin/oncefs runs from, and the release archive of it:
     lib/     the jars; oncefs-ops.jar names what it needs in its Class-Path, and oncefs-bench.jar the rest
+    lib/classlist  the classes from which the launcher makes a class data sharing archive
     lib/gateway/  the jars that only the S3 gateway needs
     bin/     the launcher and the scripts
     native/  the native libraries of this platform, so that no process has to unpack them
@@ -63,7 +64,7 @@
     <isset property="rocksdb.native"/>
   </condition>
 
-  <target name="assemble" depends="libraries, natives, whole-jar, scripts, archive"/>
+  <target name="assemble" depends="libraries, natives, whole-jar, class-list, scripts, archive"/>
 
   <target name="libraries">
     <delete>
@@ -93,6 +94,17 @@
     <move file="${dist}/lib/oncefs-ops-${project.version}.jar" tofile="${dist}/lib/oncefs-ops.jar"/>
     <copy file="${basedir}/compiler-commands" todir="${dist}/lib"/>
     <move file="${dist}/lib/oncefs-bench-${project.version}.jar" tofile="${dist}/lib/oncefs-bench.jar"/>
+  </target>
+
+  <!-- Runs a small cluster and the common commands in one JVM. If that fails, commands only start more slowly. -->
+  <target name="class-list">
+    <java classname="io.oncefs.ops.cli.Main" classpath="${dist}/lib/oncefs-ops.jar" fork="true" timeout="120000"
+          output="${project.build.directory}/class-list.log">
+      <jvmarg line="-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
+      <jvmarg value="-Djava.library.path=${dist}/native"/>
+      <jvmarg value="-XX:DumpLoadedClassList=${dist}/lib/classlist"/>
+      <arg value="rehearse"/>
+    </java>
   </target>
 
   <target name="scripts">

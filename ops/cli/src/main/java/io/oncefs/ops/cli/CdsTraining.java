@@ -21,14 +21,14 @@ import picocli.CommandLine.Command;
 
 /**
  * Loads most server and command classes once, so that the JVM can write a class data sharing
- * archive. The archive halves the start-up time of later processes. The launcher runs this command.
+ * archive. The archive halves the start-up time of later processes. The build runs this command.
  */
 @Command(
     name = "rehearse",
     hidden = true,
     mixinStandardHelpOptions = true,
     description =
-        "Runs a small cluster to train class data sharing. The launcher calls this command.")
+        "Runs a small cluster to train class data sharing. The build calls this command.")
 final class CdsTraining implements Callable<Integer> {
   private static final int LARGE_APPEND_BYTES = 1 << 20;
 
@@ -52,7 +52,7 @@ final class CdsTraining implements Callable<Integer> {
     return 0;
   }
 
-  /** What a server does only when another one fails it does while everybody waits. */
+  /** Loads the classes for failover too, because clients wait while that code runs. */
   private static void appendThroughFailures(LocalCluster cluster) throws Exception {
     try (OnceFs fs = OnceFs.connect(cluster.masters());
         Appender appender = fs.appender("/appends").open()) {
@@ -66,7 +66,7 @@ final class CdsTraining implements Callable<Integer> {
     }
   }
 
-  /** Small and large ones, alone and together. */
+  /** Appends small and large records, singly and pipelined. */
   private static void append(Appender appender) throws OnceFsException {
     for (int bytes = 1; bytes <= LARGE_APPEND_BYTES; bytes *= 2) {
       appender.append(new byte[bytes]);

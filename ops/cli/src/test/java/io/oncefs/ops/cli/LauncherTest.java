@@ -106,19 +106,19 @@ class LauncherTest {
         """
         for each in "$@"; do
           case $each in
-            -XX:DumpLoadedClassList=*) echo classes >"${each#*=}" ;;
             -XX:SharedClassListFile=*) list=${each#*=} ;;
             -XX:SharedArchiveFile=*) [ -z "$list" ] || cp "$list" "${each#*=}" ;;
           esac
         done
         echo "$@" >>"$TOLD"
         """);
+    Files.writeString(directory.resolve("lib/classlist"), "classes");
     Files.createFile(directory.resolve("built"));
     return Files.createFile(directory.resolve("told"));
   }
 
-  private static long rehearsals(Path told) throws IOException {
-    return Files.readAllLines(told).stream().filter(each -> each.endsWith(" rehearse")).count();
+  private static long dumps(Path told) throws IOException {
+    return Files.readAllLines(told).stream().filter(each -> each.contains("-Xshare:dump")).count();
   }
 
   @Test
@@ -130,7 +130,7 @@ class LauncherTest {
     List<String> lines = Files.readAllLines(told);
     String last = lines.get(lines.size() - 1);
     assertTrue(last.contains("-XX:SharedArchiveFile=" + archive().orElseThrow()), last);
-    assertEquals(1, rehearsals(told));
+    assertEquals(1, dumps(told));
   }
 
   /** The clock of the machine it was built on may be ahead. */
@@ -143,7 +143,7 @@ class LauncherTest {
     Await.until("an archive", Duration.ofSeconds(30), () -> archive().isPresent());
     inputWith("");
     assertTrue(archive().isPresent());
-    assertEquals(1, rehearsals(told));
+    assertEquals(1, dumps(told));
   }
 
   @Test
@@ -156,7 +156,7 @@ class LauncherTest {
     inputWith("");
     assertTrue(Files.notExists(before), "it takes space for nothing");
     Await.until("another archive", Duration.ofSeconds(30), () -> archive().isPresent());
-    assertEquals(2, rehearsals(told));
+    assertEquals(2, dumps(told));
   }
 
   private Optional<Path> archive() throws IOException {

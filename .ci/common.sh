@@ -25,7 +25,7 @@ install_tools() {
   local each packages=() tools=${XDG_CACHE_HOME:-$HOME/.cache}/oncefs/tools
   local clients=${tools%/*}/s3-clients
   export PATH=$PATH:/usr/sbin:$tools/bin
-  for each in shellcheck prometheus chromium chromedriver:chromium-driver systemd-analyze:systemd \
+  for each in prometheus chromium chromedriver:chromium-driver systemd-analyze:systemd \
     ip:iproute2 mkfs.ext4:e2fsprogs pgrep:procps jq curl logrotate "$@"; do
     command -v "${each%:*}" >/dev/null || packages+=("${each#*:}")
   done

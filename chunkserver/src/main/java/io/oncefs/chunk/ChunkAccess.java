@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Surrounds the service of a chunkserver that has certificates. It checks the chunk token of each
+ * Wraps the service of a chunkserver that has certificates. It checks the chunk token of each
  * request from a user, without asking a master, and audits denials and changes of named writers.
  */
 final class ChunkAccess implements ChunkService {

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a chunkserver process needs to know.
+ * The configuration of a chunkserver process.
  *
- * @param bindHost local address that its port is bound to
- * @param directory of its store
- * @param storeKind name of the store's provider
+ * @param bindHost the local address that its ports are bound to
+ * @param directory the store's directory
+ * @param storeKind the name of the store's provider
  */
 public record ChunkConfig(
     NodeSettings node,
@@ -40,7 +40,7 @@ public record ChunkConfig(
   /**
    * Reads {@code oncefs.*}.
    *
-   * @throws IllegalArgumentException (or Config's own) with the key and what is wrong with it
+   * @throws IllegalArgumentException or a {@code ConfigException}, naming the key and the problem
    */
   public static ChunkConfig of(Config root) {
     Config config = root.getConfig("oncefs.chunkserver");
@@ -117,7 +117,7 @@ public record ChunkConfig(
     return HostPort.parse(node.address()).port();
   }
 
-  /** Where its admin HTTP listens. */
+  /** Returns the port of the admin HTTP server. */
   int httpPort() {
     return HostPort.parse(node.httpAddress()).port();
   }

@@ -57,18 +57,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One chunkserver over the seams to the outside: the same class runs in production and, in one
- * thread, in the simulator. It owns its loops and nothing else; the store is closed by whoever
- * opened it, after {@link #close} has said that nothing runs any more.
+ * A chunkserver without its network and disk, so that the same class runs in production and in the
+ * simulator. It owns only its event loops. The caller closes the store, after {@link #close} has
+ * reported that they have stopped.
  */
 public final class ChunkNode implements ChunkService {
-  /** Requests that this server sends to itself, also on behalf of a master that it has asked. */
+  /**
+   * The identity of the requests that this server sends to itself, including those that follow a
+   * master's reply.
+   */
   private static final CallContext SELF =
       new CallContext("this server", Set.of(Role.CHUNKSERVER, Role.MASTER));
 
   private static final Logger LOG = LoggerFactory.getLogger(ChunkNode.class);
 
-  /** The floor is raised on disk in steps: each step is a sync, and nothing waits for it. */
+  /** The stored floor is raised in steps, because each costs a sync and none is urgent. */
   private static final long FLOOR_STEP = 1_024;
 
   private final ChunkStore store;
@@ -78,26 +81,26 @@ public final class ChunkNode implements ChunkService {
   private final Engine engine;
   private final EventLoop control;
   private final LeaderClient leader;
-  private final ChunkIdBound ids;
+  private final ChunkIdBound chunkIdBound;
   private final Clock clock;
   private final Lease lease;
   private final HeartbeatSender heartbeats;
   private final Registration registration;
   private final ClusterCheck clusterCheck;
-  private final SpaceReclaimer reclaiming;
-  private final ReplicaCommandExecutor orders;
-  private final DamageReporter damage;
-  private final Scrubber scrub;
-  private final Members members = new Members();
+  private final SpaceReclaimer reclaimer;
+  private final ReplicaCommandExecutor commands;
+  private final DamageReporter damageReporter;
+  private final Scrubber scrubber;
+  private final Membership membership = new Membership();
   private final Consumer<String> onRejected;
   private volatile boolean registered;
   private volatile boolean closed;
   private volatile @Nullable String rejection;
 
   /**
-   * @param committers gives each shard its own, by number
-   * @param onRejected hears, at most once, why the masters will never take this server: a wrong
-   *     cluster, an outdated copy of a store
+   * @param committers creates the committer of each shard, by index
+   * @param onRejected called at most once, if the masters refuse this server for good: for example,
+   *     it is of another cluster or an outdated copy of a store
    */
   public ChunkNode(
       Host host,
@@ -116,12 +119,14 @@ public final class ChunkNode implements ChunkService {
     this.clock = host.clock();
     this.lease = new Lease(clock);
     this.leader = new LeaderClient(control, masters, settings.masters());
-    this.ids = new ChunkIdBound(leader);
-    this.registration = new Registration(control, leader, store, members);
-    this.clusterCheck = new ClusterCheck(control, masters, store.cluster(), members);
+    this.chunkIdBound = new ChunkIdBound(leader);
+    this.registration = new Registration(control, leader, store, membership);
+    this.clusterCheck = new ClusterCheck(control, masters, store.cluster(), membership);
     this.tables = new SharedWriterTableBudget(settings.core().tables());
-    ServerContext here = new Here(meter, tables);
-    this.engine = new Engine(host, store, committers, here, new Others(), meter, settings.engine());
+    ServerContext context = new Context(meter, tables);
+    this.engine =
+        new Engine(
+            host, store, committers, context, new NodeEffectSink(), meter, settings.engine());
     this.heartbeats =
         new HeartbeatSender(
             control,
@@ -130,34 +135,34 @@ public final class ChunkNode implements ChunkService {
             store,
             engine::storingNanos,
             lease,
-            members,
+            membership,
             registration,
             new SealApplier(control, engine),
             settings.heartbeatNanos());
-    this.reclaiming = new SpaceReclaimer(host, store);
+    this.reclaimer = new SpaceReclaimer(host, store);
     ReplicaCopier copier =
         new ReplicaCopier(control, host, calls, store, engine, settings.copies());
-    this.damage = new DamageReporter(control, leader, store.store(), engine::request);
-    this.scrub = new Scrubber(host, store, settings.scrub(), damage::damaged);
-    this.orders =
+    this.damageReporter = new DamageReporter(control, leader, store.store(), engine::request);
+    this.scrubber = new Scrubber(host, store, settings.scrub(), damageReporter::damaged);
+    this.commands =
         new ReplicaCommandExecutor(
-            control, leader, store, engine::drop, copier, reclaiming::dropped);
+            control, leader, store, engine::drop, copier, reclaimer::schedule);
   }
 
   /**
-   * Begins to serve. Every chunk that was open when this store's last process ended is fenced by
-   * then, whatever its replica says: its generation is older. The master is asked to seal them.
+   * Starts serving. Chunks that were open when the store's previous process ended count as fenced,
+   * because their generation is older. The masters are asked to seal them.
    */
   public void start() {
-    ChunkStore.Opening found = store.opening();
-    ids.heardOf(Math.max(store.floor(), found.highestChunk()));
-    found.unsealed().forEach(engine::restarted);
+    ChunkStore.Opening opening = store.opening();
+    chunkIdBound.observe(Math.max(store.floor(), opening.highestChunk()));
+    opening.unsealed().forEach(engine::sealAfterRestart);
     clusterCheck.start(settings.masters());
     registration.start(settings.address(), settings.httpAddress(), settings.rack());
     heartbeats.start(settings.masters());
-    scrub.start(found.highestChunk());
-    // What an earlier process dropped may not have come back yet.
-    reclaiming.dropped();
+    scrubber.start(opening.highestChunk());
+    // The previous process may have left space unreclaimed.
+    reclaimer.schedule();
   }
 
   @Override
@@ -166,7 +171,7 @@ public final class ChunkNode implements ChunkService {
     Refused refusal = refusal(caller, target, request);
     if (refusal != null) {
       answer.accept(refusal);
-    } else if (request instanceof ListReplicas || ids.mayBeGiven(request.chunk())) {
+    } else if (request instanceof ListReplicas || chunkIdBound.isPlausible(request.chunk())) {
       engine.request(request, answer);
     } else {
       answer.accept(
@@ -197,7 +202,7 @@ public final class ChunkNode implements ChunkService {
       return new Refused(Code.UNAVAILABLE, 0, "this server is stopping; ask another one");
     }
     if (rejection != null) {
-      // What it says of a chunk might count, and it may be a copy that lacks some of it.
+      // The store may be an outdated copy, whose answers must not count in a seal.
       return new Refused(
           Code.UNAVAILABLE, 0, "the masters have refused this server; ask another one");
     }
@@ -209,26 +214,28 @@ public final class ChunkNode implements ChunkService {
             "store " + store.store() + " answers here, not " + target + "; ask the master");
   }
 
-  /** Takes nothing more, ends every loop after what it is doing, then runs {@code whenIdle}. */
+  /**
+   * Refuses new requests, stops every loop after its current task, and then runs {@code whenIdle}.
+   */
   public void close(Runnable whenIdle) {
     closed = true;
     AtomicInteger busy = new AtomicInteger(2);
-    Runnable one =
+    Runnable countDown =
         () -> {
           if (busy.decrementAndGet() == 0) {
             whenIdle.run();
           }
         };
-    reclaiming.close();
-    scrub.close(one);
+    reclaimer.close();
+    scrubber.close(countDown);
     control.execute(
         () -> {
           control.close();
-          engine.close(one);
+          engine.close(countDown);
         });
   }
 
-  /** What the writer tables of all chunks it leads take in memory. */
+  /** Returns the memory budget of the writer tables. */
   public SharedWriterTableBudget tables() {
     return tables;
   }
@@ -247,14 +254,13 @@ public final class ChunkNode implements ChunkService {
         rejection);
   }
 
-  /** What the cores know about this server. */
-  private final class Here implements ServerContext {
+  private final class Context implements ServerContext {
     private final CoreMeter meter;
     private final StoreId storeId = store.store();
     private final Generation generation = store.generation();
     private final WriterTableBudget tables;
 
-    Here(CoreMeter meter, WriterTableBudget tables) {
+    Context(CoreMeter meter, WriterTableBudget tables) {
       this.meter = meter;
       this.tables = tables;
     }
@@ -300,8 +306,7 @@ public final class ChunkNode implements ChunkService {
     }
   }
 
-  /** Where the shards' messages go. */
-  private final class Others implements EffectSink {
+  private final class NodeEffectSink implements EffectSink {
     @Override
     public void send(
         Destination to,
@@ -326,23 +331,22 @@ public final class ChunkNode implements ChunkService {
     }
 
     @Override
-    public void damaged(ChunkId chunk) {
-      damage.damaged(chunk);
+    public void reportDamage(ChunkId chunk) {
+      damageReporter.damaged(chunk);
     }
 
     @Override
-    public void whole(ChunkId chunk) {
-      damage.whole(chunk);
+    public void reportIntact(ChunkId chunk) {
+      damageReporter.intact(chunk);
     }
 
     @Override
-    public void openHere(ChunkDescription description) {
+    public void openLocally(ChunkDescription description) {
       handle(SELF, store.store(), new OpenChunk(description), ignored -> {});
     }
   }
 
-  /** What is done about what the masters say. */
-  private final class Members implements MembershipListener {
+  private final class Membership implements MembershipListener {
     @Override
     public void registered() {
       if (!registered && rejection == null) {
@@ -370,16 +374,16 @@ public final class ChunkNode implements ChunkService {
 
     @Override
     public void floor(long floor) {
-      ids.heardOf(floor);
+      chunkIdBound.observe(floor);
       if (floor >= store.floor() + FLOOR_STEP) {
         engine.raiseFloor(floor);
       }
     }
 
     @Override
-    public void ordersWait() {
+    public void commandsPending() {
       if (registered) {
-        orders.attend();
+        commands.startRound();
       }
     }
   }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running chunkserver: a store of the configured kind, requests over gRPC. */
+/** A running chunkserver, with a store of the configured kind and a gRPC server. */
 public final class ChunkServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkServer.class);
   private static final long IDLE_SECONDS_MAX = 10;
@@ -50,7 +50,7 @@ public final class ChunkServer implements AutoCloseable {
   private final ChunkService service;
   private final GrpcServer server;
   private final @Nullable BulkServer bulkServer;
-  private boolean ended;
+  private boolean closed;
 
   private ChunkServer(
       ChunkConfig config,
@@ -84,7 +84,7 @@ public final class ChunkServer implements AutoCloseable {
                 host.clock(),
                 credentials.requiresTls())
             : node;
-    gauges();
+    registerGauges();
     try {
       BindAddress bind =
           new BindAddress(config.bindHost(), config.port(), "oncefs.chunkserver.address");
@@ -99,7 +99,7 @@ public final class ChunkServer implements AutoCloseable {
           listenForBulk(
               new BindAddress(bind.host(), server.port(), bind.configKey()), budget, host.clock());
     } catch (IOException | RuntimeException failed) {
-      end();
+      shutDown();
       throw failed;
     }
   }
@@ -108,10 +108,10 @@ public final class ChunkServer implements AutoCloseable {
     return metrics.counter("chunkserver.connections-refused{port=" + port + "}");
   }
 
-  /** Large reads go the way of all others where there is no port for them. */
+  /** Returns null if the bulk port is unavailable. Large reads then use gRPC. */
   private @Nullable BulkServer listenForBulk(
-      BindAddress beside, DescriptorBudget budget, Clock clock) {
-    if (config.httpPort() == beside.port() + BulkServer.PORT_ABOVE) {
+      BindAddress grpcAddress, DescriptorBudget budget, Clock clock) {
+    if (config.httpPort() == grpcAddress.port() + BulkServer.PORT_ABOVE) {
       LOG.warn(
           "large reads will use gRPC, which is slower: the admin HTTP is configured on the bulk"
               + " port");
@@ -121,7 +121,7 @@ public final class ChunkServer implements AutoCloseable {
         new ConnectionLimit(
             "connections for large reads", budget.bulkConnections(), clock, refusals("bulk")::inc);
     try {
-      return BulkServer.start(network, beside, service, limit, budget.sentFiles());
+      return BulkServer.start(network, grpcAddress, service, limit, budget.sentFiles());
     } catch (CannotListen taken) {
       LOG.warn("large reads will use gRPC, which is slower: {}", taken.getMessage());
       return null;
@@ -129,11 +129,11 @@ public final class ChunkServer implements AutoCloseable {
   }
 
   /**
-   * Starts on a formatted directory.
+   * Starts a chunkserver on a formatted directory.
    *
-   * @param onRejected hears, at most once, why the masters will never take this server
-   * @throws IOException if the store cannot be opened or the port is in use; the message says which
-   *     command mends it
+   * @param onRejected called at most once, if the masters refuse this server for good
+   * @throws IOException if the store cannot be opened or the port is in use; the message gives the
+   *     remedy
    */
   public static ChunkServer start(
       ChunkConfig config, FaultHandler faults, Consumer<String> onRejected) throws IOException {
@@ -151,7 +151,7 @@ public final class ChunkServer implements AutoCloseable {
   }
 
   /**
-   * The store provider of that name.
+   * Returns the store provider with this name.
    *
    * @throws StoreUnusable if there is none on the class path
    */
@@ -166,7 +166,7 @@ public final class ChunkServer implements AutoCloseable {
         null);
   }
 
-  private void gauges() {
+  private void registerGauges() {
     metrics.gauge(
         "chunkserver.waiting-requests", () -> (Gauge<Integer>) () -> status().waitingRequests());
     metrics.gauge("chunkserver.waiting-bytes", () -> (Gauge<Long>) () -> status().waitingBytes());
@@ -185,7 +185,7 @@ public final class ChunkServer implements AutoCloseable {
     return metrics;
   }
 
-  /** Identifies the callers of this server, also for its admin HTTP. */
+  /** Returns the authenticator, which the admin HTTP server uses too. */
   public Authenticator authenticator() {
     return network.authenticator();
   }
@@ -194,30 +194,30 @@ public final class ChunkServer implements AutoCloseable {
     return node.status();
   }
 
-  /** Space on its disk, in bytes. */
+  /** Returns the disk usage. */
   public ChunkStore.Usage usage() throws StoreException {
     return store.usage();
   }
 
-  /** Takes nothing more, answers what it took, and closes everything in order. Idempotent. */
+  /** Stops accepting requests, answers the accepted ones, and shuts down. It is idempotent. */
   @Override
   public synchronized void close() {
-    if (!ended) {
+    if (!closed) {
       closeBulk();
       server.close();
-      end();
+      shutDown();
     }
   }
 
   /**
-   * Breaks all connections at once and answers nobody, as if the process had died; then lets go of
-   * the store. Idempotent.
+   * Breaks all connections without answering, as a crash would, and then closes the store. It is
+   * idempotent.
    */
   public synchronized void kill() {
-    if (!ended) {
+    if (!closed) {
       closeBulk();
       server.kill();
-      end();
+      shutDown();
     }
   }
 
@@ -227,24 +227,24 @@ public final class ChunkServer implements AutoCloseable {
     }
   }
 
-  private void end() {
-    ended = true;
+  private void shutDown() {
+    closed = true;
     CountDownLatch idle = new CountDownLatch(1);
     node.close(idle::countDown);
     chunkCalls.close();
     masterCalls.close();
     network.close();
-    if (isIdleInTime(idle)) {
+    if (awaitIdle(idle)) {
       store.close();
     } else {
       LOG.error("a write is still in progress; the store stays open until the process exits");
     }
   }
 
-  private static boolean isIdleInTime(CountDownLatch idle) {
+  private static boolean awaitIdle(CountDownLatch idle) {
     try {
       return idle.await(IDLE_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }

@@ -12,7 +12,7 @@ import io.oncefs.runtime.metrics.BucketedTimer;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Counts what a chunkserver does, by stage where an append passes several. */
+/** Records a chunkserver's metrics in a Dropwizard registry. */
 public final class DropwizardMeter implements EngineMeter {
   private static final String PREFIX = "chunkserver.";
 
@@ -82,12 +82,12 @@ public final class DropwizardMeter implements EngineMeter {
   }
 
   @Override
-  public void writerForgotten() {
+  public void writerEvicted() {
     forgotten.mark();
   }
 
   @Override
-  public void sealAsked(SealReason reason) {
+  public void sealRequested(SealReason reason) {
     registry.counter(PREFIX + "seals-asked." + name(reason)).inc();
   }
 

@@ -8,13 +8,13 @@ import io.oncefs.common.Checks;
 import java.util.List;
 
 /**
- * What one chunkserver needs to know.
+ * The settings of one chunkserver.
  *
- * @param masters host:port of every master's gRPC service
- * @param address host:port at which others reach this server
- * @param httpAddress of its admin HTTP; empty if there is none
- * @param rack where it stands, for placement; empty if unknown
- * @param heartbeatNanos between two heartbeats to one master
+ * @param masters the host:port of every master's gRPC service
+ * @param address the host:port at which others reach this server
+ * @param httpAddress the address of its admin HTTP server, or empty if there is none
+ * @param rack its rack, for placement, or empty if unknown
+ * @param heartbeatNanos the interval between heartbeats to each master
  */
 public record NodeSettings(
     List<String> masters,
@@ -31,7 +31,7 @@ public record NodeSettings(
     Checks.argument(!masters.isEmpty(), "a chunkserver needs the address of at least one master");
   }
 
-  /** Defaults for everything but the addresses. */
+  /** Returns the defaults for everything but the addresses. */
   public static NodeSettings of(List<String> masters, String address) {
     return new NodeSettings(
         masters,

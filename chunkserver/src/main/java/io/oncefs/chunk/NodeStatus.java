@@ -6,16 +6,15 @@ import io.oncefs.common.StoreId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a chunkserver stands, at one moment.
+ * A snapshot of a chunkserver's status.
  *
- * @param registered whether it may take appends
- * @param leaseHolds whether some master has answered lately
- * @param heartbeatAgeMillis since the last answered one; -1 if none was
- * @param waitingRequests not answered yet, prepares of other servers included
- * @param waitingBytes what they hold
- * @param storingMillis for how long the disk has not answered a write that waits for it; 0 if none
- *     does
- * @param rejection why the masters refuse it; null if they do not
+ * @param registered whether it may accept appends
+ * @param leaseHolds whether a master has answered a heartbeat recently
+ * @param heartbeatAgeMillis the time since the last answered heartbeat, or -1 if there was none
+ * @param waitingRequests the unanswered appends and prepares
+ * @param waitingBytes their size
+ * @param storingMillis how long the oldest disk write has been pending, or 0 if there is none
+ * @param rejection why the masters refuse it, or null
  */
 public record NodeStatus(
     ClusterId cluster,

@@ -167,7 +167,7 @@ final class Invariants {
         1,
         at.lsn(),
         (position, records) -> {
-          assertTrue(fold.foldAll(id, position.lsn(), records), () -> where() + position);
+          assertTrue(fold.applyAll(id, position.lsn(), records), () -> where() + position);
           for (IdempotencyRecord each : records) {
             if (each.kind() == RecordKind.APPEND) {
               IdempotencyRecord twice =

@@ -41,33 +41,35 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One chunk on one server: what it holds of it and, where it leads, what it decides. Single-writer:
- * every method is called from the same place, one at a time, and says what it wants done in {@code
- * effects}. After the events of a drain comes {@link #endOfDrain}. When the disk gets the unit with
- * what the core wants stored, {@link #storing}; then, maybe after more events, {@link #persisted}
- * before anything of {@code then} is done, or {@link #storeFull}.
+ * The state machine of one chunk on one server: its replica and, if this server leads it, its
+ * primary. One thread calls all methods, and each adds the actions that it needs to {@code
+ * effects}.
+ *
+ * <p>The caller calls {@link #endOfDrain} after each group of events, and {@link #storing} when it
+ * hands a write unit to the disk. Later it calls either {@link #storeFull}, or {@link #persisted}
+ * before it runs the effects that waited for the unit. More events may arrive in between.
  */
 public final class ChunkCore {
-  private final ServerContext standing;
+  private final ServerContext context;
   private final ChunkId chunk;
   private final Replica replica;
   private final PrimaryCreation creation;
-  private final WriterAge holding;
+  private final WriterAge writerAge;
   private @Nullable Primary primary;
 
   /**
-   * @param stored null if the store knows nothing of the chunk
+   * @param stored null if the store has nothing of the chunk
    */
-  public ChunkCore(ServerContext standing, ChunkId chunk, @Nullable StoredChunk stored) {
-    this.standing = standing;
+  public ChunkCore(ServerContext context, ChunkId chunk, @Nullable StoredChunk stored) {
+    this.context = context;
     this.chunk = chunk;
     this.replica =
-        stored == null ? Replica.absent(standing, chunk) : Replica.stored(standing, stored);
-    this.creation = new PrimaryCreation(standing, chunk, replica);
-    this.holding = new WriterAge(standing.settings().retireNanos());
+        stored == null ? Replica.absent(context, chunk) : Replica.stored(context, stored);
+    this.creation = new PrimaryCreation(context, chunk, replica);
+    this.writerAge = new WriterAge(context.settings().retireNanos());
   }
 
-  /** A request of another server, a client, or the master. */
+  /** Handles a request from a client, another chunkserver or a master. */
   public void onRequest(
       ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
     if (replica.state() == ReplicaState.COPYING) {
@@ -97,12 +99,12 @@ public final class ChunkCore {
     } else {
       effects.reply(answer, Refusals.invalid("unsupported request: " + request));
     }
-    followReplica(effects);
+    syncWithReplica(effects);
   }
 
   private void onWriter(
       ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (!standing.registered()) {
+    if (!context.registered()) {
       effects.reply(answer, Refusals.NOT_REGISTERED);
     } else if (primary != null) {
       primary.admit(request, answer, now, effects);
@@ -112,7 +114,7 @@ public final class ChunkCore {
   }
 
   private void onPrepare(Prepare prepare, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (!standing.registered()) {
+    if (!context.registered()) {
       effects.reply(answer, Refusals.NOT_REGISTERED);
     } else if (primary != null) {
       effects.reply(answer, Refusals.invalid("this server leads " + chunk + " itself"));
@@ -120,7 +122,7 @@ public final class ChunkCore {
       boolean absent = replica.state() == ReplicaState.ABSENT;
       replica.prepare(prepare, answer, effects);
       if (absent && replica.state() == ReplicaState.OPEN) {
-        holding.begins(now);
+        writerAge.start(now);
       }
     }
   }
@@ -136,21 +138,21 @@ public final class ChunkCore {
 
   private void onOpenChunk(
       ChunkDescription description, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (!standing.registered()) {
+    if (!context.registered()) {
       effects.reply(answer, Refusals.NOT_REGISTERED);
     } else if (primary != null) {
       effects.reply(answer, new ChunkReply.Done());
     } else {
       Refused refusal = creation.refusal(description, effects);
       if (refusal == null) {
-        lead(description, now, effects);
+        becomePrimary(description, now, effects);
       }
       effects.reply(answer, refusal == null ? new ChunkReply.Done() : refusal);
     }
   }
 
-  private void lead(ChunkDescription description, long now, Effects effects) {
-    primary = new Primary(standing, replica, description, now);
+  private void becomePrimary(ChunkDescription description, long now, Effects effects) {
+    primary = new Primary(context, replica, description, now);
     primary.begin(now, effects);
     creation.take().forEach(each -> onRequest(each.request(), each.answer(), now, effects));
   }
@@ -161,43 +163,43 @@ public final class ChunkCore {
     WriterTable table = primary == null ? null : primary.tableAt(at, now);
     Effect then =
         table == null
-            ? new Effect.GiveWriters(chunk, at, heldNanos(now), answer)
+            ? new Effect.SendWriterTable(chunk, at, writerTableAgeNanos(now), answer)
             : new Effect.Reply(answer, new ChunkReply.Writers(table));
     replica.seal(at, answer, then, effects);
   }
 
-  private long heldNanos(long now) {
-    return primary == null ? holding.nanos(now) : primary.writersForNanos(now);
+  private long writerTableAgeNanos(long now) {
+    return primary == null ? writerAge.nanos(now) : primary.writerTableAgeNanos(now);
   }
 
   private void onCommittedLength(
       ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
     if (primary != null) {
-      primary.length(request, answer, now, effects);
-    } else if (replica.state() == ReplicaState.ABSENT && !standing.registered()) {
+      primary.onCommittedLength(request, answer, now, effects);
+    } else if (replica.state() == ReplicaState.ABSENT && !context.registered()) {
       effects.reply(answer, Refusals.NOT_REGISTERED);
     } else {
       creation.onRequest(request, answer, effects);
     }
   }
 
-  /** The primary goes by what its own replica has become. */
-  private void followReplica(Effects effects) {
+  /** Tells the primary, or the writer age, that the local replica was fenced or sealed. */
+  private void syncWithReplica(Effects effects) {
     if (primary == null) {
-      holding.follow(replica.state(), effects);
+      writerAge.onReplicaState(replica.state(), effects);
       return;
     }
     switch (replica.state()) {
-      case SEALED -> primary.sealed(effects);
-      case FENCED -> primary.fencedHere(effects);
+      case SEALED -> primary.onSealed(effects);
+      case FENCED -> primary.onFenced(effects);
       case OPEN, ABSENT, COPYING -> {}
     }
   }
 
-  /** Nothing of the chunk is needed here any more, by order of the master. */
+  /** Deletes the replica, as a master has commanded. */
   public void onDrop(Consumer<ChunkReply> answer, Effects effects) {
     if (primary != null) {
-      primary.sealed(effects);
+      primary.onSealed(effects);
       endPrimary();
     }
     creation.refuse(Refusals.notTail(chunk), effects);
@@ -211,19 +213,19 @@ public final class ChunkCore {
     }
   }
 
-  /** More of a copy that the master has ordered; answered with where it stands then. */
+  /** Stores the next frame of a copy, and answers with the new position. */
   public void onCopy(ChunkReply.Batches frame, Consumer<ChunkReply> answer, Effects effects) {
     replica.copy(frame, answer, effects);
   }
 
-  /** All of a copy has come: from now on it is as good as any, if it ends where it should. */
+  /** Seals a complete copy, if it ends at the expected position. */
   public void onCopied(Position sealedAt, Consumer<ChunkReply> answer, Effects effects) {
     Effect done = new Effect.Reply(answer, new ChunkReply.Done());
     replica.seal(sealedAt, answer, done, effects);
   }
 
-  /** The answer to an {@link Effect.Send}. */
-  public void onAnswer(AwaitedReply awaited, ChunkReply reply, long now, Effects effects) {
+  /** Handles the reply to an {@link Effect.Send}. */
+  public void onReply(AwaitedReply awaited, ChunkReply reply, long now, Effects effects) {
     if (primary != null && awaited instanceof AwaitedReply.VoteOf vote) {
       primary.onVote(vote, reply, now, effects);
     } else if (primary != null && awaited instanceof AwaitedReply.Writers writers) {
@@ -231,48 +233,48 @@ public final class ChunkCore {
     }
   }
 
-  /** There will be no answer to an {@link Effect.Send}. */
-  public void onNoAnswer(AwaitedReply awaited, long now, Effects effects) {
+  /** Handles the failure of an {@link Effect.Send}. */
+  public void onCallFailed(AwaitedReply awaited, long now, Effects effects) {
     if (primary != null && awaited instanceof AwaitedReply.VoteOf) {
-      primary.onBroken(effects);
+      primary.onPrepareFailed(effects);
     } else if (primary != null && awaited instanceof AwaitedReply.Writers writers) {
       primary.onWriters(writers, null, now, effects);
     }
   }
 
-  /** How this server's own replica took a prepare. */
-  public void onOwnVote(Effect.OwnVote vote, long now, Effects effects) {
+  /** Handles the local replica's reply to a prepare. */
+  public void onOwnVote(Effect.LocalVote vote, long now, Effects effects) {
     if (primary != null) {
       primary.onVote(new AwaitedReply.VoteOf(0, vote.lsn()), vote.reply(), now, effects);
     }
-    followReplica(effects);
+    syncWithReplica(effects);
   }
 
-  /** The master's answer to an {@link Effect.AskMaster}. */
-  public void onMaster(MasterQuery question, MasterReply reply, long now, Effects effects) {
-    if (question == MasterQuery.SEAL) {
+  /** Handles the reply to an {@link Effect.AskMaster}. */
+  public void onMaster(MasterQuery query, MasterReply reply, long now, Effects effects) {
+    if (query == MasterQuery.SEAL) {
       onSealAnswer(reply, effects);
-    } else if (primary != null && question == MasterQuery.LEADER) {
+    } else if (primary != null && query == MasterQuery.LEADER) {
       primary.onLeaderConfirmed(now);
     } else if (primary != null) {
       primary.onDescribed(reply, effects);
-    } else if (creation.isAsked()) {
+    } else if (creation.isLookupPending()) {
       onDescribed(reply, now, effects);
     }
   }
 
   private void onSealAnswer(MasterReply reply, Effects effects) {
     if (reply instanceof MasterReply.SealDecided decided) {
-      // The decision, told early: the master tells it again until it hears that it was done.
-      Consumer<ChunkReply> nobody = ignored -> {};
-      Effect done = new Effect.Reply(nobody, new ChunkReply.Done());
-      replica.seal(decided.at(), nobody, done, effects);
+      // Apply the decision now. The master also resends it until this replica confirms it.
+      Consumer<ChunkReply> noReply = ignored -> {};
+      Effect done = new Effect.Reply(noReply, new ChunkReply.Done());
+      replica.seal(decided.at(), noReply, done, effects);
     }
     if (primary != null) {
       primary.onSealAnswer(reply, effects);
     }
     creation.refuse(Refusals.notTail(chunk), effects);
-    followReplica(effects);
+    syncWithReplica(effects);
   }
 
   private void onDescribed(MasterReply reply, long now, Effects effects) {
@@ -282,29 +284,29 @@ public final class ChunkCore {
     }
   }
 
-  /** A timer ran out. */
+  /** Handles an expired timer. */
   public void onTimer(ChunkTimer timer, Effects effects) {
     if (timer == ChunkTimer.LOOKUP) {
       creation.setOverdue();
     } else if (timer == ChunkTimer.RETIRE) {
       endPrimary();
-      holding.forget();
+      writerAge.forget();
     } else if (primary != null) {
       primary.onTimer(timer, effects);
     }
   }
 
-  /** After a restart: asks that the chunk, which can get no further here, be sealed. */
+  /** Asks for a seal after a restart, because the chunk cannot continue on this server. */
   public void onRestarted(Effects effects) {
     if (replica.state() == ReplicaState.FENCED && replica.description() != null) {
-      standing.meter().sealAsked(SealReason.PRIMARY_RESTARTED);
+      context.meter().sealRequested(SealReason.PRIMARY_RESTARTED);
       effects.add(
           new Effect.AskMaster(
               MasterQuery.SEAL, new SealChunk(chunk, SealReason.PRIMARY_RESTARTED, null, false)));
     }
   }
 
-  /** All events that waited have been heard. */
+  /** Called after all queued events have been handled. */
   public void endOfDrain(long now, Effects effects) {
     creation.endOfDrain(effects);
     if (primary != null) {
@@ -312,36 +314,39 @@ public final class ChunkCore {
     }
   }
 
-  /** The disk has the unit with all that was to be stored so far; what comes is for the next. */
+  /**
+   * Notes that the unit with all changes so far is being written. Later changes go into the next
+   * one.
+   */
   public void storing() {
     replica.storing();
   }
 
-  /** The unit that the disk had is durable. */
+  /** Notes that the unit that was being written is durable. */
   public void persisted() {
     replica.persisted();
   }
 
-  /** Nothing is stored that is not durable yet: there is no room. What goes on needs none. */
+  /** Rolls back everything that is not durable, because the disk is full. */
   public void storeFull(Effects effects) {
     replica.storeFull(effects);
-    followReplica(effects);
+    syncWithReplica(effects);
   }
 
   public ChunkId chunk() {
     return chunk;
   }
 
-  /** For readers: only what is durable. */
+  /** Returns the durable state, for readers. */
   public ReplicaView view() {
     return replica.view();
   }
 
-  /** Whether the store alone says everything there is to say. */
-  public boolean isForgettable() {
+  /** Whether this core can be discarded, because the store has all of its state. */
+  public boolean isEvictable() {
     ReplicaView view = replica.view();
     return primary == null
-        && !holding.isRetiring()
+        && !writerAge.isRetiring()
         && creation.isIdle()
         && replica.state() == view.state()
         && (view.state() == ReplicaState.ABSENT
@@ -350,7 +355,7 @@ public final class ChunkCore {
             || view.description() == null);
   }
 
-  /** Whether this server leads the chunk and admits. */
+  /** Whether this server is the chunk's primary and still sends prepares. */
   public boolean isLeading() {
     return primary != null && primary.isLeading();
   }

@@ -25,7 +25,10 @@ public final class ChunkLoader {
 
   private ChunkLoader() {}
 
-  /** A replica with the positions its core keeps at hand; null if the store has none. */
+  /**
+   * Loads a replica with the positions that its core keeps in memory. Returns null if the store has
+   * none.
+   */
   public static @Nullable StoredChunk load(ChunkStore store, ChunkId chunk)
       throws ReadFailed, StoreDamaged {
     StoredReplica replica = store.replica(chunk);
@@ -44,12 +47,12 @@ public final class ChunkLoader {
   }
 
   /**
-   * Stands for what cannot be read, so that it can be dropped. For nothing else: nobody is served
-   * from it, but a fence would say that nothing was ever here.
+   * Returns a placeholder that lets an unreadable replica be dropped. It must not be used
+   * otherwise, because a fence would report that the replica was always empty.
    */
   static StoredChunk unreadable(ChunkId chunk) {
-    StoredReplica something = new StoredReplica(chunk, Phase.COPYING, null, Position.ZERO, 0);
-    return new StoredChunk(something, Position.ZERO, List.of());
+    StoredReplica placeholder = new StoredReplica(chunk, Phase.COPYING, null, Position.ZERO, 0);
+    return new StoredChunk(placeholder, Position.ZERO, List.of());
   }
 
   private static Position positionAt(ChunkStore store, ChunkId chunk, long lsn)
@@ -61,7 +64,7 @@ public final class ChunkLoader {
     return position;
   }
 
-  /** What readers may know of a replica that no core has in hand; null if there is none. */
+  /** Returns the view of a replica that has no core in memory, or null if the store has none. */
   static @Nullable ReplicaView view(ChunkStore store, ChunkId chunk)
       throws ReadFailed, StoreDamaged {
     StoredChunk stored = load(store, chunk);
@@ -89,9 +92,9 @@ public final class ChunkLoader {
   }
 
   /**
-   * The writer table of a file as of a position in one of its chunks: batch 0 with the records
-   * below the position folded in. Null if the chunk has no batch 0, or is dropped meanwhile; or if
-   * its records contradict each other, as only a broken primary has them stored.
+   * Computes the writer table at a position of a chunk, by applying the earlier records to batch 0.
+   * Returns null if the chunk has no batch 0, is dropped meanwhile, or has records that contradict
+   * each other.
    *
    * @param heldNanos see {@link WriterState#tableHeldFor}
    */
@@ -102,25 +105,25 @@ public final class ChunkLoader {
     if (first == null || at.lsn() == 0) {
       return null;
     }
-    WriterState fold = WriterState.of(first.writers());
-    long[] folded = {1};
+    WriterState writerState = WriterState.of(first.writers());
+    long[] nextLsn = {1};
     if (at.lsn() > 1) {
       store.records(
           chunk,
           1,
           at.lsn(),
           (before, records) -> {
-            if (!fold.foldAll(chunk, before.lsn(), records)) {
+            if (!writerState.applyAll(chunk, before.lsn(), records)) {
               LOG.error(
                   "{} has records at {} that contradict earlier ones; its primary was faulty",
                   chunk,
                   before);
               return false;
             }
-            folded[0] = before.lsn() + 1;
+            nextLsn[0] = before.lsn() + 1;
             return true;
           });
     }
-    return folded[0] == at.lsn() ? fold.tableHeldFor(heldNanos) : null;
+    return nextLsn[0] == at.lsn() ? writerState.tableHeldFor(heldNanos) : null;
   }
 }

@@ -6,11 +6,11 @@ import io.oncefs.chunk.core.ChunkCore;
 final class ChunkSlot {
   private final ChunkCore core;
 
-  /** Whether the unit being built has something to do with it. */
+  /** Whether the chunk takes part in the write unit being built. */
   private boolean touched;
 
-  /** Whether it heard anything since its core could last do what follows from that. */
-  private boolean stirred;
+  /** Whether the core has had an event since its last {@code endOfDrain}. */
+  private boolean dirty;
 
   ChunkSlot(ChunkCore core) {
     this.core = core;
@@ -20,7 +20,7 @@ final class ChunkSlot {
     return core;
   }
 
-  /** Marks it; returns whether it was not marked before. */
+  /** Marks the slot as part of the unit being built. Returns false if it already was. */
   boolean touch() {
     boolean first = !touched;
     touched = true;
@@ -33,17 +33,17 @@ final class ChunkSlot {
 
   void untouch() {
     touched = false;
-    stirred = false;
+    dirty = false;
   }
 
-  /** The same for what it heard. */
-  boolean stir() {
-    boolean first = !stirred;
-    stirred = true;
+  /** Marks the slot as dirty. Returns false if it already was. */
+  boolean markDirty() {
+    boolean first = !dirty;
+    dirty = true;
     return first;
   }
 
-  void settle() {
-    stirred = false;
+  void clearDirty() {
+    dirty = false;
   }
 }

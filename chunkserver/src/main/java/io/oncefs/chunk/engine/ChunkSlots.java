@@ -27,67 +27,70 @@ final class ChunkSlots {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkSlots.class);
 
   private final ChunkStore store;
-  private final ServerContext standing;
+  private final ServerContext context;
   private final ReplicaViews views;
-  private final EffectSink outside;
-  private final Map<ChunkId, ChunkSlot> held = new HashMap<>();
+  private final EffectSink effectSink;
+  private final Map<ChunkId, ChunkSlot> slots = new HashMap<>();
 
-  ChunkSlots(ChunkStore store, ServerContext standing, ReplicaViews views, EffectSink outside) {
+  ChunkSlots(ChunkStore store, ServerContext context, ReplicaViews views, EffectSink effectSink) {
     this.store = store;
-    this.standing = standing;
+    this.context = context;
     this.views = views;
-    this.outside = outside;
+    this.effectSink = effectSink;
   }
 
-  boolean holds(ChunkId chunk) {
-    return held.containsKey(chunk);
+  boolean contains(ChunkId chunk) {
+    return slots.containsKey(chunk);
   }
 
   Collection<ChunkSlot> all() {
-    return held.values();
+    return slots.values();
   }
 
-  /** Who hears this; null if nobody does: whoever asked has an answer then. */
-  @Nullable ChunkSlot hearerOf(ShardEvent event) {
-    ChunkSlot cell = held.get(event.chunk());
-    return cell != null || event.onlyIfHeld() ? cell : lookUp(event);
+  /**
+   * Returns the slot for an event, loading it if necessary. Returns null if the event is obsolete,
+   * or was refused because the chunk cannot be read.
+   */
+  @Nullable ChunkSlot slotFor(ShardEvent event) {
+    ChunkSlot slot = slots.get(event.chunk());
+    return slot != null || event.onlyIfLoaded() ? slot : load(event);
   }
 
-  private @Nullable ChunkSlot lookUp(ShardEvent event) {
+  private @Nullable ChunkSlot load(ShardEvent event) {
     ChunkId chunk = event.chunk();
     try {
-      return hold(chunk, ChunkLoader.load(store, chunk));
+      return add(chunk, ChunkLoader.load(store, chunk));
     } catch (ReadFailed failed) {
       refuse(event.answer(), Code.UNAVAILABLE, failed);
     } catch (StoreDamaged damaged) {
       if (event.drops()) {
-        return hold(chunk, ChunkLoader.unreadable(chunk));
+        return add(chunk, ChunkLoader.unreadable(chunk));
       }
-      outside.damaged(chunk);
+      effectSink.reportDamage(chunk);
       refuse(event.answer(), Code.CORRUPT, damaged);
     }
     return null;
   }
 
-  private ChunkSlot hold(ChunkId chunk, @Nullable StoredChunk stored) {
-    ChunkSlot cell = new ChunkSlot(new ChunkCore(standing, chunk, stored));
-    held.put(chunk, cell);
-    return cell;
+  private ChunkSlot add(ChunkId chunk, @Nullable StoredChunk stored) {
+    ChunkSlot slot = new ChunkSlot(new ChunkCore(context, chunk, stored));
+    slots.put(chunk, slot);
+    return slot;
   }
 
-  private static void refuse(@Nullable Consumer<ChunkReply> answer, Code code, Exception why) {
+  private static void refuse(@Nullable Consumer<ChunkReply> answer, Code code, Exception cause) {
     if (answer != null) {
-      answer.accept(new Refused(code, 0, String.valueOf(why.getMessage())));
+      answer.accept(new Refused(code, 0, String.valueOf(cause.getMessage())));
     } else {
-      LOG.warn("an internal request failed: {}", why.getMessage());
+      LOG.warn("an internal request failed: {}", cause.getMessage());
     }
   }
 
-  void forgetIfDone(ChunkSlot cell) {
-    ChunkCore core = cell.core();
-    if (!cell.isTouched() && core.isForgettable() && held.get(core.chunk()) == cell) {
+  void evictIfIdle(ChunkSlot slot) {
+    ChunkCore core = slot.core();
+    if (!slot.isTouched() && core.isEvictable() && slots.get(core.chunk()) == slot) {
       ReplicaView last = core.view();
-      held.remove(core.chunk());
+      slots.remove(core.chunk());
       views.release(last);
     }
   }

@@ -6,22 +6,20 @@ import io.oncefs.chunk.store.StoreFull;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.runtime.EventLoop;
 
-/**
- * How the units of one shard reach the disk: on a thread of their own, or after a simulated while.
- */
+/** Writes one shard's units to the store: on a thread of its own, or after a simulated delay. */
 public interface Committer {
   /**
-   * Makes a unit durable, without waiting for it. One at a time.
+   * Starts to make a unit durable. Only one unit may be in progress.
    *
-   * @param shard the loop of the shard that asks; the outcome is told there, once, or never if the
-   *     process ends first
+   * @param shard the loop on which the outcome is reported, exactly once unless the process ends
+   *     first
    */
   void commit(EventLoop shard, WriteUnit unit, Outcome outcome);
 
-  /** Runs this once nothing is being written; no unit comes any more. */
+  /** Runs {@code closed} once no write is in progress. No further unit may be committed. */
   void close(Runnable closed);
 
-  /** Writes the unit now; returns what tells the outcome, to be run on the shard's loop. */
+  /** Writes the unit, and returns a task for the shard's loop that reports the outcome. */
   static Runnable write(ChunkStore store, WriteUnit unit, Outcome outcome) {
     try {
       store.commit(unit);
@@ -33,14 +31,14 @@ public interface Committer {
     return outcome::durable;
   }
 
-  /** What became of a unit. */
+  /** Receives the outcome of a write. */
   interface Outcome {
     void durable();
 
     /** Nothing was written. */
     void full(StoreFull full);
 
-    /** It is not known what was written. */
+    /** It is unknown what was written. */
     void failed(StoreFailed failed);
   }
 }

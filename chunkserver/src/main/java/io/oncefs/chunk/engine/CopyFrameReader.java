@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a replica's batches for re-replication, a few at a time. */
 final class CopyFrameReader {
-  /** Batches and records of one frame; a frame ends behind the batch that reaches either. */
+  /** A frame ends after the batch that reaches this limit or the one on records. */
   private static final int BATCHES_MAX = 1_024;
 
   private static final int RECORDS_MAX = 16_384;
@@ -37,7 +37,7 @@ final class CopyFrameReader {
     this.bytesMax = bytesMax;
   }
 
-  /** The batches that are wanted; null if they are not here, or not any more. */
+  /** Returns the requested batches, or null if the store does not have them. */
   static @Nullable Batches next(ChunkStore store, FetchBatches request)
       throws ReadFailed, StoreDamaged {
     long end = request.sealedAt().lsn();
@@ -57,7 +57,7 @@ final class CopyFrameReader {
       }
     }
     if (Math.max(1, lsn) < end) {
-      store.records(chunk, Math.max(1, lsn), end, this::take);
+      store.records(chunk, Math.max(1, lsn), end, this::addBatch);
     }
     Position before = begin;
     if (before == null) {
@@ -66,22 +66,22 @@ final class CopyFrameReader {
     byte[] all = bytesFrom(before.length());
     return all == null
         ? null
-        : new Batches(first == null ? before : Position.ZERO, first, cut(all));
+        : new Batches(first == null ? before : Position.ZERO, first, splitIntoBatches(all));
   }
 
-  private boolean take(Position before, List<IdempotencyRecord> batch) {
+  private boolean addBatch(Position before, List<IdempotencyRecord> batch) {
     if (begin == null) {
       begin = before;
     }
     records.add(List.copyOf(batch));
     recordCount += batch.size();
     for (IdempotencyRecord each : batch) {
-      bytes += lengthIn(each);
+      bytes += payloadLength(each);
     }
     return bytes < bytesMax && records.size() < BATCHES_MAX && recordCount < RECORDS_MAX;
   }
 
-  private static long lengthIn(IdempotencyRecord record) {
+  private static long payloadLength(IdempotencyRecord record) {
     return switch (record.kind()) {
       case APPEND -> record.length();
       case REFUSED, OPEN_WRITER, CLOSE_WRITER, EVICT_WRITER, EXPIRE_WRITER -> 0;
@@ -103,13 +103,13 @@ final class CopyFrameReader {
     return all;
   }
 
-  private List<Batch> cut(byte[] all) {
+  private List<Batch> splitIntoBatches(byte[] all) {
     List<Batch> batches = new ArrayList<>(records.size());
     int at = 0;
     for (List<IdempotencyRecord> each : records) {
       int length = 0;
       for (IdempotencyRecord record : each) {
-        length += (int) lengthIn(record);
+        length += (int) payloadLength(record);
       }
       batches.add(new Batch(each, Slice.of(all, at, length)));
       at += length;

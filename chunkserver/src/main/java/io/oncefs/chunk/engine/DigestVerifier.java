@@ -26,14 +26,14 @@ public final class DigestVerifier {
   private final Position end;
   private Position at = Position.ZERO;
 
-  /** Of a sealed replica; nothing was read yet. */
+  /** Creates a verifier for a sealed replica. */
   public DigestVerifier(ChunkStore store, ChunkId chunk, Position sealedAt) {
     this(store, chunk, Phase.SEALED, sealedAt);
   }
 
   /**
-   * Of what a replica holds now; nothing was read yet. Until an open one is sealed that stays as it
-   * is, whatever is appended meanwhile.
+   * Creates a verifier for a replica's current content. Later appends to an open replica are
+   * ignored.
    */
   public DigestVerifier(ChunkStore store, StoredReplica replica) {
     this(store, replica.chunk(), replica.phase(), replica.prepared());
@@ -46,14 +46,14 @@ public final class DigestVerifier {
     this.end = end;
   }
 
-  /** How far it has come. */
+  /** The result of a step. */
   public enum Outcome {
-    GOING_ON,
-    /** It is what was decided, or prepared. */
-    WHOLE,
-    /** There is no such replica here, or no longer. */
+    IN_PROGRESS,
+    /** The replica matches its sealed or prepared position. */
+    INTACT,
+    /** The replica does not exist, or has changed its phase. */
     ABSENT,
-    /** It reads well but is not what it should be. */
+    /** The replica is readable, but does not match its position. */
     DIFFERENT
   }
 
@@ -61,16 +61,16 @@ public final class DigestVerifier {
     return chunk;
   }
 
-  /** Bytes of the file that were read so far. */
+  /** Returns the payload bytes read so far. */
   public long readBytes() {
     return at.length();
   }
 
   /**
-   * Reads on.
+   * Verifies the next piece.
    *
-   * @param bytes about so many
-   * @throws StoreDamaged if it does not read well
+   * @param bytes about how much to read
+   * @throws StoreDamaged if the replica is damaged
    */
   public Outcome step(int bytes) throws ReadFailed, StoreDamaged {
     StoredReplica replica = store.replica(chunk);
@@ -81,12 +81,13 @@ public final class DigestVerifier {
       return Outcome.DIFFERENT;
     }
     if (at.lsn() >= end.lsn()) {
-      return at.equals(end) ? Outcome.WHOLE : Outcome.DIFFERENT;
+      return at.equals(end) ? Outcome.INTACT : Outcome.DIFFERENT;
     }
     Batches frame =
         CopyFrameReader.next(store, new FetchBatches(chunk, end, at.lsn(), Math.max(1, bytes)));
     if (frame == null) {
-      // An open one was cut just now, whatever its state says: batches go a moment before it does.
+      // An open replica is being cut by a seal, which removes batches just before the state
+      // changes.
       boolean cut = phase == Phase.OPEN;
       return cut || store.replica(chunk) == null ? Outcome.ABSENT : Outcome.DIFFERENT;
     }
@@ -101,7 +102,7 @@ public final class DigestVerifier {
       }
       at = each.after(at);
     }
-    return Outcome.GOING_ON;
+    return Outcome.IN_PROGRESS;
   }
 
   private static boolean bytesMatch(Batch batch) {

@@ -5,17 +5,15 @@ import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.runtime.EventLoop;
 
 /**
- * Commits on a thread that waits for the disk and does nothing else, so that the shard goes on
- * meanwhile. A shard that sleeps is lent to it for the outcome.
+ * Commits on a dedicated thread, so that the shard keeps working during the write. If the shard is
+ * asleep, the outcome is handled on that thread.
  */
 public final class DiskCommitter implements Committer {
   private final EventLoop disk;
   private final ChunkStore store;
 
   /**
-   * For one shard.
-   *
-   * @param disk a loop of its own, which is closed with this
+   * @param disk a dedicated loop, which is closed with this committer
    */
   public DiskCommitter(EventLoop disk, ChunkStore store) {
     this.disk = disk;

@@ -13,61 +13,66 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.WriterTable;
 import io.oncefs.runtime.EventLoop;
 
-/** Does what a core wants done outside its shard; what comes of it is another event. */
+/**
+ * Carries out the effects that need neither the disk nor the core. Their results return to the
+ * shard as events.
+ */
 final class EffectRunner {
   private final EventLoop loop;
   private final Inbox inbox;
   private final ReadExecutor readers;
-  private final WriterStateCache folds;
-  private final EffectSink outside;
+  private final WriterStateCache writerStates;
+  private final EffectSink effectSink;
 
   EffectRunner(
       EventLoop loop,
       Inbox inbox,
       ReadExecutor readers,
-      WriterStateCache folds,
-      EffectSink outside) {
+      WriterStateCache writerStates,
+      EffectSink effectSink) {
     this.loop = loop;
     this.inbox = inbox;
     this.readers = readers;
-    this.folds = folds;
-    this.outside = outside;
+    this.writerStates = writerStates;
+    this.effectSink = effectSink;
   }
 
   void run(ChunkId chunk, Effect effect) {
     if (effect instanceof Effect.Reply reply) {
       reply.to().accept(reply.reply());
     } else if (effect instanceof Effect.Send send) {
-      outside.send(send.to(), send.request(), send.timeoutNanos(), listener(chunk, send.awaited()));
+      effectSink.send(
+          send.to(), send.request(), send.timeoutNanos(), listener(chunk, send.awaited()));
     } else if (effect instanceof Effect.SetTimer timer) {
       ChunkTimer which = timer.timer();
       loop.after(
           timer.delayNanos(),
-          () -> tellIfHeld(chunk, (core, now, effects) -> core.onTimer(which, effects)));
+          () -> enqueueIfLoaded(chunk, (core, now, effects) -> core.onTimer(which, effects)));
     } else if (effect instanceof Effect.AskMaster ask) {
-      outside.askMaster(
+      effectSink.askMaster(
           ask.request(),
           reply ->
               inbox.add(
                   ShardEvent.of(
                       chunk,
-                      (core, now, effects) -> core.onMaster(ask.question(), reply, now, effects),
+                      (core, now, effects) -> core.onMaster(ask.query(), reply, now, effects),
                       null)));
-    } else if (effect instanceof Effect.GiveWriters give) {
-      giveWriters(give);
-    } else if (effect instanceof Effect.OpenHere open) {
-      outside.openHere(open.description());
+    } else if (effect instanceof Effect.SendWriterTable request) {
+      sendWriterTable(request);
+    } else if (effect instanceof Effect.OpenLocally open) {
+      effectSink.openLocally(open.description());
     } else {
       invariant(false, "%s is for the shard itself", effect);
     }
   }
 
-  private void giveWriters(Effect.GiveWriters give) {
-    WriterTable table = folds.tableAt(give.chunk(), give.sealedAt(), give.heldNanos());
+  private void sendWriterTable(Effect.SendWriterTable request) {
+    WriterTable table =
+        writerStates.tableAt(request.chunk(), request.sealedAt(), request.heldNanos());
     if (table == null) {
-      readers.writers(give.chunk(), give.sealedAt(), give.heldNanos(), give.to());
+      readers.writers(request.chunk(), request.sealedAt(), request.heldNanos(), request.to());
     } else {
-      give.to().accept(new ChunkReply.Writers(table));
+      request.to().accept(new ChunkReply.Writers(table));
     }
   }
 
@@ -84,10 +89,10 @@ final class EffectRunner {
     return new CallListener<>() {
       @Override
       public void onReply(ChunkReply reply) {
-        inbox.arrived(
+        inbox.addFromNetwork(
             new ShardEvent(
                 chunk,
-                (core, now, effects) -> core.onAnswer(awaited, reply, now, effects),
+                (core, now, effects) -> core.onReply(awaited, reply, now, effects),
                 null,
                 true,
                 reply instanceof ChunkReply.Writers,
@@ -96,12 +101,12 @@ final class EffectRunner {
 
       @Override
       public void onFailure(CallFailure failure, String detail) {
-        tellIfHeld(chunk, (core, now, effects) -> core.onNoAnswer(awaited, now, effects));
+        enqueueIfLoaded(chunk, (core, now, effects) -> core.onCallFailed(awaited, now, effects));
       }
     };
   }
 
-  private void tellIfHeld(ChunkId chunk, ShardEvent.Step step) {
+  private void enqueueIfLoaded(ChunkId chunk, ShardEvent.Step step) {
     inbox.add(new ShardEvent(chunk, step, null, true, false, false));
   }
 }

@@ -13,22 +13,22 @@ import java.util.function.Consumer;
 
 /** Carries out the effects that leave a shard. No method blocks. */
 public interface EffectSink {
-  /** Asks a chunkserver; it may be this one. */
+  /** Sends a request to a chunkserver, which may be this one. */
   void send(
       Destination to, ChunkRequest request, long timeoutNanos, CallListener<ChunkReply> listener);
 
-  /** As {@link ChunkCalls#afterReading}. */
+  /** See {@link ChunkCalls#afterReading}. */
   void afterReading(Runnable task);
 
-  /** Asks the master's leader until there is an answer. */
+  /** Sends a request to the leading master, and retries until there is a reply. */
   void askMaster(MasterRequest request, Consumer<MasterReply> answer);
 
-  /** A replica does not read well; from any thread, maybe again and again. */
-  void damaged(ChunkId chunk);
+  /** Reports a damaged replica. It may be called repeatedly, on any thread. */
+  void reportDamage(ChunkId chunk);
 
-  /** All of a replica was read, and is what was decided; from any thread. */
-  void whole(ChunkId chunk);
+  /** Reports that a replica was read completely and matches its seal. Any thread may call it. */
+  void reportIntact(ChunkId chunk);
 
-  /** A chunk was logged whose primary is this server. */
-  void openHere(ChunkDescription description);
+  /** Starts a new chunk whose primary is this server. */
+  void openLocally(ChunkDescription description);
 }

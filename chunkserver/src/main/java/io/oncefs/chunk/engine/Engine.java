@@ -22,26 +22,26 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * All chunks of one server: gives every request to the shard of its chunk, or to the readers. Any
- * thread may call; nothing blocks.
+ * Routes each request to the shard of its chunk, or to the read executor. It is thread-safe and
+ * never blocks.
  */
 public final class Engine {
   private final List<Shard> shards = new ArrayList<>();
   private final ReadExecutor readers;
 
   /**
-   * @param committers gives each shard its own, by number
+   * @param committers creates the committer of each shard, by index
    */
   public Engine(
       Host host,
       ChunkStore store,
       IntFunction<Committer> committers,
-      ServerContext standing,
-      EffectSink outside,
+      ServerContext context,
+      EffectSink effectSink,
       EngineMeter meter,
       EngineSettings settings) {
     ReplicaViews views = new ReplicaViews();
-    this.readers = new ReadExecutor(host, store, views, outside, meter, settings.readers());
+    this.readers = new ReadExecutor(host, store, views, effectSink, meter, settings.readers());
     for (int i = 0; i < settings.shards(); i++) {
       shards.add(
           new Shard(
@@ -49,16 +49,16 @@ public final class Engine {
               host,
               store,
               committers.apply(i),
-              standing,
+              context,
               views,
               readers,
-              outside,
+              effectSink,
               meter,
               settings));
     }
   }
 
-  /** Answers once, on any thread. */
+  /** Handles a request. {@code answer} is called once, on any thread. */
   public void request(ChunkRequest request, Consumer<ChunkReply> answer) {
     if (request instanceof Read read) {
       readers.read(read, answer);
@@ -77,69 +77,69 @@ public final class Engine {
     }
   }
 
-  /** Answers once, on any thread; with bytes in a file where they lie in one. */
+  /** Handles a read, and answers with a file region if the bytes are contiguous in a file. */
   public void read(Read request, ReadAnswer answer) {
-    readers.lend(request, answer);
+    readers.readZeroCopy(request, answer);
   }
 
-  /** Has the master asked to seal a chunk that was open here when this server ended. */
-  public void restarted(ChunkId chunk) {
-    shardOf(chunk).tell(chunk, (core, now, effects) -> core.onRestarted(effects));
+  /** Asks the masters to seal a chunk that was open when this server last stopped. */
+  public void sealAfterRestart(ChunkId chunk) {
+    shardOf(chunk).enqueue(chunk, (core, now, effects) -> core.onRestarted(effects));
   }
 
-  /** Removes all trace of a chunk, by order of the master; answered with Done. */
+  /** Deletes a replica, and answers with {@code Done}. */
   public void drop(ChunkId chunk, Consumer<ChunkReply> answer) {
     shardOf(chunk).drop(chunk, answer);
   }
 
-  /** More of a copy, by order of the master; answered with a vote for where it stands then. */
+  /** Stores the next frame of a copy, and answers with a vote for the new position. */
   public void copy(ChunkId chunk, Batches frame, Consumer<ChunkReply> answer) {
-    shardOf(chunk).tell(chunk, (core, now, effects) -> core.onCopy(frame, answer, effects), answer);
-  }
-
-  /** A copy has all it should have; answered with Done once it is sealed. */
-  public void copied(ChunkId chunk, Position sealedAt, Consumer<ChunkReply> answer) {
     shardOf(chunk)
-        .tell(chunk, (core, now, effects) -> core.onCopied(sealedAt, answer, effects), answer);
+        .enqueue(chunk, (core, now, effects) -> core.onCopy(frame, answer, effects), answer);
   }
 
-  /** Chunks below this are never opened here any more. */
+  /** Seals a complete copy, and answers with {@code Done}. */
+  public void finishCopy(ChunkId chunk, Position sealedAt, Consumer<ChunkReply> answer) {
+    shardOf(chunk)
+        .enqueue(chunk, (core, now, effects) -> core.onCopied(sealedAt, answer, effects), answer);
+  }
+
+  /** Raises the chunk id below which this server opens no chunk. */
   public void raiseFloor(long floor) {
     shards.forEach(each -> each.raiseFloor(floor));
   }
 
   private Shard shardOf(ChunkId chunk) {
-    // Neighbouring ids belong to different files as a rule; mixed, so that no pattern of ids
-    // loads one shard.
+    // Hash the id, so that no pattern of ids overloads one shard.
     long mixed = chunk.value() * 0x9E3779B97F4A7C15L;
     return shards.get((int) Math.floorMod(mixed >>> 32, (long) shards.size()));
   }
 
-  /** For how long the disk has not answered a write that waits for it; 0 if none does. */
+  /** Returns how long the oldest disk write has been pending, or 0 if there is none. */
   public long storingNanos() {
     return shards.stream().mapToLong(Shard::storingNanos).max().orElse(0);
   }
 
-  /** Requests that were not answered yet, in bytes. */
+  /** Returns the bytes of the requests that have not been answered yet. */
   public long waitingBytes() {
     return shards.stream().mapToLong(Shard::waitingBytes).sum();
   }
 
-  /** The same in number. */
+  /** Returns the number of requests that have not been answered yet. */
   public int waitingRequests() {
     return shards.stream().mapToInt(Shard::waitingRequests).sum();
   }
 
-  /** Ends all loops after what they are doing now; runs {@code closed} when nothing runs. */
+  /** Stops all loops after their current task, and then runs {@code closed}. */
   public void close(Runnable closed) {
     AtomicInteger open = new AtomicInteger(shards.size() + readers.loops());
-    Runnable one =
+    Runnable countDown =
         () -> {
           if (open.decrementAndGet() == 0) {
             closed.run();
           }
         };
-    shards.forEach(each -> each.close(one));
-    readers.close(one);
+    shards.forEach(each -> each.close(countDown));
+    readers.close(countDown);
   }
 }

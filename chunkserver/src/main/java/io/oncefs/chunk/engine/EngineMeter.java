@@ -4,7 +4,7 @@ import io.oncefs.chunk.core.context.CoreMeter;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 
-/** Hears what happens on a server; changes nothing of it. Called from many threads. */
+/** Receives a chunkserver's metrics. It must be thread-safe. */
 public interface EngineMeter extends CoreMeter {
   /** Counts nothing. */
   EngineMeter NONE =
@@ -28,18 +28,18 @@ public interface EngineMeter extends CoreMeter {
         public void refused(Refused.Code code) {}
 
         @Override
-        public void writerForgotten() {}
+        public void writerEvicted() {}
 
         @Override
-        public void sealAsked(SealReason reason) {}
+        public void sealRequested(SealReason reason) {}
       };
 
-  /** One unit was synced. */
+  /** Records a group commit. */
   void unitDurable(int changes, long bytes, long nanos);
 
-  /** An append request was answered, this long after it came in. */
+  /** Records the latency of an append request. */
   void appendAnswered(long nanos);
 
-  /** A read was answered with this many bytes. */
+  /** Records the bytes of a read. */
   void served(long bytes);
 }

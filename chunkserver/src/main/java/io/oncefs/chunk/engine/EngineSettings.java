@@ -3,12 +3,12 @@ package io.oncefs.chunk.engine;
 import static io.oncefs.common.Checks.argument;
 
 /**
- * How much runs beside each other on one server, and how much may wait.
+ * The concurrency and the queue limits of one server.
  *
- * @param shards single-writer loops; a chunk belongs to one of them
- * @param readers loops that serve reads
- * @param queueBytes of requests one shard holds before it answers OVERLOADED
- * @param queueRequests the same in number
+ * @param shards the number of single-writer loops, to one of which each chunk belongs
+ * @param readers the number of loops that serve reads
+ * @param queueBytes the bytes of requests that a shard holds before it answers OVERLOADED
+ * @param queueRequests the same limit as a number of requests
  */
 public record EngineSettings(int shards, int readers, long queueBytes, int queueRequests) {
   public static final EngineSettings DEFAULT = new EngineSettings(2, 2, 64L << 20, 65_536);

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits for a shard, from any thread and without locks. Requests count against bounds until
- * they are answered: those of clients, of turns, of other primaries, and questions, each against
- * their own. What brings trouble to an end (fences, seals, votes, timers) is always taken.
+ * A shard's lock-free event queue, to which any thread may add. Requests count against a limit
+ * until they are answered. Appends, direct writes, prepares and queries each have their own. Events
+ * that resolve failures are always accepted: fences, seals, votes and timers.
  */
 final class Inbox {
   private static final int REQUEST_BYTES = 256;
@@ -32,68 +32,74 @@ final class Inbox {
   private final Queue<ShardEvent> events = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean awake = new AtomicBoolean();
   private final QueueBounds clients;
-  private final QueueBounds turns;
+  private final QueueBounds directWrites;
   private final QueueBounds primaries;
 
-  /** Who only asks: how long a chunk is, who writes to it. */
-  private final QueueBounds others;
+  /** Limits the remaining requests, such as those for a chunk's length. */
+  private final QueueBounds queries;
 
   private final Runnable wake;
-  private final Runnable attend;
+  private final Runnable scheduleDrain;
   private final Clock clock;
   private final EngineMeter meter;
 
   /**
-   * @param wake has the shard look, on its own thread
-   * @param attend has the shard look, on this thread if it can
+   * @param wake schedules a drain on the shard's own thread
+   * @param scheduleDrain does the same, but may drain on the calling thread
    */
-  Inbox(EngineSettings settings, Clock clock, EngineMeter meter, Runnable wake, Runnable attend) {
+  Inbox(
+      EngineSettings settings,
+      Clock clock,
+      EngineMeter meter,
+      Runnable wake,
+      Runnable scheduleDrain) {
     this.clients = new QueueBounds(settings.queueBytes(), settings.queueRequests());
-    this.turns = new QueueBounds(settings.queueBytes(), settings.queueRequests());
+    this.directWrites = new QueueBounds(settings.queueBytes(), settings.queueRequests());
     this.primaries = new QueueBounds(settings.queueBytes() * 2, settings.queueRequests() * 2);
-    this.others = new QueueBounds(settings.queueBytes(), settings.queueRequests());
+    this.queries = new QueueBounds(settings.queueBytes(), settings.queueRequests());
     this.clock = clock;
     this.meter = meter;
     this.wake = wake;
-    this.attend = attend;
+    this.scheduleDrain = scheduleDrain;
   }
 
-  /** A request from outside, or OVERLOADED. */
+  /** Adds a request, or refuses it with OVERLOADED. */
   void request(ChunkRequest request, Consumer<ChunkReply> answer) {
     Consumer<ChunkReply> counted = answer;
     if (request.lane() == ChunkRequest.Lane.APPEND) {
-      counted = bounded(isOfTurn(request) ? turns : clients, request, clock.nanos(), answer);
+      counted =
+          bounded(isDirectWrite(request) ? directWrites : clients, request, clock.nanos(), answer);
     } else if (request.lane() == ChunkRequest.Lane.REPLICATE) {
       counted = bounded(primaries, request, 0, answer);
     } else if (!(request instanceof Fence || request instanceof Sealed)) {
-      counted = bounded(others, request, 0, answer);
+      counted = bounded(queries, request, 0, answer);
     }
     if (counted == null) {
       answer.accept(
           new Refused(Code.OVERLOADED, 0, "this server is overloaded; slow down and try again"));
       return;
     }
-    Consumer<ChunkReply> told = counted;
-    arrived(
+    Consumer<ChunkReply> reply = counted;
+    addFromNetwork(
         new ShardEvent(
             request.chunk(),
-            (core, now, effects) -> core.onRequest(request, told, now, effects),
-            told,
+            (core, now, effects) -> core.onRequest(request, reply, now, effects),
+            reply,
             false,
-            isLengthy(request),
+            isSlow(request),
             false));
   }
 
-  private static boolean isLengthy(ChunkRequest request) {
+  private static boolean isSlow(ChunkRequest request) {
     return request instanceof FetchWriters
         || (request instanceof Prepare prepare && prepare.content() instanceof FirstBatch);
   }
 
   /**
-   * Of these there is one to a chunk, a small one, and to refuse it ends the chunk: other appends
-   * must not take their room.
+   * Whether the request belongs to a direct write. A chunk has at most one, and refusing it seals
+   * the chunk, so other appends must not use up their limit.
    */
-  private static boolean isOfTurn(ChunkRequest request) {
+  private static boolean isDirectWrite(ChunkRequest request) {
     return request instanceof ReturnTurn
         || (request instanceof Append append && append.prepared() != null);
   }
@@ -101,12 +107,12 @@ final class Inbox {
   private @Nullable Consumer<ChunkReply> bounded(
       QueueBounds bounds, ChunkRequest request, long sinceNanos, Consumer<ChunkReply> answer) {
     long bytes = bytesOf(request);
-    if (!bounds.take(bytes)) {
+    if (!bounds.tryAcquire(bytes)) {
       return null;
     }
     boolean appends = request instanceof Append;
     return reply -> {
-      bounds.give(bytes);
+      bounds.release(bytes);
       if (appends) {
         meter.appendAnswered(clock.nanos() - sinceNanos);
       }
@@ -126,31 +132,29 @@ final class Inbox {
     return bytes;
   }
 
-  /** Adds an event; the shard wakes up for it. */
+  /** Adds an event and wakes the shard. */
   void add(ShardEvent event) {
     events.add(event);
     wake();
   }
 
-  /**
-   * Adds an event on a thread that holds no lock, a network's as a rule; the shard may look on it.
-   */
-  void arrived(ShardEvent event) {
+  /** Adds an event, which the shard may handle on this thread. The caller must hold no lock. */
+  void addFromNetwork(ShardEvent event) {
     events.add(event);
     if (awake.compareAndSet(false, true)) {
-      attend.run();
+      scheduleDrain.run();
     }
   }
 
-  /** Makes sure the shard looks again. */
+  /** Makes sure that the shard drains the queue again. */
   void wake() {
     if (awake.compareAndSet(false, true)) {
       wake.run();
     }
   }
 
-  /** Called when the shard begins to look: what is added from now on wakes it again. */
-  void attended() {
+  /** Called at the start of a drain. Events that are added afterwards wake the shard again. */
+  void onDrainStart() {
     awake.set(false);
   }
 
@@ -167,10 +171,10 @@ final class Inbox {
   }
 
   long waitingBytes() {
-    return clients.bytes() + turns.bytes() + primaries.bytes();
+    return clients.bytes() + directWrites.bytes() + primaries.bytes();
   }
 
   int waitingRequests() {
-    return clients.requests() + turns.requests() + primaries.requests();
+    return clients.requests() + directWrites.requests() + primaries.requests();
   }
 }

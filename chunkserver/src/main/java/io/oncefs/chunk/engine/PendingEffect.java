@@ -3,4 +3,4 @@ package io.oncefs.chunk.engine;
 import io.oncefs.chunk.core.effect.Effect;
 
 /** A core's effect that is neither a write nor an event for the core itself. */
-record PendingEffect(ChunkSlot cell, Effect effect) {}
+record PendingEffect(ChunkSlot slot, Effect effect) {}

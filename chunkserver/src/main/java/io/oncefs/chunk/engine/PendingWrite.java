@@ -7,23 +7,23 @@ import java.util.List;
 /**
  * The next group commit of a shard.
  *
- * @param cells that had something to do with it
- * @param stirred those of them that heard something since the last end of a drain
- * @param onceDurable what waits for it
+ * @param slots the chunks that take part in it
+ * @param dirtySlots those of them that have had an event since the last drain ended
+ * @param onceDurable the effects that wait for it
  */
 record PendingWrite(
     WriteUnit unit,
-    List<ChunkSlot> cells,
-    List<ChunkSlot> stirred,
+    List<ChunkSlot> slots,
+    List<ChunkSlot> dirtySlots,
     List<PendingEffect> onceDurable) {
-  /** No more is added beyond these, so that units and their latency stay bounded. */
+  /** Limits a unit's size, and so its latency. */
   private static final long BYTES_MAX = 8L << 20;
 
   PendingWrite() {
     this(new WriteUnit(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
   }
 
-  /** Whether nothing is to be stored, and nothing waits for what is. */
+  /** Whether there are no changes to store and no effects waiting. */
   boolean isEmpty() {
     return unit.isEmpty() && onceDurable.isEmpty();
   }

@@ -3,7 +3,7 @@ package io.oncefs.chunk.engine;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What one shard holds of requests that were not answered yet, in bytes and in number. */
+/** Limits the number and the bytes of a shard's unanswered requests. */
 final class QueueBounds {
   private final long bytesMax;
   private final int requestsMax;
@@ -15,21 +15,21 @@ final class QueueBounds {
     this.requestsMax = requestsMax;
   }
 
-  /** Whether there is room; if so it is taken. One request always fits into an empty queue. */
-  boolean take(long size) {
+  /** Reserves room for a request, or returns false. One request always fits into an empty queue. */
+  boolean tryAcquire(long size) {
     if (requests.incrementAndGet() > requestsMax) {
       requests.decrementAndGet();
       return false;
     }
     long total = bytes.addAndGet(size);
     if (total > bytesMax && total != size) {
-      give(size);
+      release(size);
       return false;
     }
     return true;
   }
 
-  void give(long size) {
+  void release(long size) {
     bytes.addAndGet(-size);
     requests.decrementAndGet();
   }

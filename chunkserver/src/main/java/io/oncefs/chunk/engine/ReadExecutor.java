@@ -34,67 +34,71 @@ import org.jspecify.annotations.Nullable;
  * InlineReadPolicy}). It serves only what the shards have published.
  */
 final class ReadExecutor {
-  private static final int VERIFIED_AT_ONCE = 1 << 20;
+  private static final int VERIFY_STEP_BYTES = 1 << 20;
 
-  /** Reads held back at one time; beyond it a read is answered at once, if with nothing. */
-  private static final int HELD_MAX = 4_096;
+  /**
+   * Limits the waiting long polls. Further ones are answered immediately, possibly with no bytes.
+   */
+  private static final int LONG_POLLS_MAX = 4_096;
 
   private final ChunkStore store;
   private final ReplicaViews views;
-  private final EffectSink outside;
+  private final EffectSink effectSink;
   private final EngineMeter meter;
   private final LoopGroup loops;
   private final EventLoop timers;
   private final WriterTableLoader tables;
-  private final InlineReadPolicy pace;
-  private final AtomicInteger held = new AtomicInteger();
+  private final InlineReadPolicy inlinePolicy;
+  private final AtomicInteger longPolls = new AtomicInteger();
 
   ReadExecutor(
       Host host,
       ChunkStore store,
       ReplicaViews views,
-      EffectSink outside,
+      EffectSink effectSink,
       EngineMeter meter,
       int count) {
     this.store = store;
     this.views = views;
-    this.outside = outside;
+    this.effectSink = effectSink;
     this.meter = meter;
     this.timers = host.newLoop("tables");
     this.tables = new WriterTableLoader(timers);
-    this.pace = new InlineReadPolicy(host.clock());
+    this.inlinePolicy = new InlineReadPolicy(host.clock());
     this.loops = new LoopGroup(host, "reader", count);
   }
 
-  /** Committed bytes; if there are none at the offset yet, holds the answer back for a while. */
+  /** Reads committed bytes. If there are none at the offset yet, the reply waits as a long poll. */
   void read(Read request, Consumer<ChunkReply> answer) {
-    if (!isPossible(request)) {
+    if (!isValid(request)) {
       answer.accept(invalid("no such read: " + request));
       return;
     }
     EventLoop loop = loops.next();
-    ReadOperation reading = new ReadOperation(this, loop, request, answer);
-    if (!pace.runs(request.max(), reading::answerAtOnce)) {
-      loop.execute(reading);
+    ReadOperation operation = new ReadOperation(this, loop, request, answer);
+    if (!inlinePolicy.runs(request.max(), operation::tryInline)) {
+      loop.execute(operation);
     }
   }
 
-  /** The same, but bytes that lie in a file are not copied out of it. */
-  void lend(Read request, ReadAnswer answer) {
-    if (!isPossible(request)) {
+  /**
+   * Like {@link #read}, but answers with a file region where possible instead of copying the bytes.
+   */
+  void readZeroCopy(Read request, ReadAnswer answer) {
+    if (!isValid(request)) {
       answer.accept(invalid("no such read: " + request));
       return;
     }
     EventLoop loop = loops.next();
     loop.execute(
         () -> {
-          if (!ZeroCopyReads.answered(this, request, answer)) {
+          if (!ZeroCopyReads.tryAnswer(this, request, answer)) {
             new ReadOperation(this, loop, request, answer).run();
           }
         });
   }
 
-  private static boolean isPossible(Read request) {
+  private static boolean isValid(Read request) {
     return request.offset() >= 0
         && request.max() >= 1
         && request.max() <= Limits.READ_BYTES_MAX
@@ -102,7 +106,7 @@ final class ReadExecutor {
         && request.waitMillis() >= 0;
   }
 
-  /** Recorded results of one writer among what is committed here. */
+  /** Finds the recorded results of one writer in the committed batches. */
   void find(FindRecords request, Consumer<ChunkReply> answer) {
     if (request.max() < 1 || request.max() > Limits.PAGE_MAX) {
       answer.accept(invalid("a page has 1 to " + Limits.PAGE_MAX + " results"));
@@ -112,7 +116,7 @@ final class ReadExecutor {
     loop.execute(new RecordLookup(this, loop, request, answer));
   }
 
-  /** What is here of a chunk. */
+  /** Reports the state of a replica. */
   void inspect(Inspect request, Consumer<ChunkReply> answer) {
     onLoop(
         request.chunk(),
@@ -126,20 +130,20 @@ final class ReadExecutor {
         });
   }
 
-  /** Whether all of a sealed replica is what was decided; other reads go in between. */
+  /** Checks a sealed replica against its seal, in steps so that other reads are not delayed. */
   void verify(Verify request, Consumer<ChunkReply> answer) {
     EventLoop loop = loops.next();
-    DigestVerifier verification = new DigestVerifier(store, request.chunk(), request.sealedAt());
-    loop.execute(() -> verifyOn(loop, verification, answer));
+    DigestVerifier verifier = new DigestVerifier(store, request.chunk(), request.sealedAt());
+    loop.execute(() -> verifyOn(loop, verifier, answer));
   }
 
-  private void verifyOn(EventLoop loop, DigestVerifier verification, Consumer<ChunkReply> answer) {
-    DigestVerifier.Outcome[] outcome = {DigestVerifier.Outcome.GOING_ON};
+  private void verifyOn(EventLoop loop, DigestVerifier verifier, Consumer<ChunkReply> answer) {
+    DigestVerifier.Outcome[] outcome = {DigestVerifier.Outcome.IN_PROGRESS};
     ChunkReply damage =
         orRefused(
-            verification.chunk(),
+            verifier.chunk(),
             () -> {
-              outcome[0] = verification.step(VERIFIED_AT_ONCE);
+              outcome[0] = verifier.step(VERIFY_STEP_BYTES);
               return new ChunkReply.Done();
             });
     if (damage instanceof Refused) {
@@ -147,27 +151,25 @@ final class ReadExecutor {
       return;
     }
     switch (outcome[0]) {
-      case GOING_ON -> loop.execute(() -> verifyOn(loop, verification, answer));
-      case WHOLE -> {
-        outside.whole(verification.chunk());
+      case IN_PROGRESS -> loop.execute(() -> verifyOn(loop, verifier, answer));
+      case INTACT -> {
+        effectSink.reportIntact(verifier.chunk());
         answer.accept(new ChunkReply.Done());
       }
-      case ABSENT -> answer.accept(notHere(verification.chunk()));
+      case ABSENT -> answer.accept(notHere(verifier.chunk()));
       case DIFFERENT ->
           answer.accept(
               new Refused(
-                  Code.DIVERGED,
-                  0,
-                  verification.chunk() + " does not match its seal on this server"));
+                  Code.DIVERGED, 0, verifier.chunk() + " does not match its seal on this server"));
     }
   }
 
-  /** Which replicas are here, a page of them. */
+  /** Lists a page of the store's replicas. */
   void list(ListReplicas request, Consumer<ChunkReply> answer) {
-    onLoop(request.chunk(), answer, () -> ReplicaPage.of(store, request, outside));
+    onLoop(request.chunk(), answer, () -> ReplicaPage.of(store, request, effectSink));
   }
 
-  /** Some batches of a sealed chunk, for a copy of it. */
+  /** Reads some batches of a sealed chunk for a copy. */
   void batches(FetchBatches request, Consumer<ChunkReply> answer) {
     onLoop(
         request.chunk(),
@@ -185,40 +187,40 @@ final class ReadExecutor {
         });
   }
 
-  /** The writer table as of where a chunk is sealed, durably. */
+  /** Computes the writer table at a chunk's seal, which must be durable. */
   void writers(ChunkId chunk, Position sealedAt, long heldNanos, Consumer<ChunkReply> answer) {
-    Lookup fold =
+    Lookup compute =
         () -> {
           WriterTable table = ChunkLoader.writersAsOf(store, chunk, sealedAt, heldNanos);
           return table == null
               ? invalid(chunk + " sealed at " + sealedAt + " has no writer table")
               : new ChunkReply.Writers(table);
         };
-    tables.give(
-        new WriterTableLoader.Wanted(chunk, sealedAt),
+    tables.get(
+        new WriterTableLoader.Key(chunk, sealedAt),
         loops.next(),
-        () -> orRefused(chunk, fold),
+        () -> orRefused(chunk, compute),
         answer);
   }
 
-  /** What a shard has published; of a chunk that none has in hand, what the store says. */
+  /** Returns the view that a shard has published, or else reads it from the store. */
   @Nullable ReplicaView viewOf(ChunkId chunk) throws ReadFailed, StoreDamaged {
     ReplicaView view = views.find(chunk);
     if (view == null) {
       view = ChunkLoader.view(store, chunk);
       if (view != null && view.isSealed()) {
-        keepSealed(view);
+        cacheSealed(view);
       }
     }
     return view;
   }
 
-  private void keepSealed(ReplicaView view) throws ReadFailed, StoreDamaged {
-    views.keepSealed(view);
-    // Who drops it forgets the view afterwards; if that was before, it is to be forgotten here.
+  private void cacheSealed(ReplicaView view) throws ReadFailed, StoreDamaged {
+    views.cacheSealed(view);
+    // The replica may have been dropped before the view was cached, and the view would then stay.
     StoredReplica replica = store.replica(view.chunk());
     if (replica == null || replica.phase() != StoredReplica.Phase.SEALED) {
-      views.forgetSealed(view.chunk());
+      views.invalidate(view.chunk());
     }
   }
 
@@ -226,29 +228,29 @@ final class ReadExecutor {
     loops.execute(() -> answer.accept(orRefused(chunk, lookup)));
   }
 
-  /** Runs a lookup; that it cannot be done is an answer, and damage is told to the masters, too. */
+  /** Runs a lookup and turns its failure into a refusal. Damage is also reported to the masters. */
   ChunkReply orRefused(ChunkId chunk, Lookup lookup) {
     try {
       return lookup.run();
     } catch (StoreDamaged damaged) {
-      outside.damaged(chunk);
+      effectSink.reportDamage(chunk);
       return new Refused(Code.CORRUPT, damaged.offset(), String.valueOf(damaged.getMessage()));
     } catch (ReadFailed failed) {
       return new Refused(Code.UNAVAILABLE, 0, String.valueOf(failed.getMessage()));
     }
   }
 
-  /** Whether one more read may be held back; if so, {@link #release} must follow. */
-  boolean hold() {
-    if (held.incrementAndGet() > HELD_MAX) {
-      held.decrementAndGet();
+  /** Reserves room for one more long poll, or returns false. {@link #release} must follow. */
+  boolean tryAcquireLongPoll() {
+    if (longPolls.incrementAndGet() > LONG_POLLS_MAX) {
+      longPolls.decrementAndGet();
       return false;
     }
     return true;
   }
 
   void release() {
-    held.decrementAndGet();
+    longPolls.decrementAndGet();
   }
 
   ChunkStore store() {
@@ -272,7 +274,7 @@ final class ReadExecutor {
     return new Refused(Code.INVALID, 0, message);
   }
 
-  /** Ends the loops after what they are doing now; runs {@code closed} for each. */
+  /** Stops the loops after their current task, and runs {@code closed} once for each. */
   void close(Runnable closed) {
     timers.close();
     for (EventLoop each : loops.all()) {
@@ -288,7 +290,7 @@ final class ReadExecutor {
     return loops.all().size();
   }
 
-  /** Something that reads the store. */
+  /** An operation that reads the store. */
   interface Lookup {
     ChunkReply run() throws ReadFailed, StoreDamaged;
   }

@@ -23,8 +23,8 @@ final class ReadOperation implements Runnable {
   private final Read request;
   private final Consumer<ChunkReply> answer;
   private final Runnable wake;
-  private @Nullable Timer heldBack;
-  private boolean patient;
+  private @Nullable Timer pollTimer;
+  private boolean mayWait;
   private boolean answered;
 
   ReadOperation(ReadExecutor readers, EventLoop loop, Read request, Consumer<ChunkReply> answer) {
@@ -33,14 +33,17 @@ final class ReadOperation implements Runnable {
     this.request = request;
     this.answer = answer;
     this.wake = () -> loop.execute(this);
-    this.patient = request.waitMillis() > 0;
+    this.mayWait = request.waitMillis() > 0;
   }
 
-  /** Answers if there is something to answer; otherwise it is to {@link #run} on its loop. */
-  boolean answerAtOnce() {
-    boolean[] nothing = new boolean[1];
-    ChunkReply reply = readers.orRefused(request.chunk(), () -> serve(nothing));
-    if (nothing[0] && patient) {
+  /**
+   * Tries to answer on the calling thread. If it returns false, {@link #run} must be scheduled on
+   * the loop.
+   */
+  boolean tryInline() {
+    boolean[] noBytesYet = new boolean[1];
+    ChunkReply reply = readers.orRefused(request.chunk(), () -> serve(noBytesYet));
+    if (noBytesYet[0] && mayWait) {
       return false;
     }
     answer.accept(reply);
@@ -52,52 +55,52 @@ final class ReadOperation implements Runnable {
     if (answered) {
       return;
     }
-    ChunkReply reply = look();
+    ChunkReply reply = tryRead();
     if (reply == null) {
       readers.views().await(request.chunk(), wake);
-      // Once more: there may have been news between the look and the wait.
-      reply = look();
+      // Try again, because the chunk may have changed before the listener was registered.
+      reply = tryRead();
       if (reply == null) {
         return;
       }
     }
     answered = true;
-    if (heldBack != null) {
-      heldBack.cancel();
+    if (pollTimer != null) {
+      pollTimer.cancel();
       readers.release();
-      readers.views().forget(request.chunk(), wake);
+      readers.views().cancelAwait(request.chunk(), wake);
     }
     answer.accept(reply);
   }
 
-  /** The answer, or null if it is to be held back. */
-  private @Nullable ChunkReply look() {
-    boolean[] nothing = new boolean[1];
-    ChunkReply reply = readers.orRefused(request.chunk(), () -> serve(nothing));
-    return nothing[0] && patient && holdBack() ? null : reply;
+  /** Returns the reply, or null if the read must wait. */
+  private @Nullable ChunkReply tryRead() {
+    boolean[] noBytesYet = new boolean[1];
+    ChunkReply reply = readers.orRefused(request.chunk(), () -> serve(noBytesYet));
+    return noBytesYet[0] && mayWait && startLongPoll() ? null : reply;
   }
 
-  private boolean holdBack() {
-    if (heldBack == null && readers.hold()) {
-      heldBack =
+  private boolean startLongPoll() {
+    if (pollTimer == null && readers.tryAcquireLongPoll()) {
+      pollTimer =
           loop.after(
               Math.min(request.waitMillis(), WAIT_MILLIS_MAX) * 1_000_000L,
               () -> {
-                patient = false;
+                mayWait = false;
                 run();
               });
     }
-    return heldBack != null;
+    return pollTimer != null;
   }
 
-  private ChunkReply serve(boolean[] nothing) throws ReadFailed, StoreDamaged {
+  private ChunkReply serve(boolean[] noBytesYet) throws ReadFailed, StoreDamaged {
     ReplicaView view = readers.viewOf(request.chunk());
     if (view == null || view.diverged() || view.isCopying()) {
       return ReadExecutor.notHere(request.chunk());
     }
     long limit = view.servable(request.provenLength());
     if (request.offset() >= limit) {
-      nothing[0] = !view.isSealed();
+      noBytesYet[0] = !view.isSealed();
       return new ChunkReply.ReadBytes(Slice.EMPTY, 0, limit, view.isSealed());
     }
     Slice bytes = readers.store().read(request.chunk(), request.offset(), limit, request.max());

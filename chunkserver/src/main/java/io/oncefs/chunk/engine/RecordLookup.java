@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for recorded results from question to answer. It goes through a chunk some batches at
- * a time, and other reads go in between: there may be a million.
+ * One search for recorded results. A chunk can have a million batches, so it reads them in steps
+ * and lets other reads run in between.
  */
 final class RecordLookup implements Runnable {
-  static final int BATCHES_AT_ONCE = 4_096;
+  static final int BATCHES_PER_STEP = 4_096;
 
   private final ReadExecutor readers;
   private final EventLoop loop;
@@ -22,7 +22,7 @@ final class RecordLookup implements Runnable {
   private final Consumer<ChunkReply> answer;
   private @Nullable RecordPage page;
   private boolean sealed;
-  private boolean goesOn;
+  private boolean unfinished;
 
   RecordLookup(
       ReadExecutor readers, EventLoop loop, FindRecords request, Consumer<ChunkReply> answer) {
@@ -34,28 +34,28 @@ final class RecordLookup implements Runnable {
 
   @Override
   public void run() {
-    goesOn = false;
-    ChunkReply reply = readers.orRefused(request.chunk(), this::look);
-    if (goesOn) {
+    unfinished = false;
+    ChunkReply reply = readers.orRefused(request.chunk(), this::step);
+    if (unfinished) {
       loop.execute(this);
     } else {
       answer.accept(reply);
     }
   }
 
-  /** The answer, unless the search goes on. */
-  private ChunkReply look() throws ReadFailed, StoreDamaged {
+  /** Runs one step. The reply counts only if the search is finished. */
+  private ChunkReply step() throws ReadFailed, StoreDamaged {
     RecordPage found = page == null ? begin() : page;
     if (found == null) {
       return ReadExecutor.notHere(request.chunk());
     }
-    long to = Math.min(found.end(), found.seenTo() + BATCHES_AT_ONCE);
-    if (found.seenTo() < to) {
-      readers.store().records(request.chunk(), found.seenTo(), to, found);
+    long to = Math.min(found.end(), found.cursor() + BATCHES_PER_STEP);
+    if (found.cursor() < to) {
+      readers.store().records(request.chunk(), found.cursor(), to, found);
     }
-    goesOn = found.seenTo() == to && to < found.end();
-    // Batches go before the view does, when a replica is dropped.
-    return found.hasSeenAll() ? found.reply(sealed) : ReadExecutor.notHere(request.chunk());
+    unfinished = found.cursor() == to && to < found.end();
+    // When a replica is dropped, its batches disappear before its view does.
+    return found.isFinished() ? found.reply(sealed) : ReadExecutor.notHere(request.chunk());
   }
 
   private @Nullable RecordPage begin() throws ReadFailed, StoreDamaged {

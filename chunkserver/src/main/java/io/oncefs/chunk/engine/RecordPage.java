@@ -10,23 +10,23 @@ import io.oncefs.protocol.RecordedResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers the recorded results that somebody asks for, and where the next page begins. */
+/** Collects one page of the recorded results that match a request. */
 final class RecordPage implements ChunkStore.RecordVisitor {
   private final FindRecords request;
   private final List<RecordedResult> results = new ArrayList<>();
   private final long end;
   private boolean complete = true;
   private long nextLsn;
-  private long seenTo;
+  private long cursor;
 
   /**
-   * @param committed where the search ends
+   * @param committed the LSN at which the search ends
    */
   RecordPage(FindRecords request, long committed) {
     this.request = request;
     this.end = committed;
     this.nextLsn = Math.max(request.fromLsn(), committed);
-    this.seenTo = Math.max(1, request.fromLsn());
+    this.cursor = Math.max(1, request.fromLsn());
   }
 
   @Override
@@ -41,23 +41,25 @@ final class RecordPage implements ChunkStore.RecordVisitor {
         results.add(resultOf(each));
       }
     }
-    seenTo = before.lsn() + 1;
+    cursor = before.lsn() + 1;
     return true;
   }
 
-  /** Where the search goes on. */
-  long seenTo() {
-    return seenTo;
+  /** Returns the LSN at which the search continues. */
+  long cursor() {
+    return cursor;
   }
 
-  /** Where it ends. */
+  /** Returns the LSN at which the search ends. */
   long end() {
     return end;
   }
 
-  /** Whether it has seen every batch up to where it ends: what is not found proves nothing else. */
-  boolean hasSeenAll() {
-    return !complete || seenTo >= end;
+  /**
+   * Whether the page is full or every batch was visited. Only then is a missing result meaningful.
+   */
+  boolean isFinished() {
+    return !complete || cursor >= end;
   }
 
   ChunkReply reply(boolean sealed) {

@@ -11,12 +11,12 @@ import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists what is here for the master, which misses what it does not find. */
+/** Lists the store's replicas for the master, which treats unlisted ones as missing. */
 final class ReplicaPage {
   private ReplicaPage() {}
 
-  /** One that cannot be read is told, and passed over: it must not hide those behind it. */
-  static Replicas of(ChunkStore store, ListReplicas request, EffectSink outside)
+  /** Reports and skips an unreadable replica, so that it does not hide the following ones. */
+  static Replicas of(ChunkStore store, ListReplicas request, EffectSink effectSink)
       throws ReadFailed, StoreDamaged {
     List<ReplicaSummary> page = new ArrayList<>();
     ChunkId next = request.chunk();
@@ -28,21 +28,21 @@ final class ReplicaPage {
           return new Replicas(page, /* complete= */ true);
         }
         some.forEach(each -> page.add(summary(each)));
-        next = behind(some.get(some.size() - 1).chunk());
+        next = after(some.get(some.size() - 1).chunk());
       } catch (StoreDamaged damaged) {
         ChunkId chunk = damaged.chunk();
         unreadable++;
         if (chunk == null || unreadable > request.max()) {
           throw damaged;
         }
-        outside.damaged(chunk);
-        next = behind(chunk);
+        effectSink.reportDamage(chunk);
+        next = after(chunk);
       }
     }
     return new Replicas(page, /* complete= */ false);
   }
 
-  private static ChunkId behind(ChunkId chunk) {
+  private static ChunkId after(ChunkId chunk) {
     return new ChunkId(chunk.value() + 1);
   }
 

@@ -19,16 +19,16 @@ final class ReplicaViews {
   private final Map<ChunkId, ReplicaView> sealed = new ConcurrentHashMap<>();
   private final Map<ChunkId, List<Runnable>> waiting = new ConcurrentHashMap<>();
 
-  /** The latest view, or null if no shard has the chunk in hand. */
+  /** Returns the latest view, or null if none is published or cached. */
   @Nullable ReplicaView find(ChunkId chunk) {
     ReplicaView view = live.get(chunk);
     return view != null ? view : sealed.get(chunk);
   }
 
-  /** A shard's word; readers that wait for the chunk look again. */
+  /** Publishes a view, and wakes the readers that wait for the chunk. */
   void publish(ReplicaView view) {
     ReplicaView before = live.put(view.chunk(), view);
-    if (before == null || hasNews(before, view)) {
+    if (before == null || hasChanged(before, view)) {
       List<Runnable> woken = waiting.remove(view.chunk());
       if (woken != null) {
         woken.forEach(Runnable::run);
@@ -36,36 +36,38 @@ final class ReplicaViews {
     }
   }
 
-  private static boolean hasNews(ReplicaView before, ReplicaView now) {
+  private static boolean hasChanged(ReplicaView before, ReplicaView now) {
     return before.committedLength() != now.committedLength()
         || before.prepared().length() != now.prepared().length()
         || before.state() != now.state();
   }
 
-  /** The shard has let go of the chunk; the store says all there is to say. */
+  /** Withdraws the view of a chunk that its shard has evicted. */
   void release(ReplicaView last) {
     if (last.isSealed() && !last.diverged()) {
-      keepSealed(last);
+      cacheSealed(last);
     } else {
-      forgetSealed(last.chunk());
+      invalidate(last.chunk());
     }
     live.remove(last.chunk());
   }
 
-  /** Remembers a sealed replica that was read from the store. */
-  void keepSealed(ReplicaView view) {
+  /** Caches the view of a sealed replica. */
+  void cacheSealed(ReplicaView view) {
     if (sealed.size() >= SEALED_MAX) {
       sealed.clear();
     }
     sealed.put(view.chunk(), view);
   }
 
-  /** What was remembered of it is not so any more. */
-  void forgetSealed(ChunkId chunk) {
+  void invalidate(ChunkId chunk) {
     sealed.remove(chunk);
   }
 
-  /** Runs this once the chunk's view has changed; look at it again after this returns. */
+  /**
+   * Runs {@code wake} once when the chunk's view changes. The caller must check the view again
+   * after this call.
+   */
   void await(ChunkId chunk, Runnable wake) {
     waiting.compute(
         chunk,
@@ -76,8 +78,8 @@ final class ReplicaViews {
         });
   }
 
-  /** Takes back an {@link #await} that has become pointless. */
-  void forget(ChunkId chunk, Runnable wake) {
+  /** Cancels an {@link #await}. */
+  void cancelAwait(ChunkId chunk, Runnable wake) {
     waiting.computeIfPresent(
         chunk,
         (id, all) -> {

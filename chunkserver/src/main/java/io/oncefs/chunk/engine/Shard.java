@@ -25,26 +25,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One single-writer loop over the cores of some chunks. While the disk has one unit, the next is
- * built: of all that arrives meanwhile.
+ * A single-writer event loop that runs the cores of some chunks. While one write unit is being
+ * written, everything that arrives goes into the next one.
  *
  * <pre>
- * event    hear all that waits; publish what readers may know; do what may be done at once; give
- *          the unit to the committer unless it has one. A lone request is heard on the thread that
- *          brings it
- * durable  do what waited for the disk; go on as after an event
- * full     the cores take back all that is not durable and fence it: one more unit
+ * event    Dispatch all queued events, publish the views, and run the effects that need no disk.
+ *          Then start the next write, unless one is in progress. A lone request is handled
+ *          on the thread that delivers it.
+ * durable  Run the effects that waited for the write, and continue as after an event.
+ * full     The cores roll back what is not durable and fence their replicas, in one more unit.
  * </pre>
  */
 public final class Shard implements Committer.Outcome {
-  /** Others that share the thread have their turn, and whoever waits for an answer. */
+  /** Bounds one drain, so that replies and other tasks on the thread are not delayed. */
   private static final int DRAIN_EVENTS_MAX = 8_192;
 
-  /** A request of more is one of many appends at once, whose batches should grow. */
-  private static final long ALONE_BYTES_MAX = 32 << 10;
+  /** Larger requests are not handled inline, because they gain from larger batches. */
+  private static final long INLINE_BYTES_MAX = 32 << 10;
 
-  /** The running folds of all shards take an eighth as much as the primaries' tables may. */
-  private static final int FOLDS_SHARE = 8;
+  /**
+   * The writer state caches of all shards together get an eighth of the budget for writer tables.
+   */
+  private static final int CACHE_DIVISOR = 8;
 
   private static final long NOT_STORING = Long.MIN_VALUE;
 
@@ -58,15 +60,15 @@ public final class Shard implements Committer.Outcome {
   private final ReplicaViews views;
   private final EngineMeter meter;
   private final Inbox inbox;
-  private final WriterStateCache folds;
+  private final WriterStateCache writerStates;
   private final EffectRunner runner;
 
-  private final ChunkSlots cells;
+  private final ChunkSlots slots;
   private final Effects effects = new Effects();
-  private List<PendingEffect> atOnce = new ArrayList<>();
-  private PendingWrite draft = new PendingWrite();
+  private List<PendingEffect> readyEffects = new ArrayList<>();
+  private PendingWrite pendingWrite = new PendingWrite();
 
-  /** What the committer has; null while it has nothing. */
+  /** The write in progress, or null. */
   private @Nullable PendingWrite storing;
 
   private volatile long storingSinceNanos = NOT_STORING;
@@ -77,10 +79,10 @@ public final class Shard implements Committer.Outcome {
       Host host,
       ChunkStore store,
       Committer committer,
-      ServerContext standing,
+      ServerContext context,
       ReplicaViews views,
       ReadExecutor readers,
-      EffectSink outside,
+      EffectSink effectSink,
       EngineMeter meter,
       EngineSettings settings) {
     this.loop = loop;
@@ -90,137 +92,147 @@ public final class Shard implements Committer.Outcome {
     this.committer = committer;
     this.views = views;
     this.meter = meter;
-    this.cells = new ChunkSlots(store, standing, views, outside);
+    this.slots = new ChunkSlots(store, context, views, effectSink);
     this.inbox =
         new Inbox(
             settings,
             clock,
             meter,
             () -> loop.execute(() -> drain(false)),
-            () -> outside.afterReading(this::attend));
-    this.folds =
+            () -> effectSink.afterReading(this::scheduleDrain));
+    this.writerStates =
         new WriterStateCache(
-            standing.tables().limits().bytesMax() / FOLDS_SHARE / settings.shards());
-    this.runner = new EffectRunner(loop, inbox, readers, folds, outside);
+            context.tables().limits().bytesMax() / CACHE_DIVISOR / settings.shards());
+    this.runner = new EffectRunner(loop, inbox, readers, writerStates, effectSink);
   }
 
-  /** A request for a chunk of this shard; from any thread. */
+  /** Enqueues a request. Any thread may call this and the next four methods. */
   void request(ChunkRequest request, Consumer<ChunkReply> answer) {
     inbox.request(request, answer);
   }
 
-  /** Something a core of this shard hears; from any thread. */
-  void tell(ChunkId chunk, ShardEvent.Step step) {
+  /** Enqueues an event for a core. */
+  void enqueue(ChunkId chunk, ShardEvent.Step step) {
     inbox.add(ShardEvent.of(chunk, step, null));
   }
 
-  /** The same, with someone to be refused if the chunk cannot be read. */
-  void tell(ChunkId chunk, ShardEvent.Step step, Consumer<ChunkReply> answer) {
+  /** Enqueues an event, whose caller is refused if the chunk cannot be read. */
+  void enqueue(ChunkId chunk, ShardEvent.Step step, Consumer<ChunkReply> answer) {
     inbox.add(ShardEvent.of(chunk, step, answer));
   }
 
-  /** Removes all trace of a chunk, also of one that cannot be read; from any thread. */
+  /** Deletes a replica, even an unreadable one. */
   void drop(ChunkId chunk, Consumer<ChunkReply> answer) {
     inbox.add(ShardEvent.drop(chunk, answer));
   }
 
-  /** Raises the floor and forgets fences of chunks that never arrived below it; on any thread. */
+  /** Raises the floor, which removes the fences of chunks below it that never arrived. */
   void raiseFloor(long floor) {
     loop.execute(
         () -> {
           if (floor > store.floor()) {
-            draft.unit().add(new Change.RaiseFloor(floor));
+            pendingWrite.unit().add(new Change.RaiseFloor(floor));
           }
-          cells.all().forEach(this::touch);
+          slots.all().forEach(this::touch);
           inbox.wake();
         });
   }
 
   /**
-   * One small append after the other waits for no other thread. Many at once make larger units when
-   * they do: what arrives meanwhile goes along.
+   * Handles a lone small request on the calling thread, which saves a thread switch. Anything else
+   * goes to the shard's thread, where more requests can join the same unit.
    */
-  private void attend() {
-    boolean alone = inbox.waitingRequests() <= 1 && inbox.waitingBytes() <= ALONE_BYTES_MAX;
+  private void scheduleDrain() {
+    boolean alone = inbox.waitingRequests() <= 1 && inbox.waitingBytes() <= INLINE_BYTES_MAX;
     if (!alone || !loop.runHere(() -> drain(true))) {
       loop.execute(() -> drain(false));
     }
   }
 
   /**
-   * @param mayBeBorrowed the thread may be another one's: nothing may be looked up or take long
+   * @param inline whether this may be another thread, on which nothing slow may run
    */
-  private void drain(boolean mayBeBorrowed) {
-    inbox.attended();
+  private void drain(boolean inline) {
+    inbox.onDrainStart();
     long now = clock.nanos();
     ShardEvent event = null;
-    int heard = 0;
-    while (heard < DRAIN_EVENTS_MAX
-        && !draft.isLarge()
-        && (!mayBeBorrowed || isForAnyThread(inbox.peek()))
+    int dispatched = 0;
+    while (dispatched < DRAIN_EVENTS_MAX
+        && !pendingWrite.isLarge()
+        && (!inline || mayRunInline(inbox.peek()))
         && (event = inbox.poll()) != null) {
-      hear(event, now);
-      heard++;
+      dispatch(event, now);
+      dispatched++;
     }
-    // Not those that only wait for the disk: a unit may have thousands, and there are many drains.
-    List<ChunkSlot> stirred = draft.stirred();
-    for (int i = 0; i < stirred.size(); i++) {
-      ChunkSlot cell = stirred.get(i);
-      cell.core().endOfDrain(now, effects);
-      sort(cell, now);
+    // Skip the slots that only wait for the disk: there may be thousands, and drains are frequent.
+    List<ChunkSlot> dirtySlots = pendingWrite.dirtySlots();
+    for (int i = 0; i < dirtySlots.size(); i++) {
+      ChunkSlot slot = dirtySlots.get(i);
+      slot.core().endOfDrain(now, effects);
+      routeEffects(slot, now);
     }
-    publish(stirred);
-    stirred.forEach(ChunkSlot::settle);
-    stirred.clear();
-    doAtOnce();
+    publish(dirtySlots);
+    dirtySlots.forEach(ChunkSlot::clearDirty);
+    dirtySlots.clear();
+    runReadyEffects();
     commit();
-    // Who cannot go on before the disk is done goes on then.
-    if (!inbox.isEmpty() && !draft.isLarge()) {
+    // If the pending write is full, the next drain starts when the current write completes.
+    if (!inbox.isEmpty() && !pendingWrite.isLarge()) {
       inbox.wake();
     }
   }
 
-  /** False if there is none: what comes right now has not been looked at. */
-  private boolean isForAnyThread(@Nullable ShardEvent event) {
-    return event != null && !event.lengthy() && (event.onlyIfHeld() || cells.holds(event.chunk()));
+  /**
+   * Whether the event is quick and needs no disk read. False for null, because an event that
+   * arrives right now has not been checked.
+   */
+  private boolean mayRunInline(@Nullable ShardEvent event) {
+    return event != null
+        && !event.slow()
+        && (event.onlyIfLoaded() || slots.contains(event.chunk()));
   }
 
-  private void hear(ShardEvent event, long now) {
-    ChunkSlot cell = cells.hearerOf(event);
-    if (cell != null) {
-      touch(cell);
-      event.step().on(cell.core(), now, effects);
-      sort(cell, now);
+  private void dispatch(ShardEvent event, long now) {
+    ChunkSlot slot = slots.slotFor(event);
+    if (slot != null) {
+      touch(slot);
+      event.step().on(slot.core(), now, effects);
+      routeEffects(slot, now);
     }
   }
 
-  private void touch(ChunkSlot cell) {
-    if (cell.touch()) {
-      draft.cells().add(cell);
+  private void touch(ChunkSlot slot) {
+    if (slot.touch()) {
+      pendingWrite.slots().add(slot);
     }
-    if (cell.stir()) {
-      draft.stirred().add(cell);
+    if (slot.markDirty()) {
+      pendingWrite.dirtySlots().add(slot);
     }
   }
 
-  /** What is for the disk goes into the unit, what is for the core to the core, the rest waits. */
-  private void sort(ChunkSlot cell, long now) {
+  /**
+   * Routes a core's effects: changes to the pending write, local votes back to the core, and the
+   * rest to the end of the drain.
+   */
+  private void routeEffects(ChunkSlot slot, long now) {
     while (!effects.isEmpty()) {
       for (Effect each : effects.take()) {
         if (each instanceof Effect.Persist persist) {
-          persist.changes().forEach(draft.unit()::add);
-          persist.then().forEach(then -> draft.onceDurable().add(new PendingEffect(cell, then)));
-        } else if (each instanceof Effect.OwnVote vote) {
-          touch(cell);
-          cell.core().onOwnVote(vote, now, effects);
+          persist.changes().forEach(pendingWrite.unit()::add);
+          persist
+              .then()
+              .forEach(then -> pendingWrite.onceDurable().add(new PendingEffect(slot, then)));
+        } else if (each instanceof Effect.LocalVote vote) {
+          touch(slot);
+          slot.core().onOwnVote(vote, now, effects);
         } else {
-          atOnce.add(new PendingEffect(cell, each));
+          readyEffects.add(new PendingEffect(slot, each));
         }
       }
     }
   }
 
-  /** Before anybody is told: readers may know of it earlier, never later. */
+  /** Must run before replies are sent, so that a reader finds whatever was acknowledged. */
   private void publish(List<ChunkSlot> changed) {
     for (ChunkSlot each : changed) {
       ReplicaView view = each.core().view();
@@ -232,11 +244,11 @@ public final class Shard implements Committer.Outcome {
     }
   }
 
-  private void doAtOnce() {
-    List<PendingEffect> now = atOnce;
-    atOnce = new ArrayList<>();
+  private void runReadyEffects() {
+    List<PendingEffect> now = readyEffects;
+    readyEffects = new ArrayList<>();
     for (PendingEffect each : now) {
-      runner.run(each.cell().core().chunk(), each.effect());
+      runner.run(each.slot().core().chunk(), each.effect());
     }
   }
 
@@ -244,25 +256,25 @@ public final class Shard implements Committer.Outcome {
     if (storing != null) {
       return;
     }
-    PendingWrite full = draft;
-    draft = new PendingWrite();
-    full.cells().forEach(ChunkSlot::untouch);
+    PendingWrite full = pendingWrite;
+    pendingWrite = new PendingWrite();
+    full.slots().forEach(ChunkSlot::untouch);
     if (full.isEmpty()) {
-      full.cells().forEach(cells::forgetIfDone);
+      full.slots().forEach(slots::evictIfIdle);
       return;
     }
     storing = full;
     storingSinceNanos = clock.nanos();
-    full.cells().forEach(each -> each.core().storing());
+    full.slots().forEach(each -> each.core().storing());
     if (full.unit().isEmpty()) {
-      // It waited for the unit before, which is durable.
+      // Its effects only waited for the previous unit, which is durable.
       durable();
     } else {
       committer.commit(loop, full.unit(), this);
     }
   }
 
-  private PendingWrite stored() {
+  private PendingWrite finishWrite() {
     PendingWrite done = Objects.requireNonNull(storing, "the committer had nothing");
     storing = null;
     storingSinceNanos = NOT_STORING;
@@ -273,37 +285,37 @@ public final class Shard implements Committer.Outcome {
   public void durable() {
     long now = clock.nanos();
     long since = storingSinceNanos;
-    PendingWrite done = stored();
+    PendingWrite done = finishWrite();
     fencingForSpace = false;
     if (!done.unit().isEmpty()) {
       meter.unitDurable(done.unit().changes().size(), done.unit().payloadBytes(), now - since);
     }
-    done.unit().changes().forEach(folds::stored);
-    for (ChunkSlot each : done.cells()) {
+    done.unit().changes().forEach(writerStates::stored);
+    for (ChunkSlot each : done.slots()) {
       each.core().persisted();
       if (each.isTouched()) {
-        // That its last unit is durable counts as something it heard.
+        // The completed write counts as an event, so the slot is dirty again.
         touch(each);
       }
     }
     done.onceDurable().forEach(each -> perform(each, now));
-    publish(done.cells());
-    publish(draft.stirred());
-    doAtOnce();
-    done.cells().forEach(cells::forgetIfDone);
-    if (!draft.cells().isEmpty() || !draft.isEmpty() || !inbox.isEmpty()) {
+    publish(done.slots());
+    publish(pendingWrite.dirtySlots());
+    runReadyEffects();
+    done.slots().forEach(slots::evictIfIdle);
+    if (!pendingWrite.slots().isEmpty() || !pendingWrite.isEmpty() || !inbox.isEmpty()) {
       drain(true);
     }
   }
 
-  private void perform(PendingEffect todo, long now) {
-    if (todo.effect() instanceof Effect.OwnVote vote) {
-      touch(todo.cell());
-      todo.cell().core().onOwnVote(vote, now, effects);
+  private void perform(PendingEffect pending, long now) {
+    if (pending.effect() instanceof Effect.LocalVote vote) {
+      touch(pending.slot());
+      pending.slot().core().onOwnVote(vote, now, effects);
     } else {
-      atOnce.add(todo);
+      readyEffects.add(pending);
     }
-    sort(todo.cell(), now);
+    routeEffects(pending.slot(), now);
   }
 
   @Override
@@ -313,16 +325,16 @@ public final class Shard implements Committer.Outcome {
       return;
     }
     long now = clock.nanos();
-    PendingWrite refused = stored();
+    PendingWrite refused = finishWrite();
     LOG.warn("no room for {} bytes: {}", refused.unit().payloadBytes(), full.getMessage());
     fencingForSpace = true;
-    PendingWrite behind = draft;
-    draft = new PendingWrite();
-    behind.cells().forEach(ChunkSlot::untouch);
-    takeBack(refused.cells(), now);
-    takeBack(behind.cells(), now);
-    publish(draft.cells());
-    doAtOnce();
+    PendingWrite following = pendingWrite;
+    pendingWrite = new PendingWrite();
+    following.slots().forEach(ChunkSlot::untouch);
+    rollBack(refused.slots(), now);
+    rollBack(following.slots(), now);
+    publish(pendingWrite.slots());
+    runReadyEffects();
     commit();
     if (storing == null) {
       fencingForSpace = false;
@@ -330,12 +342,12 @@ public final class Shard implements Committer.Outcome {
     inbox.wake();
   }
 
-  private void takeBack(List<ChunkSlot> notStored, long now) {
+  private void rollBack(List<ChunkSlot> notStored, long now) {
     for (ChunkSlot each : notStored) {
       if (!each.isTouched()) {
         touch(each);
         each.core().storeFull(effects);
-        sort(each, now);
+        routeEffects(each, now);
       }
     }
   }
@@ -346,9 +358,8 @@ public final class Shard implements Committer.Outcome {
   }
 
   /**
-   * Ends the loop after what it is doing now, and the committer after what that is writing; then
-   * runs this. What was heard and not committed yet is dropped, as a crash would: nobody was
-   * answered.
+   * Stops the loop after its current task and the committer after its current write, and then runs
+   * {@code closed}. Pending changes are lost as in a crash; none of them was acknowledged.
    */
   void close(Runnable closed) {
     loop.execute(
@@ -358,7 +369,10 @@ public final class Shard implements Committer.Outcome {
         });
   }
 
-  /** For how long the committer has had its unit; 0 while it has none. On any thread. */
+  /**
+   * Returns how long the current write has been pending, or 0 if there is none. Any thread may call
+   * it.
+   */
   long storingNanos() {
     long since = storingSinceNanos;
     return since == NOT_STORING ? 0 : clock.nanos() - since;

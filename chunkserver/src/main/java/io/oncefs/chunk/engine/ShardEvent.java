@@ -8,33 +8,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something one chunk's core hears.
+ * An event for one chunk's core.
  *
- * @param answer who must be told if the core cannot hear it
- * @param onlyIfHeld whether it is of no interest once the shard has let go of the chunk
- * @param lengthy whether it may bring a writer table: with as many rows as there may be, hearing it
- *     takes longer than another thread has for it
- * @param drops whether all there is of the chunk goes: it need not be readable for that
+ * @param answer gets a refusal if the chunk cannot be loaded
+ * @param onlyIfLoaded whether the event is obsolete once the shard has evicted the chunk
+ * @param slow whether it may carry a writer table, which can take too long for an inline drain
+ * @param drops whether it deletes the replica, which therefore need not be readable
  */
 record ShardEvent(
     ChunkId chunk,
     Step step,
     @Nullable Consumer<ChunkReply> answer,
-    boolean onlyIfHeld,
-    boolean lengthy,
+    boolean onlyIfLoaded,
+    boolean slow,
     boolean drops) {
-  /** One that is heard in no time. */
+  /** Creates an ordinary event. */
   static ShardEvent of(ChunkId chunk, Step step, @Nullable Consumer<ChunkReply> answer) {
     return new ShardEvent(chunk, step, answer, false, false, false);
   }
 
-  /** By order of the master. */
+  /** Creates an event that deletes a replica. */
   static ShardEvent drop(ChunkId chunk, Consumer<ChunkReply> answer) {
     Step drop = (core, now, effects) -> core.onDrop(answer, effects);
     return new ShardEvent(chunk, drop, answer, false, false, true);
   }
 
-  /** A call of the core. */
+  /** Delivers the event to the core. */
   interface Step {
     void on(ChunkCore core, long now, Effects effects);
   }

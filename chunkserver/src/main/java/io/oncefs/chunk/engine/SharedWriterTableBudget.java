@@ -14,7 +14,7 @@ public final class SharedWriterTableBudget implements WriterTableBudget {
   }
 
   @Override
-  public void grown(long bytes) {
+  public void add(long bytes) {
     used.addAndGet(bytes);
   }
 
@@ -38,7 +38,7 @@ public final class SharedWriterTableBudget implements WriterTableBudget {
     return used.get() > limits.bytesMax() + limits.bytesMax() / 2;
   }
 
-  /** Three quarters are in use. */
+  /** Whether more than three quarters are in use. */
   @Override
   public boolean isTight() {
     return used.get() > limits.bytesMax() - limits.bytesMax() / 4;

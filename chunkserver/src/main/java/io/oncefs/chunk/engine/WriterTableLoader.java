@@ -20,107 +20,108 @@ import org.jspecify.annotations.Nullable;
  * request. Thread-safe.
  */
 final class WriterTableLoader {
-  /** Well within the time that whoever asks waits for an answer. */
-  private static final long IN_HAND_NANOS = 1_000_000_000L;
+  /** When a caller is told that the load is in progress. It is well below the caller's timeout. */
+  private static final long PROGRESS_REPLY_NANOS = 1_000_000_000L;
 
-  private static final long KEPT_NANOS = 30_000_000_000L;
+  private static final long CACHE_NANOS = 30_000_000_000L;
 
-  /** Tables that are kept for somebody who has to ask again. */
-  private static final int KEPT_MAX = 2;
+  /** Limits the tables that are kept for callers who must ask again. */
+  private static final int CACHED_MAX = 2;
 
   private final EventLoop timers;
-  private final Map<Wanted, Making> makings = new LinkedHashMap<>();
+  private final Map<Key, Load> loads = new LinkedHashMap<>();
 
   WriterTableLoader(EventLoop timers) {
     this.timers = timers;
   }
 
-  /** Which table. */
-  record Wanted(ChunkId chunk, Position sealedAt) {}
+  /** Identifies a table. */
+  record Key(ChunkId chunk, Position sealedAt) {}
 
-  private static final class Making {
+  private static final class Load {
     private final List<Consumer<ChunkReply>> waiting = new ArrayList<>();
     private boolean keep;
-    private @Nullable ChunkReply made;
+    private @Nullable ChunkReply result;
   }
 
-  /** Answers with what {@code fold} gives, which runs on the loop if it has to. */
-  void give(Wanted wanted, EventLoop loop, Supplier<ChunkReply> fold, Consumer<ChunkReply> answer) {
-    ChunkReply made = null;
+  /**
+   * Answers with the result of {@code compute}, which runs on the loop unless the table is already
+   * loading or cached.
+   */
+  void get(Key key, EventLoop loop, Supplier<ChunkReply> compute, Consumer<ChunkReply> answer) {
+    ChunkReply result = null;
     boolean first = false;
     synchronized (this) {
-      Making making = makings.get(wanted);
-      if (making == null) {
-        making = new Making();
-        makings.put(wanted, making);
+      Load load = loads.get(key);
+      if (load == null) {
+        load = new Load();
+        loads.put(key, load);
         first = true;
       }
-      made = making.made;
-      if (made == null) {
-        making.waiting.add(answer);
+      result = load.result;
+      if (result == null) {
+        load.waiting.add(answer);
       }
     }
-    if (made != null) {
-      answer.accept(made);
+    if (result != null) {
+      answer.accept(result);
       return;
     }
-    timers.after(IN_HAND_NANOS, () -> tellInHand(wanted, answer));
+    timers.after(PROGRESS_REPLY_NANOS, () -> replyInProgress(key, answer));
     if (first) {
-      loop.execute(() -> made(wanted, fold.get()));
+      loop.execute(() -> result(key, compute.get()));
     }
   }
 
-  private void tellInHand(Wanted wanted, Consumer<ChunkReply> answer) {
+  private void replyInProgress(Key key, Consumer<ChunkReply> answer) {
     synchronized (this) {
-      Making making = makings.get(wanted);
-      if (making == null || !making.waiting.remove(answer)) {
+      Load load = loads.get(key);
+      if (load == null || !load.waiting.remove(answer)) {
         return;
       }
-      making.keep = true;
+      load.keep = true;
     }
     answer.accept(
         new Refused(
             Code.IN_HAND,
             0,
-            "the writer table of "
-                + wanted.chunk()
-                + " is large and still being loaded; try again"));
+            "the writer table of " + key.chunk() + " is large and still being loaded; try again"));
   }
 
-  private void made(Wanted wanted, ChunkReply table) {
+  private void result(Key key, ChunkReply table) {
     List<Consumer<ChunkReply>> waiting;
     synchronized (this) {
-      Making making = makings.get(wanted);
-      if (making == null) {
+      Load load = loads.get(key);
+      if (load == null) {
         return;
       }
-      waiting = List.copyOf(making.waiting);
-      making.waiting.clear();
-      making.made = table;
-      if (!making.keep || !(table instanceof ChunkReply.Writers)) {
-        makings.remove(wanted);
+      waiting = List.copyOf(load.waiting);
+      load.waiting.clear();
+      load.result = table;
+      if (!load.keep || !(table instanceof ChunkReply.Writers)) {
+        loads.remove(key);
       } else {
-        letGoOfOldest();
-        timers.after(KEPT_NANOS, () -> letGo(wanted, making));
+        evictOldest();
+        timers.after(CACHE_NANOS, () -> evict(key, load));
       }
     }
     waiting.forEach(each -> each.accept(table));
   }
 
-  private void letGoOfOldest() {
-    List<Wanted> kept = new ArrayList<>();
-    makings.forEach(
-        (wanted, making) -> {
-          if (making.made != null) {
-            kept.add(wanted);
+  private void evictOldest() {
+    List<Key> cached = new ArrayList<>();
+    loads.forEach(
+        (key, load) -> {
+          if (load.result != null) {
+            cached.add(key);
           }
         });
-    for (int i = 0; i < kept.size() - KEPT_MAX; i++) {
-      makings.remove(kept.get(i));
+    for (int i = 0; i < cached.size() - CACHED_MAX; i++) {
+      loads.remove(cached.get(i));
     }
   }
 
-  private synchronized void letGo(Wanted wanted, Making making) {
-    makings.remove(wanted, making);
+  private synchronized void evict(Key key, Load load) {
+    loads.remove(key, load);
   }
 }

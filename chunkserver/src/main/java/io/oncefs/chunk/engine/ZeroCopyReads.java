@@ -14,9 +14,10 @@ final class ZeroCopyReads {
   private ZeroCopyReads() {}
 
   /**
-   * False if it did not: {@link ReadOperation} says why there is nothing, or copies what there is.
+   * Returns false if it cannot answer. {@link ReadOperation} then copies the bytes or reports the
+   * error.
    */
-  static boolean answered(ReadExecutor readers, Read request, ReadAnswer answer) {
+  static boolean tryAnswer(ReadExecutor readers, Read request, ReadAnswer answer) {
     try {
       ReplicaView view = readers.viewOf(request.chunk());
       if (view == null || view.diverged() || view.isCopying()) {

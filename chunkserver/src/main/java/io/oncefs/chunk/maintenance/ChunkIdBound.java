@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * masters are asked about an id far beyond it. Thread-safe.
  */
 public final class ChunkIdBound {
-  /** Ids that are given before this server hears of any of them. */
+  /** How many ids the masters may issue before this server learns of any of them. */
   public static final long AHEAD_MAX = 1 << 16;
 
   private final LeaderClient leader;
@@ -23,27 +23,26 @@ public final class ChunkIdBound {
     this.leader = leader;
   }
 
-  /** A master has given this id, or will give no other before it. */
-  public void heardOf(long id) {
+  /** Notes an id that the masters have reached. */
+  public void observe(long id) {
     highest.accumulateAndGet(id, Math::max);
   }
 
   /**
-   * Whether there may be such a chunk. The masters are asked, about one at a time, half way to
-   * where there may not: their floor stays where the oldest open chunk is, and nobody is to be
-   * refused for that.
+   * Whether the masters may have issued this id. Halfway to the limit it asks them, one request at
+   * a time. Their floor alone is not enough, because it stays at the oldest open chunk.
    */
-  public boolean mayBeGiven(ChunkId chunk) {
+  public boolean isPlausible(ChunkId chunk) {
     long ahead = chunk.value() - highest.get();
     if (ahead > AHEAD_MAX / 2 && asking.compareAndSet(false, true)) {
-      leader.ask(new DescribeChunk(chunk), this::told);
+      leader.ask(new DescribeChunk(chunk), this::onReply);
     }
     return ahead <= AHEAD_MAX;
   }
 
-  private void told(MasterReply reply) {
+  private void onReply(MasterReply reply) {
     if (reply instanceof MasterReply.Chunk known) {
-      heardOf(known.chunk().description().chunk().value());
+      observe(known.chunk().description().chunk().value());
     }
     asking.set(false);
   }

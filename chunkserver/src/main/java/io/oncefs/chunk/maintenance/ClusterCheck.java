@@ -9,8 +9,8 @@ import io.oncefs.runtime.EventLoop;
 import java.util.List;
 
 /**
- * Asks every master once which cluster it serves, so that a chunkserver that was pointed at the
- * wrong one says so at once, with both names, instead of waiting for a registration.
+ * Asks every master once which cluster it serves. A chunkserver that is configured with the wrong
+ * masters then fails immediately and names both clusters.
  */
 public final class ClusterCheck {
   private static final long SECOND = 1_000_000_000L;

@@ -3,20 +3,20 @@ package io.oncefs.chunk.maintenance;
 import io.oncefs.common.Checks;
 
 /**
- * How much of a server repair may take.
+ * Limits the re-replication work of one server.
  *
- * @param atOnce copies it makes at one time
- * @param bytesPerSecond it writes for all of them together
+ * @param concurrency how many copies it makes at a time
+ * @param bytesPerSecond the write rate of all copies together
  */
-public record CopySettings(int atOnce, long bytesPerSecond) {
-  /** Two at a time, 64 MiB each second. */
+public record CopySettings(int concurrency, long bytesPerSecond) {
+  /** Two copies at a time, at 64 MiB per second. */
   public static final CopySettings DEFAULT = new CopySettings(2, 64L << 20);
 
   public CopySettings {
     Checks.argument(
-        atOnce >= 1 && bytesPerSecond >= 1,
+        concurrency >= 1 && bytesPerSecond >= 1,
         "copies: %s at once, %s bytes a second",
-        atOnce,
+        concurrency,
         bytesPerSecond);
   }
 }

@@ -34,7 +34,7 @@ final class CopyTask {
   private static final long PAUSE_NANOS = 200_000_000L;
   private static final int ROUNDS_MAX = 3;
 
-  /** Who takes too long for so little is not slow for want of bandwidth. */
+  /** If a fetch this small times out, bandwidth is not the cause. */
   private static final int FETCH_BYTES_MIN = 64 << 10;
 
   private final ReplicaCopier copier;
@@ -64,34 +64,34 @@ final class CopyTask {
   }
 
   void begin() {
-    copier.engine().request(new Inspect(chunk), onLoop(this::found));
+    copier.engine().request(new Inspect(chunk), onLoop(this::onInspected));
   }
 
-  private void found(ChunkReply reply) {
-    if (!(reply instanceof Inspected here)) {
+  private void onInspected(ChunkReply reply) {
+    if (!(reply instanceof Inspected local)) {
       end(Kind.NOT_COPIED, reply.toString());
       return;
     }
-    boolean nothing =
-        here.state() == ReplicaState.ABSENT
-            || (here.state() == ReplicaState.FENCED && here.description() == null);
-    if (nothing) {
+    boolean absent =
+        local.state() == ReplicaState.ABSENT
+            || (local.state() == ReplicaState.FENCED && local.description() == null);
+    if (absent) {
       fetch(0);
-    } else if (here.state() == ReplicaState.COPYING) {
-      goOn(here.prepared());
-    } else if (here.state() == ReplicaState.SEALED && here.prepared().equals(sealedAt)) {
-      // It may be one that was given up because of damage, before masters were lost and restored.
-      copier.engine().request(new Verify(chunk, sealedAt), here(this::verified));
+    } else if (local.state() == ReplicaState.COPYING) {
+      continueFrom(local.prepared());
+    } else if (local.state() == ReplicaState.SEALED && local.prepared().equals(sealedAt)) {
+      // It may have been given up as damaged before the masters were restored from a backup.
+      copier.engine().request(new Verify(chunk, sealedAt), local(this::onVerified));
     } else {
-      end(Kind.NOT_COPIED, "this server already has a different replica: " + here);
+      end(Kind.NOT_COPIED, "this server already has a different replica: " + local);
     }
   }
 
-  private void goOn(Position at) {
+  private void continueFrom(Position at) {
     if (at.lsn() < sealedAt.lsn()) {
       fetch(at.lsn());
     } else {
-      copier.engine().copied(chunk, sealedAt, here(this::sealed));
+      copier.engine().finishCopy(chunk, sealedAt, local(this::onSealed));
     }
   }
 
@@ -104,8 +104,8 @@ final class CopyTask {
       end(Kind.NOT_COPIED, "the disk is too full");
       return;
     }
-    Consumer<ChunkReply> fetched = onLoop(this::fetched);
-    Consumer<ChunkReply> late = onLoop(this::late);
+    Consumer<ChunkReply> onFetched = onLoop(this::onFetched);
+    Consumer<ChunkReply> onTimeout = onLoop(this::onTimeout);
     copier
         .calls()
         .call(
@@ -113,30 +113,34 @@ final class CopyTask {
             new FetchBatches(chunk, sealedAt, fromLsn, fetchBytes),
             FETCH_TIMEOUT_NANOS,
             CallListener.of(
-                fetched,
+                onFetched,
                 (failure, detail) -> {
-                  Consumer<ChunkReply> then = failure == CallFailure.TIMEOUT ? late : fetched;
+                  Consumer<ChunkReply> then =
+                      failure == CallFailure.TIMEOUT ? onTimeout : onFetched;
                   then.accept(new Refused(Refused.Code.UNAVAILABLE, 0, failure + " " + detail));
                 }));
   }
 
-  /** Many may copy from the same server: what does not come in time may do so by halves. */
-  private void late(ChunkReply reply) {
+  /**
+   * Halves the fetch size after a timeout, because many servers may be copying from the same
+   * source.
+   */
+  private void onTimeout(ChunkReply reply) {
     fetchBytes = Math.max(FETCH_BYTES_MIN, fetchBytes / 2);
-    fetched(reply);
+    onFetched(reply);
   }
 
-  private void fetched(ChunkReply reply) {
+  private void onFetched(ChunkReply reply) {
     if (reply instanceof Batches frame) {
       long bytes = 0;
       for (Batch each : frame.batches()) {
         bytes += each.payload().length();
       }
-      copier.paced(
+      copier.throttle(
           bytes,
           () -> {
             if (copier.isRunning(this)) {
-              copier.engine().copy(chunk, frame, here(this::stored));
+              copier.engine().copy(chunk, frame, local(this::onStored));
             }
           });
     } else {
@@ -144,10 +148,10 @@ final class CopyTask {
     }
   }
 
-  private void stored(ChunkReply reply) {
+  private void onStored(ChunkReply reply) {
     if (reply instanceof ChunkReply.Vote vote) {
       failures = 0;
-      goOn(vote.prepared());
+      continueFrom(vote.prepared());
     } else if (reply instanceof Refused refused && refused.code() == Refused.Code.DISK_FULL) {
       end(Kind.NOT_COPIED, refused.message());
     } else {
@@ -155,44 +159,47 @@ final class CopyTask {
     }
   }
 
-  /** One that has gone bad holds nothing that others lack: where it stands says that it may go. */
-  private void verified(ChunkReply reply) {
-    boolean whole = reply instanceof ChunkReply.Done;
-    end(whole ? Kind.COPIED : Kind.NOT_COPIED, sealedAt, reply.toString());
+  /**
+   * Reports the position even if the replica is damaged, which tells the masters that it holds
+   * nothing that others lack.
+   */
+  private void onVerified(ChunkReply reply) {
+    boolean intact = reply instanceof ChunkReply.Done;
+    end(intact ? Kind.COPIED : Kind.NOT_COPIED, sealedAt, reply.toString());
   }
 
-  private void sealed(ChunkReply reply) {
+  private void onSealed(ChunkReply reply) {
     boolean done = reply instanceof ChunkReply.Done;
     end(done ? Kind.COPIED : Kind.NOT_COPIED, reply.toString());
   }
 
-  private void nextSource(String why) {
-    LOG.debug("copying {}: {}", chunk, why);
+  private void nextSource(String reason) {
+    LOG.debug("copying {}: {}", chunk, reason);
     source++;
     failures++;
     if (failures >= ROUNDS_MAX * sources.size()) {
-      end(Kind.NOT_COPIED, why);
+      end(Kind.NOT_COPIED, reason);
       return;
     }
-    copier.loop().after(PAUSE_NANOS, this::beginAgain);
+    copier.loop().after(PAUSE_NANOS, this::restart);
   }
 
-  private void beginAgain() {
+  private void restart() {
     if (copier.isRunning(this)) {
       begin();
     }
   }
 
-  private void end(Kind kind, String why) {
-    end(kind, kind == Kind.COPIED ? sealedAt : Position.ZERO, why);
+  private void end(Kind kind, String reason) {
+    end(kind, kind == Kind.COPIED ? sealedAt : Position.ZERO, reason);
   }
 
-  private void end(Kind kind, Position at, String why) {
-    LOG.info("{} ({}): {}", chunk, kind, why);
+  private void end(Kind kind, Position at, String reason) {
+    LOG.info("{} ({}): {}", chunk, kind, reason);
     copier.finished(this, kind, at);
   }
 
-  /** Hears an answer on the loop, unless the copy is not wanted any more by then. */
+  /** Wraps a step so that it runs on the loop, unless the copy was cancelled. */
   private Consumer<ChunkReply> onLoop(Consumer<ChunkReply> step) {
     return reply ->
         copier
@@ -206,14 +213,15 @@ final class CopyTask {
   }
 
   /**
-   * The same for an answer of this server, which says nothing of the copy if it cannot read now.
+   * Like {@link #onLoop}, for a reply of this server. If the store cannot read right now, the copy
+   * is postponed.
    */
-  private Consumer<ChunkReply> here(Consumer<ChunkReply> step) {
+  private Consumer<ChunkReply> local(Consumer<ChunkReply> step) {
     return onLoop(
         reply -> {
           if (reply instanceof Refused refused && refused.code() == Refused.Code.UNAVAILABLE) {
             LOG.info("the copy of {} is postponed: {}", chunk, refused.message());
-            copier.putOff(this);
+            copier.postpone(this);
           } else {
             step.accept(reply);
           }

@@ -21,72 +21,72 @@ import org.slf4j.LoggerFactory;
  */
 public final class DamageReporter {
   private static final Logger LOG = LoggerFactory.getLogger(DamageReporter.class);
-  private static final long AGAIN_NANOS = 60_000_000_000L;
-  private static final int TOLD_MAX = 10_000;
+  private static final long REPEAT_NANOS = 60_000_000_000L;
+  private static final int REPORTED_MAX = 10_000;
 
   private final EventLoop loop;
   private final LeaderClient leader;
   private final StoreId store;
-  private final BiConsumer<Inspect, Consumer<ChunkReply>> here;
-  private final Set<ChunkId> told = new HashSet<>();
+  private final BiConsumer<Inspect, Consumer<ChunkReply>> inspector;
+  private final Set<ChunkId> reported = new HashSet<>();
 
-  /** Those of them that were read whole since their damage was last met. */
-  private final Set<ChunkId> whole = new HashSet<>();
+  /** The reported replicas that were read intact since their damage was last seen. */
+  private final Set<ChunkId> intact = new HashSet<>();
 
   /**
-   * @param here says what this server has of a chunk; may answer on any thread
+   * @param inspector returns the state of a local replica, on any thread
    */
   public DamageReporter(
       EventLoop loop,
       LeaderClient leader,
       StoreId store,
-      BiConsumer<Inspect, Consumer<ChunkReply>> here) {
+      BiConsumer<Inspect, Consumer<ChunkReply>> inspector) {
     this.loop = loop;
     this.leader = leader;
     this.store = store;
-    this.here = here;
+    this.inspector = inspector;
   }
 
-  /** From any thread. */
+  /** Reports a damaged replica. Any thread may call it. */
   public void damaged(ChunkId chunk) {
     loop.execute(
         () -> {
-          whole.remove(chunk);
-          if (told.size() < TOLD_MAX && told.add(chunk)) {
+          intact.remove(chunk);
+          if (reported.size() < REPORTED_MAX && reported.add(chunk)) {
             LOG.error(
                 "{} in store {} is unreadable or damaged; asking the masters to re-replicate it",
                 chunk,
                 store);
-            tell(chunk, () -> tell(chunk, () -> look(chunk)));
+            report(chunk, () -> report(chunk, () -> inspect(chunk)));
           }
         });
   }
 
-  /** All of the replica was read, and is what it should be; from any thread. */
-  public void whole(ChunkId chunk) {
+  /** Notes that a replica was read completely and is intact. Any thread may call it. */
+  public void intact(ChunkId chunk) {
     loop.execute(
         () -> {
-          if (told.contains(chunk)) {
-            whole.add(chunk);
+          if (reported.contains(chunk)) {
+            intact.add(chunk);
           }
         });
   }
 
-  private void look(ChunkId chunk) {
-    here.accept(new Inspect(chunk), found -> loop.execute(() -> goOn(chunk, found)));
+  private void inspect(ChunkId chunk) {
+    inspector.accept(new Inspect(chunk), found -> loop.execute(() -> onInspected(chunk, found)));
   }
 
-  /** Where there is no room, what was told already makes way for what was not. */
-  private void goOn(ChunkId chunk, ChunkReply found) {
+  /** Stops or repeats the report. If the set is full, reported replicas make room for new ones. */
+  private void onInspected(ChunkId chunk, ChunkReply found) {
     boolean gone = found instanceof Inspected replica && replica.description() == null;
-    if (whole.remove(chunk) || gone || told.size() >= TOLD_MAX) {
-      told.remove(chunk);
+    if (intact.remove(chunk) || gone || reported.size() >= REPORTED_MAX) {
+      reported.remove(chunk);
     } else {
-      tell(chunk, () -> look(chunk));
+      report(chunk, () -> inspect(chunk));
     }
   }
 
-  private void tell(ChunkId chunk, Runnable aMinuteLater) {
-    leader.ask(new ReportDamage(chunk, store), reply -> loop.after(AGAIN_NANOS, aMinuteLater));
+  private void report(ChunkId chunk, Runnable aMinuteLater) {
+    leader.ask(new ReportDamage(chunk, store), reply -> loop.after(REPEAT_NANOS, aMinuteLater));
   }
 }

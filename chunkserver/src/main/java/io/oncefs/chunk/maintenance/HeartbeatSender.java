@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatSender {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
-  /** A write that takes longer says that the disk hangs. Appends have gone on elsewhere by then. */
+  /** A longer write means that the disk hangs. Appends have moved to other servers by then. */
   private static final long HANGING_NANOS = 30_000_000_000L;
 
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
@@ -41,12 +41,12 @@ public final class HeartbeatSender {
   private final Lease lease;
   private final MembershipListener membership;
   private final Registration registration;
-  private final SealApplier sealing;
+  private final SealApplier sealApplier;
   private final long periodNanos;
   private boolean hanging;
 
   /**
-   * @param storingNanos for how long the disk has not answered a write
+   * @param storingNanos returns how long the oldest disk write has been pending
    */
   public HeartbeatSender(
       EventLoop loop,
@@ -57,7 +57,7 @@ public final class HeartbeatSender {
       Lease lease,
       MembershipListener membership,
       Registration registration,
-      SealApplier sealing,
+      SealApplier sealApplier,
       long periodNanos) {
     this.loop = loop;
     this.host = host;
@@ -68,11 +68,11 @@ public final class HeartbeatSender {
     this.lease = lease;
     this.membership = membership;
     this.registration = registration;
-    this.sealing = sealing;
+    this.sealApplier = sealApplier;
     this.periodNanos = periodNanos;
   }
 
-  /** Begins; each master has a beat of its own, so that a slow one delays no other. */
+  /** Starts a separate heartbeat for each master, so that a slow one delays no other. */
   public void start(List<String> masters) {
     masters.forEach(each -> loop.execute(() -> beat(each)));
   }
@@ -94,7 +94,7 @@ public final class HeartbeatSender {
               usage.capacityBytes(),
               usage.freeBytes(),
               usage.chunks(),
-              sealing.done());
+              sealApplier.done());
     } catch (StoreFailed failed) {
       host.faults().fatal("cannot read the store's disk usage", failed);
       return;
@@ -104,7 +104,7 @@ public final class HeartbeatSender {
         heartbeat,
         TIMEOUT_NANOS,
         CallListener.of(
-            reply -> loop.execute(() -> heard(master, sent, reply)),
+            reply -> loop.execute(() -> onReply(master, sent, reply)),
             (failure, detail) -> loop.execute(() -> beatLater(master, sent))));
   }
 
@@ -128,7 +128,7 @@ public final class HeartbeatSender {
     loop.after(wait, () -> beat(master));
   }
 
-  private void heard(String master, long sentNanos, MasterReply reply) {
+  private void onReply(String master, long sentNanos, MasterReply reply) {
     beatLater(master, sentNanos);
     if (reply instanceof MasterReply.Failed failed) {
       if (failed.code() == MasterReply.Failed.Code.WRONG_CLUSTER) {
@@ -137,13 +137,13 @@ public final class HeartbeatSender {
         membership.outdated(failed.message());
       }
     } else if (reply instanceof HeartbeatAnswer answer) {
-      lease.renewed(sentNanos, answer.leaseMillis());
-      registration.attend(answer);
+      lease.renew(sentNanos, answer.leaseMillis());
+      registration.onHeartbeatReply(answer);
       membership.floor(answer.floor().value());
       if (answer.leader()) {
-        sealing.attend(answer.seals());
+        sealApplier.apply(answer.seals());
         if (answer.ordersWait()) {
-          membership.ordersWait();
+          membership.commandsPending();
         }
       }
     }

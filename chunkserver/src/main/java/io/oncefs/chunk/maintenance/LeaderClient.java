@@ -25,27 +25,30 @@ public final class LeaderClient {
   private static final long CALL_TIMEOUT_NANOS = 3_000 * MILLISECOND;
   private static final long PAUSE_MIN_NANOS = 20 * MILLISECOND;
 
-  /** How late the end of an election may be noticed: appenders wait for seals meanwhile. */
+  /** Short, because appenders wait for seals until the new leader is found. */
   private static final long PAUSE_MAX_NANOS = 150 * MILLISECOND;
 
-  private static final int AFTER_RESTART_AT_ONCE = 8;
+  private static final int AFTER_RESTART_CALLS_MAX = 8;
 
-  /** Heartbeats go the same way: without one for some seconds this server counts as dead. */
+  /**
+   * Leaves room for heartbeats on the same connection. Without them, this server would count as
+   * dead.
+   */
   private static final int CALLS_MAX = Limits.MASTER_CALLS_MAX / 2;
 
   private final EventLoop loop;
   private final MasterCalls calls;
   private final List<String> masters;
-  private final Queue<Asking> afterRestart = new ArrayDeque<>();
-  private int afterRestartUnderWay;
-  private final Queue<Asking> waiting = new ArrayDeque<>();
-  private int callsUnderWay;
+  private final Queue<Call> afterRestart = new ArrayDeque<>();
+  private int afterRestartInFlight;
+  private final Queue<Call> waiting = new ArrayDeque<>();
+  private int callsInFlight;
   private String leader;
   private int next;
 
   /**
-   * @param loop on which this object lives; answers are told there
-   * @param masters host:port of each, at least one
+   * @param loop the loop on which this client runs and delivers replies
+   * @param masters the host:port of each master, at least one
    */
   public LeaderClient(EventLoop loop, MasterCalls calls, List<String> masters) {
     this.loop = loop;
@@ -54,104 +57,105 @@ public final class LeaderClient {
     this.leader = this.masters.get(0);
   }
 
-  /** Asks; from any thread. */
+  /** Sends a request. Any thread may call it. */
   public void ask(MasterRequest request, Consumer<MasterReply> answer) {
     loop.execute(
         () -> {
           if (request instanceof SealChunk seal && seal.reason() == SealReason.PRIMARY_RESTARTED) {
-            afterRestart.add(new Asking(request, answer));
-            pump();
+            afterRestart.add(new Call(request, answer));
+            sendQueued();
           } else {
-            new Asking(request, answer).ask();
+            new Call(request, answer).ask();
           }
         });
   }
 
-  private void pump() {
-    while (afterRestartUnderWay < AFTER_RESTART_AT_ONCE && !afterRestart.isEmpty()) {
-      Asking asking = afterRestart.remove();
-      afterRestartUnderWay++;
-      new Asking(
-              asking.request,
+  private void sendQueued() {
+    while (afterRestartInFlight < AFTER_RESTART_CALLS_MAX && !afterRestart.isEmpty()) {
+      Call call = afterRestart.remove();
+      afterRestartInFlight++;
+      new Call(
+              call.request,
               reply -> {
-                afterRestartUnderWay--;
-                asking.answer.accept(reply);
-                pump();
+                afterRestartInFlight--;
+                call.answer.accept(reply);
+                sendQueued();
               })
           .ask();
     }
   }
 
-  /** One request until it is answered. */
-  private final class Asking {
+  /** One request with its retries. */
+  private final class Call {
     private final MasterRequest request;
     private final Consumer<MasterReply> answer;
     private long pauseNanos = PAUSE_MIN_NANOS;
-    private String asked = leader;
+    private String target = leader;
 
-    Asking(MasterRequest request, Consumer<MasterReply> answer) {
+    Call(MasterRequest request, Consumer<MasterReply> answer) {
       this.request = request;
       this.answer = answer;
     }
 
     void ask() {
-      if (callsUnderWay >= CALLS_MAX) {
+      if (callsInFlight >= CALLS_MAX) {
         waiting.add(this);
         return;
       }
-      callsUnderWay++;
-      asked = leader;
+      callsInFlight++;
+      target = leader;
       calls.call(
-          asked,
+          target,
           request,
           CALL_TIMEOUT_NANOS,
           CallListener.of(
-              reply -> over(() -> heard(reply)), (failure, detail) -> over(this::elsewhere)));
+              reply -> onDone(() -> onReply(reply)),
+              (failure, detail) -> onDone(this::retryElsewhere)));
     }
 
-    private void over(Runnable then) {
+    private void onDone(Runnable then) {
       loop.execute(
           () -> {
-            callsUnderWay--;
+            callsInFlight--;
             then.run();
-            Asking first = waiting.poll();
+            Call first = waiting.poll();
             if (first != null) {
               first.ask();
             }
           });
     }
 
-    private void heard(MasterReply reply) {
-      if (reply instanceof MasterReply.NotLeader not) {
-        if (not.leaderAddress() != null && !not.leaderAddress().equals(asked)) {
-          leader = not.leaderAddress();
-          again();
+    private void onReply(MasterReply reply) {
+      if (reply instanceof MasterReply.NotLeader notLeader) {
+        if (notLeader.leaderAddress() != null && !notLeader.leaderAddress().equals(target)) {
+          leader = notLeader.leaderAddress();
+          retry();
         } else {
-          elsewhere();
+          retryElsewhere();
         }
-      } else if (reply instanceof MasterReply.Failed failed && mayChange(failed)) {
-        again();
+      } else if (reply instanceof MasterReply.Failed failed && isRetryable(failed)) {
+        retry();
       } else {
         answer.accept(reply);
       }
     }
 
-    /** Tries another master, unless one of the others who ask has found one meanwhile. */
-    private void elsewhere() {
-      if (leader.equals(asked)) {
+    /** Tries the next master, unless another request has already switched. */
+    private void retryElsewhere() {
+      if (leader.equals(target)) {
         next = (next + 1) % masters.size();
         leader = masters.get(next);
       }
-      again();
+      retry();
     }
 
-    private void again() {
+    private void retry() {
       long pause = pauseNanos;
       pauseNanos = Math.min(PAUSE_MAX_NANOS, pauseNanos * 2);
       loop.after(pause, this::ask);
     }
 
-    private static boolean mayChange(MasterReply.Failed failed) {
+    private static boolean isRetryable(MasterReply.Failed failed) {
       return failed.code() == MasterReply.Failed.Code.UNAVAILABLE
           || failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
     }

@@ -3,43 +3,43 @@ package io.oncefs.chunk.maintenance;
 import io.oncefs.runtime.Clock;
 
 /**
- * Whether some master has heard of this server lately: if not, a master that leads is about to seal
- * its open chunks. Until then, and for as long as no master leads, it goes on to admit appends.
+ * Tracks whether a master has answered a heartbeat recently. If none has, a leader is about to seal
+ * this server's open chunks. The server keeps admitting appends until that happens.
  */
 public final class Lease {
   private static final long NONE = Long.MIN_VALUE;
   private static final long MILLISECOND = 1_000_000;
 
   private final Clock clock;
-  private volatile long askedNanos = NONE;
-  private volatile long boundNanos;
+  private volatile long renewedNanos = NONE;
+  private volatile long durationNanos;
 
   public Lease(Clock clock) {
     this.clock = clock;
   }
 
   /**
-   * A master has answered.
+   * Renews the lease.
    *
-   * @param heartbeatSentNanos when it was asked: the lease runs from then at the latest
+   * @param heartbeatSentNanos when the answered heartbeat was sent, from which the lease is counted
    */
-  void renewed(long heartbeatSentNanos, long leaseMillis) {
-    // Ended here well before the master takes it for ended.
-    boundNanos = leaseMillis * MILLISECOND / 10 * 7;
-    if (askedNanos == NONE || heartbeatSentNanos - askedNanos > 0) {
-      askedNanos = heartbeatSentNanos;
+  void renew(long heartbeatSentNanos, long leaseMillis) {
+    // The lease expires here well before it does on the master.
+    durationNanos = leaseMillis * MILLISECOND / 10 * 7;
+    if (renewedNanos == NONE || heartbeatSentNanos - renewedNanos > 0) {
+      renewedNanos = heartbeatSentNanos;
     }
   }
 
-  /** On any thread. */
+  /** Whether the lease is valid. Any thread may call it. */
   public boolean holds() {
-    long asked = askedNanos;
-    return asked != NONE && clock.nanos() - asked < boundNanos;
+    long since = renewedNanos;
+    return since != NONE && clock.nanos() - since < durationNanos;
   }
 
-  /** Since the last heartbeat that was answered; -1 if none ever was. */
+  /** Returns the time since the last answered heartbeat was sent, or -1 if there was none. */
   public long ageMillis() {
-    long asked = askedNanos;
-    return asked == NONE ? -1 : (clock.nanos() - asked) / MILLISECOND;
+    long since = renewedNanos;
+    return since == NONE ? -1 : (clock.nanos() - since) / MILLISECOND;
   }
 }

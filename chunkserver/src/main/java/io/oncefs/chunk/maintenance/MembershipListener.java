@@ -4,21 +4,21 @@ package io.oncefs.chunk.maintenance;
  * Receives what the masters say about this server. Called on the control loop, possibly repeatedly.
  */
 public interface MembershipListener {
-  /** The master has applied this start's registration. */
+  /** The masters have registered this generation. */
   void registered();
 
-  /** The masters will never take this server as it is: the message names what to do. */
+  /** The masters refuse this server for good. The message gives the remedy. */
   void rejected(String message);
 
   /**
-   * A master knows of a later start of this store, or that it was forgotten. If this start is not
-   * registered yet, what becomes of it is the answer to its registration.
+   * A master knows a later generation of this store, or has forgotten the store. If this generation
+   * is not registered yet, the reply to its registration decides.
    */
   void outdated(String message);
 
-  /** Chunks below this are never opened any more. */
+  /** No chunk below this id will be opened any more. */
   void floor(long floor);
 
-  /** The leading master has something to copy or to drop for this server. */
-  void ordersWait();
+  /** The leading master has copy or delete commands for this server. */
+  void commandsPending();
 }

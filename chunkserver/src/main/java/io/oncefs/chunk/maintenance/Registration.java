@@ -15,18 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this start known to the master: until it is applied, the server opens nothing. And again to
- * masters that were restored from a backup: they may not know this start, or the chunks it has
- * heard of. The server goes on serving meanwhile. Lives on the control loop.
+ * Registers this generation of the store with the masters. Until that succeeds, the server opens no
+ * chunk. It registers again, while it keeps serving, if the masters were restored from a backup and
+ * may not know this generation or its chunks. It runs on the control loop.
  */
 public final class Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
 
   /**
-   * So many answers in a row must come from a leader that is behind. Fewer may have been late, or
-   * of one that was deposed; to register once too often costs the trust that a start does.
+   * How many replies in a row must show an outdated leader. Fewer could be late or from a deposed
+   * leader, and the masters treat a needless registration like a restart.
    */
-  private static final int BEHIND_MIN = 3;
+  private static final int STALE_REPLIES_MIN = 3;
 
   private static final int REPLICAS_PER_STEP = 500;
 
@@ -38,15 +38,15 @@ public final class Registration {
   private String httpAddress = "";
   private String rack = "";
 
-  /** Masters have given this chunk id, or left it out; so they have every one below a floor. */
+  /** The highest chunk id that the masters are known to have issued or skipped. */
   private long highestChunk;
 
-  /** The highest one that leaders have told since the last registration. */
+  /** The highest floor that a leader has reported since the last registration. */
   private long leadersFloor;
 
-  private int behind;
+  private int staleReplies;
   private boolean accepted;
-  private boolean again;
+  private boolean reregistering;
 
   public Registration(
       EventLoop loop, LeaderClient leader, ChunkStore store, MembershipListener membership) {
@@ -57,21 +57,21 @@ public final class Registration {
   }
 
   /**
-   * Asks until there is an answer; to be called before heartbeats begin.
+   * Registers, and retries until there is a reply. It must be called before heartbeats start.
    *
-   * @param address host:port at which others reach this server
-   * @param httpAddress of its admin HTTP; empty if there is none
+   * @param address the host:port at which others reach this server
+   * @param httpAddress the address of its admin HTTP server, or empty if there is none
    */
   public void start(String address, String httpAddress, String rack) {
     this.address = address;
     this.httpAddress = httpAddress;
     this.rack = rack;
     highestChunk = Math.max(store.opening().highestChunk(), store.floor() - 1);
-    ask();
+    register();
   }
 
-  /** What any master says to a heartbeat. */
-  void attend(HeartbeatAnswer answer) {
+  /** Handles any master's reply to a heartbeat. */
+  void onHeartbeatReply(HeartbeatAnswer answer) {
     long floor = answer.floor().value();
     highestChunk = Math.max(highestChunk, floor - 1);
     if (isThisStart(answer)) {
@@ -80,41 +80,41 @@ public final class Registration {
     if (!accepted || !answer.leader()) {
       return;
     }
-    behind = isThisStart(answer) && floor >= leadersFloor ? 0 : behind + 1;
+    staleReplies = isThisStart(answer) && floor >= leadersFloor ? 0 : staleReplies + 1;
     leadersFloor = Math.max(leadersFloor, floor);
-    if (behind >= BEHIND_MIN) {
+    if (staleReplies >= STALE_REPLIES_MIN) {
       LOG.warn("the masters appear to have been restored; store {} registers again", store.store());
       accepted = false;
-      again = true;
-      behind = 0;
+      reregistering = true;
+      staleReplies = 0;
       leadersFloor = 0;
-      askBehind(highestChunk);
+      scanAndRegister(highestChunk);
     }
   }
 
-  /** Of a start that did not say its id, or a master that does not, the generation has to do. */
+  /** Compares only the generation if the reply has no start id. */
   private boolean isThisStart(HeartbeatAnswer answer) {
     return answer.registered().equals(store.generation())
         && (answer.startId() == null || answer.startId().equals(store.startId()));
   }
 
-  /** Looks for later chunks in the store first, some at a time. */
-  private void askBehind(long chunk) {
-    ChunkId last = lookBehind(chunk);
+  /** Scans the store for higher chunk ids in steps, and then registers. */
+  private void scanAndRegister(long chunk) {
+    ChunkId last = scanAfter(chunk);
     if (last == null) {
-      ask();
+      register();
     } else {
-      loop.execute(() -> askBehind(last.value()));
+      loop.execute(() -> scanAndRegister(last.value()));
     }
   }
 
-  /** How far it got; null at the end. A replica that is damaged is passed over. */
-  private @Nullable ChunkId lookBehind(long chunk) {
+  /** Scans one page, and returns the last id or null at the end. A damaged replica is skipped. */
+  private @Nullable ChunkId scanAfter(long chunk) {
     ChunkId last = null;
     try {
       for (StoredReplica each : store.replicas(new ChunkId(chunk + 1), REPLICAS_PER_STEP)) {
         last = each.chunk();
-        // A fence may name any id.
+        // A bare fence can have an id that was never issued.
         if (each.description() != null) {
           highestChunk = Math.max(highestChunk, last.value());
         }
@@ -126,7 +126,7 @@ public final class Registration {
     return last;
   }
 
-  private void ask() {
+  private void register() {
     leader.ask(
         new RegisterServer(
             store.cluster(),
@@ -137,17 +137,17 @@ public final class Registration {
             httpAddress,
             rack,
             store.startId()),
-        this::heard);
+        this::onReply);
   }
 
-  private void heard(MasterReply reply) {
+  private void onReply(MasterReply reply) {
     if (reply instanceof MasterReply.Registered registered
         && registered.generation().equals(store.generation())) {
       accepted = true;
       membership.registered();
     } else if (reply instanceof MasterReply.Failed failed) {
-      // A start that was accepted once is no copy: it was overtaken by one.
-      if (failed.code() == MasterReply.Failed.Code.STALE_GENERATION && !again) {
+      // A generation that was accepted before is not the copy; a copy has overtaken it.
+      if (failed.code() == MasterReply.Failed.Code.STALE_GENERATION && !reregistering) {
         retire(failed.message());
       }
       membership.rejected(failed.message());
@@ -162,14 +162,13 @@ public final class Registration {
   }
 
   /**
-   * The masters have logged a start that this store knows nothing of, so it is a copy, or one was
-   * started in its place; it lacks what was acknowledged since. Each further start would raise its
-   * generation, until they took it for the real one. The store is still open: this was its latest
-   * start, and not one that another has overtaken.
+   * Retires the store, because the masters have logged a generation that it does not know. It is a
+   * copy, or was replaced by one, and lacks what was acknowledged since. Each restart would raise
+   * its generation, until the masters took it for the real store.
    */
-  private void retire(String why) {
+  private void retire(String reason) {
     try {
-      store.retire(why);
+      store.retire(reason);
     } catch (StoreFailed unwritten) {
       LOG.error("cannot mark this store as retired; do not start it again", unwritten);
     }

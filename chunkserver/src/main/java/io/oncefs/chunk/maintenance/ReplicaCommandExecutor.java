@@ -31,57 +31,57 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaCommandExecutor {
   private static final ChunkId FIRST = new ChunkId(1);
 
-  /** Each removes a file of up to a chunk's size in a unit that appends wait for. */
-  private static final int DROPS_AT_ONCE = 16;
+  /** Each drop deletes a chunk file in a write unit that appends wait for. */
+  private static final int CONCURRENT_DROPS_MAX = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaCommandExecutor.class);
 
   private final EventLoop loop;
   private final LeaderClient leader;
   private final ChunkStore store;
-  private final Dropping dropping;
+  private final Dropper dropper;
   private final ReplicaCopier copier;
   private final Runnable onDropped;
   private final List<SettledOrder> done = new ArrayList<>();
-  private boolean underWay;
-  private boolean again;
+  private boolean inRound;
+  private boolean anotherRound;
   private ChunkId from = FIRST;
   private final Queue<DropOrder> toDrop = new ArrayDeque<>();
-  private int dropsUnderWay;
+  private int dropsInFlight;
 
-  /** Drops the replica of a chunk, if there is one; may answer on any thread. */
+  /** Deletes a chunk's replica, if there is one. It may answer on any thread. */
   @FunctionalInterface
-  public interface Dropping {
+  public interface Dropper {
     void drop(ChunkId chunk, Consumer<ChunkReply> answer);
   }
 
   /**
-   * @param onDropped runs after chunks were dropped: their space can be brought back
+   * @param onDropped runs after replicas were deleted, to reclaim their space
    */
   public ReplicaCommandExecutor(
       EventLoop loop,
       LeaderClient leader,
       ChunkStore store,
-      Dropping dropping,
+      Dropper dropper,
       ReplicaCopier copier,
       Runnable onDropped) {
     this.loop = loop;
     this.leader = leader;
     this.store = store;
-    this.dropping = dropping;
+    this.dropper = dropper;
     this.copier = copier;
     this.onDropped = onDropped;
     copier.onFinished(this::copied);
   }
 
-  /** There is something to do; on the control loop. */
-  public void attend() {
-    if (underWay) {
-      again = true;
+  /** Starts a round, or schedules one after the current round. Called on the control loop. */
+  public void startRound() {
+    if (inRound) {
+      anotherRound = true;
       return;
     }
-    underWay = true;
-    again = false;
+    inRound = true;
+    anotherRound = false;
     leader.ask(
         new FetchOrders(store.cluster(), store.store(), store.generation(), from, Limits.PAGE_MAX),
         this::fetched);
@@ -89,38 +89,42 @@ public final class ReplicaCommandExecutor {
 
   private void copied(SettledOrder order) {
     done.add(order);
-    attend();
+    startRound();
   }
 
   private void fetched(MasterReply reply) {
     if (!(reply instanceof Orders orders)) {
       LOG.warn("cannot fetch copy and delete commands from the masters: {}", reply);
-      underWay = false;
+      inRound = false;
       from = FIRST;
       return;
     }
-    // What may not be dropped yet is passed over: the next heartbeat begins with the first again.
-    again |= orders.next() != null;
+    // Replicas that may not be dropped yet are skipped. The next heartbeat starts from the first
+    // again.
+    anotherRound |= orders.next() != null;
     from = orders.next() == null ? FIRST : orders.next();
-    // First: a copy that is not wanted any more must not go on while it is dropped.
-    copier.wanted(orders.copies().stream().filter(each -> !isDone(each)).toList());
+    // Cancel obsolete copies first, so that none continues while its replica is dropped.
+    copier.setCommands(orders.copies().stream().filter(each -> !isDone(each)).toList());
     toDrop.addAll(orders.drops());
     drop();
-    if (dropsUnderWay == 0) {
-      settle();
+    if (dropsInFlight == 0) {
+      report();
     }
   }
 
-  /** Whether the master has yet to hear what came of it: begun anew it would be read in full. */
+  /**
+   * Whether the copy is finished but not reported yet. Starting it again would read the whole
+   * replica.
+   */
   private boolean isDone(CopyOrder order) {
     return done.stream().anyMatch(each -> each.number() == order.number());
   }
 
   private void drop() {
-    while (dropsUnderWay < DROPS_AT_ONCE && !toDrop.isEmpty()) {
+    while (dropsInFlight < CONCURRENT_DROPS_MAX && !toDrop.isEmpty()) {
       DropOrder next = toDrop.remove();
-      dropsUnderWay++;
-      dropping.drop(next.chunk(), answer -> loop.execute(() -> dropped(next, answer)));
+      dropsInFlight++;
+      dropper.drop(next.chunk(), answer -> loop.execute(() -> dropped(next, answer)));
     }
   }
 
@@ -132,35 +136,36 @@ public final class ReplicaCommandExecutor {
     } else {
       LOG.warn("{} was not dropped: {}", order.chunk(), answer);
     }
-    dropsUnderWay--;
+    dropsInFlight--;
     drop();
-    if (dropsUnderWay == 0) {
+    if (dropsInFlight == 0) {
       onDropped.run();
-      settle();
+      report();
     }
   }
 
-  private void settle() {
+  private void report() {
     if (done.isEmpty()) {
       finished();
       return;
     }
-    List<SettledOrder> told = List.copyOf(done);
+    List<SettledOrder> results = List.copyOf(done);
     done.clear();
     leader.ask(
-        new SettleOrders(store.cluster(), store.store(), told),
+        new SettleOrders(store.cluster(), store.store(), results),
         reply -> {
           if (!(reply instanceof MasterReply.Noted)) {
-            LOG.warn("cannot report {} completed commands to the masters: {}", told.size(), reply);
+            LOG.warn(
+                "cannot report {} completed commands to the masters: {}", results.size(), reply);
           }
           finished();
         });
   }
 
   private void finished() {
-    underWay = false;
-    if (again || !done.isEmpty()) {
-      attend();
+    inRound = false;
+    if (anotherRound || !done.isEmpty()) {
+      startRound();
     }
   }
 }

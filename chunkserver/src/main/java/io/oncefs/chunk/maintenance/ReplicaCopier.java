@@ -34,7 +34,7 @@ public final class ReplicaCopier {
   private final Map<Long, CopyOrder> waiting = new LinkedHashMap<>();
   private final Map<Long, CopyTask> running = new LinkedHashMap<>();
   private Consumer<SettledOrder> onFinished = order -> {};
-  private long mayGoOnNanos;
+  private long nextStepNanos;
 
   public ReplicaCopier(
       EventLoop loop,
@@ -49,16 +49,16 @@ public final class ReplicaCopier {
     this.store = store;
     this.engine = engine;
     this.settings = settings;
-    this.mayGoOnNanos = host.clock().nanos();
+    this.nextStepNanos = host.clock().nanos();
   }
 
-  /** Who hears what came of each copy. */
+  /** Sets the listener for the result of each copy. */
   void onFinished(Consumer<SettledOrder> listener) {
     onFinished = listener;
   }
 
-  /** These copies are wanted, and no others. */
-  void wanted(List<CopyOrder> orders) {
+  /** Starts these copies, and cancels all others. */
+  void setCommands(List<CopyOrder> orders) {
     Set<Long> numbers = orders.stream().map(CopyOrder::number).collect(Collectors.toSet());
     waiting.keySet().retainAll(numbers);
     for (CopyTask each : List.copyOf(running.values())) {
@@ -71,48 +71,48 @@ public final class ReplicaCopier {
         waiting.put(each.number(), each);
       }
     }
-    pump();
+    startWaiting();
   }
 
-  private void pump() {
-    while (running.size() < settings.atOnce() && !waiting.isEmpty()) {
+  private void startWaiting() {
+    while (running.size() < settings.concurrency() && !waiting.isEmpty()) {
       Iterator<CopyOrder> oldest = waiting.values().iterator();
       CopyOrder next = oldest.next();
       oldest.remove();
-      CopyTask copying = new CopyTask(this, next, store.store(), host.entropy().nextInt(64));
-      running.put(next.number(), copying);
-      copying.begin();
+      CopyTask task = new CopyTask(this, next, store.store(), host.entropy().nextInt(64));
+      running.put(next.number(), task);
+      task.begin();
     }
   }
 
-  /** Whether this copy is still wanted. */
-  boolean isRunning(CopyTask copying) {
-    return running.get(copying.order().number()) == copying;
+  /** Whether this copy has been neither cancelled nor finished. */
+  boolean isRunning(CopyTask task) {
+    return running.get(task.order().number()) == task;
   }
 
-  void finished(CopyTask copying, SettledOrder.Kind kind, Position at) {
-    running.remove(copying.order().number());
+  void finished(CopyTask task, SettledOrder.Kind kind, Position at) {
+    running.remove(task.order().number());
     onFinished.accept(
         new SettledOrder(
-            copying.order().number(), copying.order().chunk().description().chunk(), kind, at));
-    pump();
+            task.order().number(), task.order().chunk().description().chunk(), kind, at));
+    startWaiting();
   }
 
-  /** Nothing came of it yet: it begins again when the master says once more that it is wanted. */
-  void putOff(CopyTask copying) {
-    running.remove(copying.order().number());
-    pump();
+  /** Abandons a copy without a result. It starts again when the master repeats the command. */
+  void postpone(CopyTask task) {
+    running.remove(task.order().number());
+    startWaiting();
   }
 
-  /** Runs the next step once the pace allows so many bytes more. */
-  void paced(long bytes, Runnable step) {
+  /** Runs the next step once the rate limit allows this many more bytes. */
+  void throttle(long bytes, Runnable step) {
     long now = host.clock().nanos();
-    long from = Math.max(now, mayGoOnNanos);
-    mayGoOnNanos = from + (long) ((double) bytes / settings.bytesPerSecond() * SECOND);
+    long from = Math.max(now, nextStepNanos);
+    nextStepNanos = from + (long) ((double) bytes / settings.bytesPerSecond() * SECOND);
     loop.after(Math.max(1, from - now), step);
   }
 
-  /** Whether the next step can be stored without touching what appends will need. */
+  /** Whether the next step fits without using the space that appends need. */
   boolean hasRoom() {
     try {
       ChunkStore.Usage usage = store.usage();

@@ -3,13 +3,13 @@ package io.oncefs.chunk.maintenance;
 import io.oncefs.common.Checks;
 
 /**
- * How fast a server looks through what it holds for damage.
+ * The pace of the background scrub.
  *
- * @param bytesPerSecond it reads
- * @param gapNanos between the end of one round and the next
+ * @param bytesPerSecond the read rate
+ * @param gapNanos the pause between two rounds
  */
 public record ScrubSettings(long bytesPerSecond, long gapNanos) {
-  /** 8 MiB each second: a terabyte takes a day and a half; an hour between rounds. */
+  /** 8 MiB per second, so that a terabyte takes a day and a half, and an hour between rounds. */
   public static final ScrubSettings DEFAULT = new ScrubSettings(8L << 20, 3_600_000_000_000L);
 
   public ScrubSettings {

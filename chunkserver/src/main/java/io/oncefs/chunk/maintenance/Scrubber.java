@@ -24,15 +24,15 @@ public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
   private static final int PIECE_BYTES = 1 << 20;
 
-  /** What a step costs beside the bytes it reads, counted as so many more of them. */
+  /** The fixed cost of a step, expressed in bytes read. */
   private static final int STEP_BYTES = 16 << 10;
 
   private static final long SECOND = 1_000_000_000L;
 
-  /** For a server that cannot read now. */
-  private static final long AGAIN_NANOS = 60 * SECOND;
+  /** The pause after a temporary read failure. */
+  private static final long RETRY_NANOS = 60 * SECOND;
 
-  /** Of one replica; then the others have their turn, and it has the next one in the next round. */
+  /** After this many failures in a row, a replica is skipped until the next round. */
   private static final int TRIES_MAX = 10;
 
   private static final ChunkId FIRST = new ChunkId(1);
@@ -44,13 +44,13 @@ public final class Scrubber {
   private final Consumer<ChunkId> onDamage;
   private final AtomicLong checked = new AtomicLong();
   private ChunkId next = FIRST;
-  private @Nullable DigestVerifier under;
+  private @Nullable DigestVerifier verifier;
 
-  /** How often in a row nothing could be read. */
+  /** The number of read failures in a row. */
   private int failures;
 
   /**
-   * @param onDamage hears of every replica that is not what it should be
+   * @param onDamage called for every damaged replica
    */
   public Scrubber(Host host, ChunkStore store, ScrubSettings settings, Consumer<ChunkId> onDamage) {
     this.host = host;
@@ -61,10 +61,10 @@ public final class Scrubber {
   }
 
   /**
-   * Begins the first round, anywhere: on a server that restarts more often than a round takes every
-   * replica has its turn all the same.
+   * Starts the first round at a random chunk, so that every replica is checked even on a server
+   * that restarts often.
    *
-   * @param highestChunk the largest id of the replicas, 0 if there are none
+   * @param highestChunk the highest id among the replicas, or 0 if there are none
    */
   public void start(long highestChunk) {
     next =
@@ -77,40 +77,37 @@ public final class Scrubber {
   private void step() {
     long pauseNanos = pauseNanos(PIECE_BYTES);
     try {
-      DigestVerifier current = under;
+      DigestVerifier current = verifier;
       if (current == null) {
-        pauseNanos = begin() ? 1 : settings.gapNanos();
+        pauseNanos = nextReplica() ? 1 : settings.gapNanos();
       } else {
         long before = current.readBytes();
-        goOn(current);
+        verifyPiece(current);
         pauseNanos = pauseNanos(STEP_BYTES + current.readBytes() - before);
       }
       failures = 0;
     } catch (StoreDamaged damaged) {
-      found(damaged);
+      onDamaged(damaged);
     } catch (ReadFailed failed) {
-      putOff(failed);
-      pauseNanos = AGAIN_NANOS;
+      postpone(failed);
+      pauseNanos = RETRY_NANOS;
     }
     loop.after(pauseNanos, this::step);
   }
 
-  /**
-   * As long as reading so much may take: a million small replicas take no longer than few large
-   * ones.
-   */
+  /** Returns the time that the rate limit allots to this many bytes. */
   private long pauseNanos(long bytes) {
     return (long) ((double) bytes / settings.bytesPerSecond() * SECOND);
   }
 
-  /** Whether there is another replica in this round. */
-  private boolean begin() throws ReadFailed, StoreDamaged {
+  /** Moves to the next replica. Returns false at the end of the round. */
+  private boolean nextReplica() throws ReadFailed, StoreDamaged {
     for (StoredReplica each : store.replicas(next, 1)) {
       next = new ChunkId(each.chunk().value() + 1);
-      // Fenced ones and copies are about to be sealed.
-      boolean mayStay = each.phase() == Phase.SEALED || each.phase() == Phase.OPEN;
-      if (mayStay && each.description() != null) {
-        under = new DigestVerifier(store, each);
+      // Fenced replicas and copies are about to be sealed.
+      boolean longLived = each.phase() == Phase.SEALED || each.phase() == Phase.OPEN;
+      if (longLived && each.description() != null) {
+        verifier = new DigestVerifier(store, each);
       }
       return true;
     }
@@ -118,10 +115,10 @@ public final class Scrubber {
     return false;
   }
 
-  private void goOn(DigestVerifier current) throws ReadFailed, StoreDamaged {
+  private void verifyPiece(DigestVerifier current) throws ReadFailed, StoreDamaged {
     Outcome outcome = current.step(PIECE_BYTES);
-    if (outcome != Outcome.GOING_ON) {
-      under = null;
+    if (outcome != Outcome.IN_PROGRESS) {
+      verifier = null;
       checked.incrementAndGet();
     }
     if (outcome == Outcome.DIFFERENT) {
@@ -130,36 +127,37 @@ public final class Scrubber {
     }
   }
 
-  /** What is under way goes on where it is, once this server can read again. */
-  private void putOff(ReadFailed failed) {
+  /** Keeps the position, so that the scrub resumes once the store can read again. */
+  private void postpone(ReadFailed failed) {
     LOG.warn("scrub postponed: {}", failed.getMessage());
     failures++;
     if (failures == TRIES_MAX) {
       failures = 0;
-      next = under == null ? new ChunkId(next.value() + 1) : next;
-      under = null;
+      next = verifier == null ? new ChunkId(next.value() + 1) : next;
+      verifier = null;
     }
   }
 
-  private void found(StoreDamaged damaged) {
-    DigestVerifier current = under;
+  private void onDamaged(StoreDamaged damaged) {
+    DigestVerifier current = verifier;
     ChunkId known = current == null ? damaged.chunk() : current.chunk();
-    // Where nobody says which it is, it may be this one; if none is to be here, nobody misses it.
+    // If the damaged chunk is unknown, report the next id. That does no harm if no such replica is
+    // expected here.
     ChunkId chunk = known == null ? next : known;
-    under = null;
+    verifier = null;
     LOG.error("damage was found: {}", damaged.getMessage());
     next = new ChunkId(Math.max(next.value(), chunk.value() + 1));
     onDamage.accept(chunk);
   }
 
-  /** Replicas it has read to their ends so far, round after round. Any thread. */
+  /** Returns how many replicas were checked in all rounds. Any thread may call it. */
   public long checked() {
     return checked.get();
   }
 
-  /** Begins no more; runs {@code closed} when it reads nothing. */
+  /** Stops after the current step, and then runs {@code closed}. */
   public void close(Runnable closed) {
-    // From the loop itself: an interrupt would close the file it reads under all who read there.
+    // Close from the loop itself, because an interrupt would close a file that other threads read.
     loop.execute(
         () -> {
           loop.close();

@@ -27,40 +27,39 @@ public final class SealApplier {
   private final Engine engine;
   private final Set<ChunkId> done = new TreeSet<>();
 
-  /** What has been said once of a chunk is not said again with every heartbeat. */
-  private final Set<ChunkId> unfollowable = ConcurrentHashMap.newKeySet();
+  /** The chunks whose failed seal has been logged, so that each is logged once. */
+  private final Set<ChunkId> failed = ConcurrentHashMap.newKeySet();
 
   public SealApplier(EventLoop loop, Engine engine) {
     this.loop = loop;
     this.engine = engine;
   }
 
-  /** What the leader has to hear of: it has not stopped asking. On the control loop. */
+  /** Returns the applied seals that the leader still repeats. Called on the control loop. */
   List<ChunkId> done() {
     return List.copyOf(done);
   }
 
-  /** All that the leader asks for; on the control loop. */
-  void attend(List<SealOrder> orders) {
+  /** Applies all seals of a heartbeat reply. Called on the control loop. */
+  void apply(List<SealOrder> orders) {
     done.retainAll(chunks(orders));
     List<SealOrder> open = orders.stream().filter(each -> !done.contains(each.chunk())).toList();
-    unfollowable.retainAll(chunks(open));
+    failed.retainAll(chunks(open));
     open.forEach(
-        each ->
-            engine.request(new Sealed(each.chunk(), each.at()), reply -> answered(each, reply)));
+        each -> engine.request(new Sealed(each.chunk(), each.at()), reply -> onReply(each, reply)));
   }
 
   private static Set<ChunkId> chunks(List<SealOrder> orders) {
     return orders.stream().map(SealOrder::chunk).collect(Collectors.toSet());
   }
 
-  private void answered(SealOrder order, ChunkReply reply) {
+  private void onReply(SealOrder order, ChunkReply reply) {
     if (reply instanceof ChunkReply.Done) {
       loop.execute(() -> done.add(order.chunk()));
       return;
     }
     boolean busy = reply instanceof Refused refused && refused.code() == Code.OVERLOADED;
-    if (!busy && unfollowable.add(order.chunk())) {
+    if (!busy && failed.add(order.chunk())) {
       LOG.warn("{} cannot be sealed at {}: {}", order.chunk(), order.at(), reply);
     } else {
       LOG.debug("{} is still not sealed at {}: {}", order.chunk(), order.at(), reply);

@@ -12,13 +12,13 @@ import io.oncefs.runtime.Host;
 public final class SpaceReclaimer {
   private static final long DELAY_NANOS = 10_000_000_000L;
 
-  /** Until what was left is tried again. */
-  private static final long AGAIN_NANOS = 60_000_000_000L;
+  /** The pause before the remaining work is tried again. */
+  private static final long RETRY_NANOS = 60_000_000_000L;
 
   private final Host host;
   private final EventLoop loop;
   private final ChunkStore store;
-  private boolean due;
+  private boolean scheduled;
 
   public SpaceReclaimer(Host host, ChunkStore store) {
     this.host = host;
@@ -26,33 +26,33 @@ public final class SpaceReclaimer {
     this.store = store;
   }
 
-  /** Something was dropped or cut; from any thread. */
-  public void dropped() {
+  /** Schedules a reclaim after a replica was dropped or cut. Any thread may call it. */
+  public void schedule() {
     loop.execute(() -> reclaimAfter(DELAY_NANOS));
   }
 
   private void reclaimAfter(long nanos) {
-    if (!due) {
-      due = true;
+    if (!scheduled) {
+      scheduled = true;
       loop.after(nanos, this::reclaim);
     }
   }
 
   private void reclaim() {
-    due = false;
+    scheduled = false;
     try {
       if (store.reclaim()) {
-        reclaimAfter(AGAIN_NANOS);
+        reclaimAfter(RETRY_NANOS);
       }
     } catch (StoreFailed failed) {
       host.faults().fatal("cannot reclaim the space of deleted chunks", failed);
     }
   }
 
-  /** Begins no more; a run under way goes on until the store is closed. */
+  /** Starts no further reclaim. One in progress continues until the store is closed. */
   public void close() {
-    // From the loop itself: closed from outside, a run would be interrupted, and an interrupt
-    // closes the file of the journal under whoever writes to it.
+    // Close from the loop itself, because an interrupt would close the journal's file while other
+    // threads write to it.
     loop.execute(loop::close);
   }
 }

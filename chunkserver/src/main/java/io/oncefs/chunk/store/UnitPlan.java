@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
  * changes the unit has for that chunk.
  */
 public final class UnitPlan {
-  /** One unit raises the floor no further than past so many: commits behind it wait. */
-  private static final int FORGOTTEN_MAX = 16_384;
+  /**
+   * Limits the replicas that one unit removes by raising the floor, because later commits wait for
+   * it.
+   */
+  private static final int REMOVALS_MAX = 16_384;
 
   private final View view;
   private final Map<ChunkId, @Nullable StoredReplica> outcomes = new LinkedHashMap<>();
@@ -81,13 +84,13 @@ public final class UnitPlan {
 
   private void run(Change change) throws ReadFailed, StoreDamaged {
     if (change instanceof Change.Append append) {
-      grown(ReplicaTransitions.append(now(append.chunk()), append));
+      recordGrowth(ReplicaTransitions.append(now(append.chunk()), append));
     } else if (change instanceof Change.Create create) {
       ChunkId chunk = create.first().chunk().chunk();
-      grown(ReplicaTransitions.create(now(chunk), create));
+      recordGrowth(ReplicaTransitions.create(now(chunk), create));
     } else if (change instanceof Change.BeginCopy begin) {
       ChunkId chunk = begin.first().chunk().chunk();
-      grown(ReplicaTransitions.beginCopy(now(chunk), begin));
+      recordGrowth(ReplicaTransitions.beginCopy(now(chunk), begin));
     } else if (change instanceof Change.Fence fence) {
       outcomes.put(fence.chunk(), ReplicaTransitions.fence(now(fence.chunk()), fence));
     } else if (change instanceof Change.Seal seal) {
@@ -98,18 +101,18 @@ public final class UnitPlan {
         erasing.add(seal);
       }
     } else if (change instanceof Change.Drop drop) {
-      if (isHere(drop.chunk())) {
+      if (exists(drop.chunk())) {
         erasing.add(drop);
       }
       outcomes.put(drop.chunk(), null);
       added.remove(drop.chunk());
     } else if (change instanceof Change.RaiseFloor raise && raise.floor() > floor) {
       floor = raise.floor();
-      forgetBelowFloor();
+      removeBelowFloor();
     }
   }
 
-  private void grown(StoredReplica next) {
+  private void recordGrowth(StoredReplica next) {
     added
         .computeIfAbsent(next.chunk(), chunk -> new TreeMap<>())
         .put(next.prepared().lsn(), next.prepared());
@@ -127,11 +130,11 @@ public final class UnitPlan {
     return before;
   }
 
-  private boolean isHere(ChunkId chunk) throws ReadFailed {
+  private boolean exists(ChunkId chunk) throws ReadFailed {
     try {
       return now(chunk) != null;
     } catch (StoreDamaged unreadable) {
-      // Whatever it is, it can go. Fences that stand alone are not dropped, so it is a chunk.
+      // It can be dropped anyway. Bare fences are never dropped, so it had a description.
       describedBefore.add(chunk);
       return true;
     }
@@ -150,15 +153,15 @@ public final class UnitPlan {
     return staged != null ? staged : view.positionAt(now.chunk(), lsn);
   }
 
-  private void forgetBelowFloor() throws ReadFailed, StoreDamaged {
-    int forgotten = 0;
-    for (ChunkId each : view.withoutDescription(floor, FORGOTTEN_MAX + 1)) {
-      if (forgotten == FORGOTTEN_MAX) {
+  private void removeBelowFloor() throws ReadFailed, StoreDamaged {
+    int removed = 0;
+    for (ChunkId each : view.withoutDescription(floor, REMOVALS_MAX + 1)) {
+      if (removed == REMOVALS_MAX) {
         floor = each.value();
         break;
       }
       outcomes.putIfAbsent(each, null);
-      forgotten++;
+      removed++;
     }
     outcomes.replaceAll(
         (chunk, state) ->

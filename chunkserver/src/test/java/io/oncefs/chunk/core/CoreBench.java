@@ -71,7 +71,7 @@ public final class CoreBench {
   public ChunkCore core;
   public long now = 1_000 * MILLISECOND;
 
-  public final List<Effect.GiveWriters> given = new ArrayList<>();
+  public final List<Effect.SendWriterTable> given = new ArrayList<>();
 
   /** What goes to other cores of this server. */
   final List<Effect> handedOn = new ArrayList<>();
@@ -198,12 +198,12 @@ public final class CoreBench {
           sent.add(send);
         } else if (each instanceof Effect.AskMaster master) {
           asked.add(master.request());
-          lastQuestion = master.question();
+          lastQuestion = master.query();
         } else if (each instanceof Effect.SetTimer timer) {
           timers.add(timer.timer());
-        } else if (each instanceof Effect.GiveWriters give) {
+        } else if (each instanceof Effect.SendWriterTable give) {
           given.add(give);
-        } else if (each instanceof Effect.OwnVote vote) {
+        } else if (each instanceof Effect.LocalVote vote) {
           core.onOwnVote(vote, now, effects);
         } else {
           handedOn.add(each);
@@ -235,7 +235,7 @@ public final class CoreBench {
     for (Effect.Send each : sent) {
       if (each.to().store().equals(from) && !(each.awaited() instanceof AwaitedReply.Nothing)) {
         sent.remove(each);
-        core.onAnswer(each.awaited(), reply, now, effects);
+        core.onReply(each.awaited(), reply, now, effects);
         sort();
         return drain();
       }
@@ -248,7 +248,7 @@ public final class CoreBench {
     for (Effect.Send each : sent) {
       if (each.to().store().equals(to)) {
         sent.remove(each);
-        core.onNoAnswer(each.awaited(), now, effects);
+        core.onCallFailed(each.awaited(), now, effects);
         sort();
         return drain();
       }

@@ -97,7 +97,7 @@ class ReplicaOrdersTest {
     assertEquals(List.of(new Change.Drop(CHUNK)), bench.unit());
     bench.durable();
     assertEquals(ReplicaState.ABSENT, bench.core.view().state());
-    assertTrue(bench.core.isForgettable());
+    assertTrue(bench.core.isEvictable());
     assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, LED_ELSEWHERE, 0)).refused());
   }
 
@@ -153,7 +153,7 @@ class ReplicaOrdersTest {
     bench.durable();
     sealed.answered(Done.class);
     assertEquals(6, bench.core.view().servable(0));
-    assertTrue(bench.core.isForgettable());
+    assertTrue(bench.core.isEvictable());
   }
 
   @Test

@@ -25,11 +25,11 @@ public class DeafOutside implements EffectSink {
   public void askMaster(MasterRequest request, Consumer<MasterReply> answer) {}
 
   @Override
-  public void damaged(ChunkId chunk) {}
+  public void reportDamage(ChunkId chunk) {}
 
   @Override
-  public void whole(ChunkId chunk) {}
+  public void reportIntact(ChunkId chunk) {}
 
   @Override
-  public void openHere(ChunkDescription description) {}
+  public void openLocally(ChunkDescription description) {}
 }

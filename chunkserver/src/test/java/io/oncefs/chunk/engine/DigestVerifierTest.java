@@ -47,8 +47,8 @@ class DigestVerifierTest {
 
   private Outcome verified(Position at, int step) throws StoreException {
     DigestVerifier verification = new DigestVerifier(store, script.chunk(), at);
-    Outcome outcome = Outcome.GOING_ON;
-    while (outcome == Outcome.GOING_ON) {
+    Outcome outcome = Outcome.IN_PROGRESS;
+    while (outcome == Outcome.IN_PROGRESS) {
       outcome = verification.step(step);
     }
     return outcome;
@@ -57,9 +57,9 @@ class DigestVerifierTest {
   @Test
   void whatWasSealedIsWholeHoweverItIsRead() throws StoreException {
     Position at = sealed();
-    assertEquals(Outcome.WHOLE, verified(at, 1));
-    assertEquals(Outcome.WHOLE, verified(at, 10_000));
-    assertEquals(Outcome.WHOLE, verified(at, 1 << 20));
+    assertEquals(Outcome.INTACT, verified(at, 1));
+    assertEquals(Outcome.INTACT, verified(at, 10_000));
+    assertEquals(Outcome.INTACT, verified(at, 1 << 20));
   }
 
   @Test
@@ -89,12 +89,12 @@ class DigestVerifierTest {
   void whatAnOpenReplicaHoldsIsWholeWhateverIsAppendedMeanwhile() throws StoreException {
     commit(script.create(), script.append(1_000), script.append(3_000));
     DigestVerifier verification = new DigestVerifier(store, store.replica(script.chunk()));
-    Outcome outcome = Outcome.GOING_ON;
-    for (int i = 0; i < 10 && outcome == Outcome.GOING_ON; i++) {
+    Outcome outcome = Outcome.IN_PROGRESS;
+    for (int i = 0; i < 10 && outcome == Outcome.IN_PROGRESS; i++) {
       outcome = verification.step(1);
       commit(script.append(10_000));
     }
-    assertEquals(Outcome.WHOLE, outcome);
+    assertEquals(Outcome.INTACT, outcome);
     assertEquals(4_000, verification.readBytes());
   }
 
@@ -116,7 +116,7 @@ class DigestVerifierTest {
             });
     DigestVerifier before = new DigestVerifier(store, store.replica(script.chunk()));
     DigestVerifier between = new DigestVerifier(cutBehindALook, store.replica(script.chunk()));
-    assertEquals(Outcome.GOING_ON, before.step(5_000));
+    assertEquals(Outcome.IN_PROGRESS, before.step(5_000));
     assertEquals(Outcome.ABSENT, between.step(1 << 20));
     assertEquals(Outcome.ABSENT, before.step(5_000));
   }

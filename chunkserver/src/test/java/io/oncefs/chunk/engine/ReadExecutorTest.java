@@ -102,7 +102,7 @@ class ReadExecutorTest {
   void othersAreAnsweredWhileALongChunkIsSearched() throws StoreException {
     ChunkScript many = new ChunkScript(7);
     commit(many.create());
-    int batches = 2 * RecordLookup.BATCHES_AT_ONCE;
+    int batches = 2 * RecordLookup.BATCHES_PER_STEP;
     for (int i = 0; i < batches; i++) {
       commit(many.append(1));
     }
@@ -119,7 +119,7 @@ class ReadExecutorTest {
 
   @Test
   void whatIsNotFoundInAReplicaThatIsGoneIsNone() {
-    views.keepSealed(viewNow());
+    views.cacheSealed(viewNow());
     drop();
     assertEquals(Refused.Code.NOT_HERE, assertInstanceOf(Refused.class, find()).code());
   }
@@ -152,7 +152,7 @@ class ReadExecutorTest {
     EffectSink outside =
         new DeafOutside() {
           @Override
-          public void damaged(ChunkId which) {
+          public void reportDamage(ChunkId which) {
             damaged.add(which);
           }
         };
@@ -212,7 +212,7 @@ class ReadExecutorTest {
     EffectSink outside =
         new DeafOutside() {
           @Override
-          public void whole(ChunkId which) {
+          public void reportIntact(ChunkId which) {
             whole.add(which);
           }
         };

@@ -282,7 +282,7 @@ class ShardTest {
     runAll();
     standing.floor = chunk.value() + 1;
     List<ChunkReply> dropped = new ArrayList<>();
-    shard.tell(chunk, (core, now, effects) -> core.onDrop(dropped::add, effects), dropped::add);
+    shard.enqueue(chunk, (core, now, effects) -> core.onDrop(dropped::add, effects), dropped::add);
     runAll();
     assertInstanceOf(ChunkReply.Done.class, dropped.get(0));
     assertNull(views.find(chunk));

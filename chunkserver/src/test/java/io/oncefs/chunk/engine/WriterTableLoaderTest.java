@@ -23,8 +23,8 @@ class WriterTableLoaderTest {
 
   private List<ChunkReply> ask(int chunk) {
     List<ChunkReply> answers = new ArrayList<>();
-    tables.give(
-        new WriterTableLoader.Wanted(new ChunkId(chunk), Position.ZERO),
+    tables.get(
+        new WriterTableLoader.Key(new ChunkId(chunk), Position.ZERO),
         folds,
         () -> {
           folded++;

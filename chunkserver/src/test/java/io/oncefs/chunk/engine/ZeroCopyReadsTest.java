@@ -106,7 +106,7 @@ class ZeroCopyReadsTest {
             heard.add(new Heard(reply, bytes));
           }
         };
-    readers.lend(new Read(chunk, offset, 50, 0, 0), answer);
+    readers.readZeroCopy(new Read(chunk, offset, 50, 0, 0), answer);
     while (heard.isEmpty()) {
       assertTrue(scheduler.step(), "no answer comes");
     }

@@ -36,7 +36,7 @@ class ChunkIdBoundTest {
   }
 
   private boolean mayBeGiven(long id) {
-    boolean may = ids.mayBeGiven(new ChunkId(id));
+    boolean may = ids.isPlausible(new ChunkId(id));
     while (scheduler.step()) {}
     return may;
   }
@@ -44,7 +44,7 @@ class ChunkIdBoundTest {
   /** The oldest open chunk, and with it the floor, may stay the same for years. */
   @Test
   void nobodyIsRefusedWhileIdsAreCountedUpHoweverLowTheFloorStays() {
-    ids.heardOf(5);
+    ids.observe(5);
     for (long id = 5; id < 10 * ChunkIdBound.AHEAD_MAX; id += 100) {
       assertTrue(mayBeGiven(id), "chunk-" + id);
     }

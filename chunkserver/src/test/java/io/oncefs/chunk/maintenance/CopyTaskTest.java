@@ -127,7 +127,7 @@ class CopyTaskTest {
 
   /** Does not wait for what comes of it. */
   private void tell(CopyOrder... orders) {
-    loop.execute(() -> copier.wanted(List.of(orders)));
+    loop.execute(() -> copier.setCommands(List.of(orders)));
   }
 
   private static CopyOrder copyOf(ChunkScript script) {

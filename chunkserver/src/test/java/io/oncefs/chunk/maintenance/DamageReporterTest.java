@@ -65,7 +65,7 @@ class DamageReporterTest {
   @Test
   void whatWasReadWholeIsReportedTwiceAndNoMore() {
     reports.damaged(CHUNK);
-    reports.whole(CHUNK);
+    reports.intact(CHUNK);
     pass(600);
     assertEquals(2, asked.size());
   }
@@ -73,7 +73,7 @@ class DamageReporterTest {
   @Test
   void damageThatIsMetAgainOutweighsThat() {
     reports.damaged(CHUNK);
-    reports.whole(CHUNK);
+    reports.intact(CHUNK);
     reports.damaged(CHUNK);
     pass(270);
     assertEquals(5, asked.size());

@@ -68,7 +68,7 @@ class ReplicaCommandExecutorTest {
 
   /** Asks a master that has these orders from a chunk on. */
   private ReplicaCommandExecutor desk(
-      Function<ChunkId, Orders> orders, ReplicaCommandExecutor.Dropping dropping) {
+      Function<ChunkId, Orders> orders, ReplicaCommandExecutor.Dropper dropping) {
     LeaderClient leader =
         new LeaderClient(
             loop,
@@ -96,7 +96,7 @@ class ReplicaCommandExecutorTest {
     Queue<Consumer<ChunkReply>> dropping = new ArrayDeque<>();
     ReplicaCommandExecutor desk =
         desk(from -> new Orders(orders, List.of(), null), (chunk, answer) -> dropping.add(answer));
-    loop.execute(desk::attend);
+    loop.execute(desk::startRound);
     for (int i = 0; i < orders.size(); i++) {
       settle();
       assertTrue(dropping.size() <= 16, () -> dropping.size() + " at once");
@@ -118,7 +118,7 @@ class ReplicaCommandExecutorTest {
         desk(
             from -> new Orders(List.of(), settled.isEmpty() ? orders : List.of(), null),
             (id, answer) -> {});
-    loop.execute(desk::attend);
+    loop.execute(desk::startRound);
     settle();
     assertEquals(
         List.of(new SettledOrder(1, script.chunk(), Kind.COPIED, script.position())), settled);
@@ -134,11 +134,11 @@ class ReplicaCommandExecutorTest {
               return new Orders(List.of(), List.of(), after(from));
             },
             (chunk, answer) -> {});
-    loop.execute(desk::attend);
+    loop.execute(desk::startRound);
     settle();
     assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), asked);
     asked.clear();
-    loop.execute(desk::attend);
+    loop.execute(desk::startRound);
     settle();
     assertEquals(List.of(FIRST, SECOND_PAGE, THIRD_PAGE), asked, "from the first again");
   }

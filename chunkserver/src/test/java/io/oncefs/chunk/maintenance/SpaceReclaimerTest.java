@@ -27,7 +27,7 @@ class SpaceReclaimerTest {
           return false;
         };
     reclaiming[0] = new SpaceReclaimer(new OneLoopHost(loop), storeThatReclaims(run));
-    reclaiming[0].dropped();
+    reclaiming[0].schedule();
     loop.runAll();
     assertEquals(1, runs.get());
     assertTrue(loop.isClosed());
@@ -40,7 +40,7 @@ class SpaceReclaimerTest {
     SpaceReclaimer reclaiming =
         new SpaceReclaimer(
             new OneLoopHost(loop), storeThatReclaims(() -> runs.incrementAndGet() < 3));
-    reclaiming.dropped();
+    reclaiming.schedule();
     loop.runAll();
     assertEquals(3, runs.get());
   }

@@ -36,10 +36,10 @@ class OpenReplicaTest {
         while (!writer.isDone()) {
           Outcome outcome = verified(store, script);
           assertNotEquals(Outcome.DIFFERENT, outcome);
-          whole += outcome == Outcome.WHOLE ? 1 : 0;
+          whole += outcome == Outcome.INTACT ? 1 : 0;
         }
         writer.join();
-        assertEquals(Outcome.WHOLE, verified(store, script));
+        assertEquals(Outcome.INTACT, verified(store, script));
       }
     }
     assertNotEquals(0, whole, "one was read to its end while it grew");
@@ -47,8 +47,8 @@ class OpenReplicaTest {
 
   private static Outcome verified(ChunkStore store, ChunkScript script) throws StoreException {
     DigestVerifier verification = new DigestVerifier(store, store.replica(script.chunk()));
-    Outcome outcome = Outcome.GOING_ON;
-    while (outcome == Outcome.GOING_ON) {
+    Outcome outcome = Outcome.IN_PROGRESS;
+    while (outcome == Outcome.IN_PROGRESS) {
       outcome = verification.step(100_000);
     }
     return outcome;

@@ -8,21 +8,23 @@ import io.oncefs.protocol.ChunkDescription;
  * open the next one. So it keeps growing until a leader answers, up to a hard limit.
  */
 public final class ChunkCapacity {
-  /** An election's worth: so many times its capacity a chunk may hold. */
-  private static final long CAPACITIES_MAX = 4;
+  /** A chunk may grow to this multiple of its capacity, which outlasts an election. */
+  private static final long OVERFLOW_FACTOR = 4;
 
-  private static final int RECORDS_DUE = Limits.CHUNK_RECORDS_MAX / 16 * 15;
+  private static final int RECORDS_SOFT_LIMIT = Limits.CHUNK_RECORDS_MAX / 16 * 15;
 
   private ChunkCapacity() {}
 
-  /** Whether the next chunk should be asked for. */
-  public static boolean isDue(ChunkDescription chunk, long bytes, long records) {
-    return bytes > chunk.capacity() || records > RECORDS_DUE;
+  /**
+   * Whether the chunk has reached its capacity, so that the primary should ask for the next one.
+   */
+  public static boolean isAtCapacity(ChunkDescription chunk, long bytes, long records) {
+    return bytes > chunk.capacity() || records > RECORDS_SOFT_LIMIT;
   }
 
-  /** Whether nobody may store so much in it. */
-  public static boolean isOver(ChunkDescription chunk, long bytes, long records) {
-    long bytesMax = Math.min(Limits.CHUNK_BYTES_MAX, CAPACITIES_MAX * chunk.capacity());
+  /** Whether this size exceeds the hard limit. */
+  public static boolean exceedsHardLimit(ChunkDescription chunk, long bytes, long records) {
+    long bytesMax = Math.min(Limits.CHUNK_BYTES_MAX, OVERFLOW_FACTOR * chunk.capacity());
     return bytes > bytesMax || records > Limits.CHUNK_RECORDS_MAX;
   }
 }

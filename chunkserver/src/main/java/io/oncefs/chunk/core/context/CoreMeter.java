@@ -3,7 +3,7 @@ package io.oncefs.chunk.core.context;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterRequest.SealReason;
 
-/** Hears what the cores decide; changes nothing of it. Each method must return at once. */
+/** Receives the cores' metrics. Its methods must not block. */
 public interface CoreMeter {
   /** Counts nothing. */
   CoreMeter NONE =
@@ -18,28 +18,28 @@ public interface CoreMeter {
         public void refused(Refused.Code code) {}
 
         @Override
-        public void writerForgotten() {}
+        public void writerEvicted() {}
 
         @Override
-        public void sealAsked(SealReason reason) {}
+        public void sealRequested(SealReason reason) {}
       };
 
   /**
-   * A batch of this server as primary.
+   * Records a batch that this server committed as primary.
    *
-   * @param queuedNanos from the admission of its first record until it was sent
-   * @param votedNanos from then until every replica had voted
+   * @param queuedNanos the time from the admission of its first record until it was sent
+   * @param votedNanos the time from then until every replica had voted
    */
   void batchCommitted(int records, long bytes, long queuedNanos, long votedNanos);
 
-  /** An append was there already and got its original place. */
+  /** Counts a duplicate append. */
   void duplicate();
 
-  /** A writer was refused. */
+  /** Counts a refused request of a writer. */
   void refused(Refused.Code code);
 
-  /** A random-id writer's row leaves the table. */
-  void writerForgotten();
+  /** Counts the eviction of an anonymous writer. */
+  void writerEvicted();
 
-  void sealAsked(SealReason reason);
+  void sealRequested(SealReason reason);
 }

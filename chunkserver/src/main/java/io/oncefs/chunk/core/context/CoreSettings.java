@@ -5,20 +5,19 @@ import static io.oncefs.common.Checks.argument;
 import io.oncefs.chunk.core.writers.WriterExpiry;
 
 /**
- * How a primary behaves in time.
+ * The timeouts and limits of a primary.
  *
- * @param pipelineDepth batches of one chunk that may be under way at once
- * @param commitNoticeNanos after which replicas hear of {@code c} if no prepare carried it
- * @param silenceMinNanos a replica is never taken for silent before
- * @param silenceMaxNanos a replica that has not voted for this long is silent, however slow the
- *     votes have been
- * @param startNanos in which batch 0 must be committed, and an unknown chunk be looked up
- * @param sealWaitNanos how long appenders are held while a seal is being decided
- * @param retireNanos how long a sealed chunk's primary keeps the writer table at hand, and its
- *     replicas how long they had it
- * @param forgetting when writers are forgotten
- * @param tables what writer tables may take in memory
- * @param turns when the next LSN is left to a writer
+ * @param pipelineDepth how many batches of one chunk may be in flight
+ * @param commitNoticeNanos the delay before a commit is announced, if no prepare has carried it
+ * @param silenceMinNanos the lower bound of the vote timeout
+ * @param silenceMaxNanos the upper bound of the vote timeout
+ * @param startNanos the time allowed for committing batch 0, and for looking up an unknown chunk
+ * @param sealWaitNanos how long requests are held while a seal is being decided
+ * @param retireNanos how long after the seal the primary keeps the writer table, and the other
+ *     replicas its age
+ * @param writerExpiry when anonymous writers are evicted
+ * @param tables the memory limits of writer tables
+ * @param directWrites when a writer is granted the next LSN
  */
 public record CoreSettings(
     int pipelineDepth,
@@ -28,9 +27,9 @@ public record CoreSettings(
     long startNanos,
     long sealWaitNanos,
     long retireNanos,
-    WriterExpiry forgetting,
+    WriterExpiry writerExpiry,
     WriterTableLimits tables,
-    DirectWriteSettings turns) {
+    DirectWriteSettings directWrites) {
   private static final long MILLISECOND = 1_000_000;
 
   public static final CoreSettings DEFAULT =
@@ -65,9 +64,9 @@ public record CoreSettings(
         startNanos,
         sealWaitNanos,
         retireNanos,
-        forgetting,
+        writerExpiry,
         tables,
-        turns);
+        directWrites);
   }
 
   public CoreSettings withTables(WriterTableLimits limits) {
@@ -79,12 +78,12 @@ public record CoreSettings(
         startNanos,
         sealWaitNanos,
         retireNanos,
-        forgetting,
+        writerExpiry,
         limits,
-        turns);
+        directWrites);
   }
 
-  public CoreSettings withForgetting(WriterExpiry ages) {
+  public CoreSettings withWriterExpiry(WriterExpiry expiry) {
     return new CoreSettings(
         pipelineDepth,
         commitNoticeNanos,
@@ -93,12 +92,12 @@ public record CoreSettings(
         startNanos,
         sealWaitNanos,
         retireNanos,
-        ages,
+        expiry,
         tables,
-        turns);
+        directWrites);
   }
 
-  public CoreSettings withTurns(DirectWriteSettings terms) {
+  public CoreSettings withDirectWrites(DirectWriteSettings changed) {
     return new CoreSettings(
         pipelineDepth,
         commitNoticeNanos,
@@ -107,8 +106,8 @@ public record CoreSettings(
         startNanos,
         sealWaitNanos,
         retireNanos,
-        forgetting,
+        writerExpiry,
         tables,
-        terms);
+        changed);
   }
 }

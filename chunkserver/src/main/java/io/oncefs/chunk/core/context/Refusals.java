@@ -6,9 +6,9 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 
-/** Refusals that more than one class gives, or that take some words. */
+/** Creates the refusals that several classes send, or that have long messages. */
 public final class Refusals {
-  /** The answer while this server's start is not known to be registered. */
+  /** The reply until the masters have registered this generation of the server. */
   public static final Refused NOT_REGISTERED =
       new Refused(
           Code.NOT_REGISTERED,
@@ -76,7 +76,7 @@ public final class Refusals {
             + " they close, next: oncefs writer ls");
   }
 
-  /** Asking again later helps, here and nowhere else. */
+  /** Tells the client to retry later on this server. */
   public static Refused busy(ChunkId chunk) {
     return new Refused(
         Code.OVERLOADED,

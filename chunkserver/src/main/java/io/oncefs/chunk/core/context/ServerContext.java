@@ -12,17 +12,16 @@ public interface ServerContext {
   /** Chunk ids below this are never opened here. */
   long floor();
 
-  /** Whether the master has applied this start's registration. */
+  /** Whether the masters have registered this generation of the server. */
   boolean registered();
 
   /** The time of day, which cores pass on as a modification time. No decision may depend on it. */
   long wallMillis();
 
-  /** Where the cores count. */
   CoreMeter meter();
 
   CoreSettings settings();
 
-  /** What writer tables may take in memory; the same for all cores of a server. */
+  /** Returns the memory budget for writer tables, which all cores of a server share. */
   WriterTableBudget tables();
 }

@@ -13,7 +13,7 @@ public interface WriterTableBudget {
   WriterTableBudget UNBOUNDED =
       new WriterTableBudget() {
         @Override
-        public void grown(long bytes) {}
+        public void add(long bytes) {}
 
         @Override
         public WriterTableLimits limits() {
@@ -41,21 +41,20 @@ public interface WriterTableBudget {
         }
       };
 
-  /** A table has grown by so much; less than nothing if it shrank or is gone. */
-  void grown(long bytes);
+  /** Records a change in the memory used. It is negative if a table shrank or was released. */
+  void add(long bytes);
 
-  /** Which tables may be in question. */
   WriterTableLimits limits();
 
-  /** Whether a table of this size may be taken in; a small one always may. */
+  /** Whether a table of this size may be loaded. A small one always may. */
   boolean hasRoom(long bytes);
 
-  /** Whether there is too much. */
+  /** Whether the tables use more than the budget. */
   boolean isExceeded();
 
-  /** Whether there is half as much again as there should be. */
+  /** Whether the tables use more than one and a half times the budget. */
   boolean isFarExceeded();
 
-  /** Whether there will soon be too much. */
+  /** Whether the tables use nearly all of the budget. */
   boolean isTight();
 }

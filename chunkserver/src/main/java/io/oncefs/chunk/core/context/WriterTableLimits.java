@@ -5,14 +5,14 @@ import static io.oncefs.common.Checks.argument;
 /**
  * The limits on the memory and lifetime of open chunks and their writer tables.
  *
- * @param bytesMax those of all chunks that a server leads together
- * @param smallBytes tables up to this size are counted, and never refused
- * @param chunkBytes what an open chunk takes besides, on all its servers together
- * @param coldNanos a chunk to which nobody has appended for so long is given up first; a primary
- *     looks as often whether its own has to go
- * @param idleNanos the same for one with a small table, as long as there is not far too much
- * @param agedNanos a chunk that has been open for longer ends: as long as it is, masters and
- *     chunkservers have to remember what has become of every one that began after it
+ * @param bytesMax the budget for all chunks that a server leads
+ * @param smallBytes tables up to this size are counted, but never refused
+ * @param chunkBytes the memory of an open chunk without its table, on all its servers together
+ * @param coldNanos a chunk without appends for this long is closed first under pressure; also the
+ *     interval of a primary's check
+ * @param idleNanos the same for a chunk with a small table, unless the budget is far exceeded
+ * @param agedNanos a chunk that has been open for longer is sealed. While it is open, the servers
+ *     must remember the fate of every newer chunk.
  */
 public record WriterTableLimits(
     long bytesMax,

@@ -1,25 +1,25 @@
 package io.oncefs.chunk.core.effect;
 
-/** The timers of one chunk; a late one does no harm, nor does a second one. */
+/** The timers of one chunk. A timer that fires late or twice does no harm. */
 public enum ChunkTimer {
-  /** Replicas may have to hear of {@code c} without a prepare. */
+  /** Announces a commit that no prepare has carried. */
   COMMIT_NOTICE,
-  /** Votes may be overdue. */
-  SILENCE,
-  /** Batch 0 may not have been committed in time. */
+  /** Checks for overdue votes. */
+  VOTE_CHECK,
+  /** Checks whether batch 0 was committed in time. */
   START,
-  /** Requests may have waited too long for the writer table. */
-  KEPT,
-  /** Memory for writer tables may have become scarce. */
+  /** Tells deferred requests to retry. */
+  DEFERRED_TIMEOUT,
+  /** Checks the memory budget for writer tables. */
   TABLE_MEMORY,
-  /** Ask for the writer table again. */
-  TABLE,
-  /** A refused batch 0 may be offered again. */
-  OFFER_AGAIN,
-  /** Whoever waits for the seal has waited long enough. */
-  SEAL_BOUND,
-  /** The primary of a sealed chunk need not be kept any longer. */
+  /** Asks for the writer table again. */
+  FETCH_TABLE,
+  /** Sends batch 0 again to the replicas that refused it. */
+  RESEND_FIRST_BATCH,
+  /** Stops holding requests for a seal. */
+  SEAL_TIMEOUT,
+  /** Discards the primary of a sealed chunk. */
   RETIRE,
-  /** The master did not say in time what an unknown chunk is. */
+  /** Ends the wait for the master's description of an unknown chunk. */
   LOOKUP
 }

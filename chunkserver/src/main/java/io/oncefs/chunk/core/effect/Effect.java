@@ -12,16 +12,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a core wants done. Effects are done in the order given, at once, except {@link
+ * An action that a core asks for. Effects run immediately and in order, except {@link
  * Persist#then}, which waits for the disk.
  */
 public sealed interface Effect {
 
   /**
-   * Adds the changes to the unit being built. {@code then} is done in order once they, and all
-   * changes given before them, are durable; never if they cannot be stored.
+   * Adds changes to the write unit being built. The effects in {@code then} run in order once these
+   * and all earlier changes are durable, and never if they cannot be stored.
    *
-   * @param changes none for what only has to wait for the changes before it
+   * @param changes empty to wait only for the earlier changes
    */
   record Persist(List<Change> changes, List<Effect> then) implements Effect {
     public Persist {
@@ -30,32 +30,35 @@ public sealed interface Effect {
     }
   }
 
-  /** Sends to another server, or to this one; the answer comes back as an event. */
+  /** Sends a request to a chunkserver, which may be this one. The reply comes back as an event. */
   record Send(Destination to, ChunkRequest request, long timeoutNanos, AwaitedReply awaited)
       implements Effect {}
 
   /** Answers a request. */
   record Reply(Consumer<ChunkReply> to, ChunkReply reply) implements Effect {}
 
-  /** Tells this server's primary of the chunk how its own replica took a prepare. */
-  record OwnVote(long lsn, ChunkReply reply) implements Effect {}
+  /** Passes the local replica's reply to a prepare to the primary on this server. */
+  record LocalVote(long lsn, ChunkReply reply) implements Effect {}
 
   /** Wakes the core after this long. */
   record SetTimer(ChunkTimer timer, long delayNanos) implements Effect {}
 
-  /** Asks the master's leader until there is an answer; it comes back as an event. */
-  record AskMaster(MasterQuery question, MasterRequest request) implements Effect {}
+  /**
+   * Sends a request to the leading master, and retries until there is a reply. The reply comes back
+   * as an event.
+   */
+  record AskMaster(MasterQuery query, MasterRequest request) implements Effect {}
 
   /**
-   * Answers with the writer table of a sealed chunk: from {@code WriterStateCache}, or folded from
-   * the store off this core's thread.
+   * Answers with the writer table of a sealed chunk. It comes from {@code WriterStateCache}, or is
+   * computed from the store on another thread.
    *
-   * @param heldNanos for how long, at least, nothing has been recorded of those of whom nothing is
-   *     in the chunk
+   * @param heldNanos the minimum time for which the writers without a record in the chunk have been
+   *     idle
    */
-  record GiveWriters(ChunkId chunk, Position sealedAt, long heldNanos, Consumer<ChunkReply> to)
+  record SendWriterTable(ChunkId chunk, Position sealedAt, long heldNanos, Consumer<ChunkReply> to)
       implements Effect {}
 
-  /** A chunk was logged whose primary is this server. */
-  record OpenHere(ChunkDescription description) implements Effect {}
+  /** Starts a new chunk whose primary is this server. */
+  record OpenLocally(ChunkDescription description) implements Effect {}
 }

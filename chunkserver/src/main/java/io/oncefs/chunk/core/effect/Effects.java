@@ -22,12 +22,12 @@ public final class Effects {
     add(new Effect.Persist(List.of(change), List.of(then)));
   }
 
-  /** Several changes that belong together. */
+  /** Persists several changes atomically. */
   public void persist(List<Change> changes, Effect then) {
     add(new Effect.Persist(changes, List.of(then)));
   }
 
-  /** Does this once all that was given to persist so far is durable. */
+  /** Runs an effect once all changes so far are durable. */
   public void afterPersist(Effect then) {
     add(new Effect.Persist(List.of(), List.of(then)));
   }
@@ -40,7 +40,7 @@ public final class Effects {
     return effects.isEmpty();
   }
 
-  /** Hands over what was collected and starts anew. */
+  /** Removes and returns the collected effects. */
   public List<Effect> take() {
     List<Effect> taken = effects;
     effects = new ArrayList<>();

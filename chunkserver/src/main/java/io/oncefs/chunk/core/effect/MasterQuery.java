@@ -2,10 +2,10 @@ package io.oncefs.chunk.core.effect;
 
 /** The kinds of request that a core sends to the masters. */
 public enum MasterQuery {
-  /** To seal its chunk. */
+  /** Asks for a seal of the chunk. */
   SEAL,
-  /** What its chunk is. */
+  /** Asks for the chunk's description. */
   DESCRIBE,
-  /** Whether there is a leader; any answer says that there is. */
+  /** Asks whether there is a leader. Any reply means yes. */
   LEADER
 }

@@ -41,37 +41,42 @@ final class Admission {
     this.meter = meter;
   }
 
-  /** Takes the leading records that are duplicates or may follow; stops at the first other one. */
+  /**
+   * Admits the leading records that are duplicates or in sequence, and stops at the first one that
+   * is refused.
+   */
   AdmissionResult append(Append request, long now) {
-    Refused malformed = AppendChecks.of(request);
+    Refused malformed = AppendChecks.validate(request);
     if (malformed != null) {
       return AdmissionResult.now(malformed);
     }
-    AdmissionResult wrongWriter = checkWriter(request);
-    if (wrongWriter != null) {
-      return wrongWriter;
+    AdmissionResult writerRefusal = checkWriter(request);
+    if (writerRefusal != null) {
+      return writerRefusal;
     }
     List<AppendOutcome> outcomes = new ArrayList<>(request.records().size());
     long previous = request.previousSequence();
     for (AppendRecord each : request.records()) {
-      Refused rejection = one(request, previous, each, outcomes, now);
+      Refused rejection = admitRecord(request, previous, each, outcomes, now);
       if (rejection != null) {
-        return stopped(request, outcomes, rejection);
+        return refuseRest(request, outcomes, rejection);
       }
       previous = each.sequence();
     }
     return AdmissionResult.after(
-        restsOn(request.writer()), new ChunkReply.Appended(outcomes, null));
+        dependsOnLsn(request.writer()), new ChunkReply.Appended(outcomes, null));
   }
 
-  private AdmissionResult stopped(Append request, List<AppendOutcome> outcomes, Refused rejection) {
+  private AdmissionResult refuseRest(
+      Append request, List<AppendOutcome> outcomes, Refused rejection) {
     meter.refused(rejection.code());
     ChunkReply reply =
         outcomes.isEmpty() ? rejection : new ChunkReply.Appended(outcomes, rejection);
-    return new AdmissionResult(reply, restsOn(request.writer()), rejection.code() == Code.NOT_TAIL);
+    return new AdmissionResult(
+        reply, dependsOnLsn(request.writer()), rejection.code() == Code.NOT_TAIL);
   }
 
-  /** Whether this incarnation of the writer may speak at all. */
+  /** Returns a refusal if the request's writer or epoch may not append, or else null. */
   private @Nullable AdmissionResult checkWriter(Append request) {
     WriterEntry entry = writers.find(request.writer());
     WriterEpoch epoch = request.epoch();
@@ -80,27 +85,29 @@ final class Admission {
         return AdmissionResult.now(Refusals.notTail(chunk.chunk()));
       }
       return request.writer().isNamed() || request.previousSequence() != 0
-          ? refused(AdmissionResult.after(restsOn(null), Refusals.expired(request.writer())))
+          ? countRefusal(
+              AdmissionResult.after(dependsOnLsn(null), Refusals.expired(request.writer())))
           : null;
     }
     if (epoch.compareTo(entry.epoch()) > 0) {
       return AdmissionResult.now(Refusals.notTail(chunk.chunk()));
     }
     if (entry.life() == Life.EXPIRED) {
-      return refused(AdmissionResult.after(entry.lastLsn(), Refusals.expired(request.writer())));
+      return countRefusal(
+          AdmissionResult.after(entry.lastLsn(), Refusals.expired(request.writer())));
     }
     return epoch.compareTo(entry.epoch()) < 0
-        ? refused(AdmissionResult.after(entry.lastLsn(), fenced(entry)))
+        ? countRefusal(AdmissionResult.after(entry.lastLsn(), fenced(entry)))
         : null;
   }
 
-  private @Nullable Refused one(
+  private @Nullable Refused admitRecord(
       Append request, long previous, AppendRecord record, List<AppendOutcome> outcomes, long now) {
     WriterEntry entry = writers.find(request.writer());
     long last = entry == null ? 0 : entry.lastSequence();
-    // First of all: a duplicate is answered whatever it claims to follow.
+    // Check this first: a duplicate is answered whatever its previous sequence says.
     if (entry != null && record.sequence() <= last) {
-      return duplicate(entry, record, outcomes);
+      return answerDuplicate(entry, record, outcomes);
     }
     if (entry != null && entry.life() == Life.CLOSED) {
       return Refusals.expired(request.writer());
@@ -124,24 +131,28 @@ final class Admission {
 
   private AppendOutcome admit(Append request, long previous, AppendRecord record, long now) {
     long length = chunk.start() + pipeline.admittedLength();
-    boolean holds = record.ifLength() == AppendRecord.ANY_LENGTH || record.ifLength() == length;
-    int bytes = holds ? record.bytes().length() : 0;
+    boolean preconditionHolds =
+        record.ifLength() == AppendRecord.ANY_LENGTH || record.ifLength() == length;
+    int bytes = preconditionHolds ? record.bytes().length() : 0;
     IdempotencyRecord applied =
         IdempotencyRecord.ofAppend(
             request.writer(), request.epoch(), previous, record, request.ackedThrough(), length);
-    join(holds ? applied : applied.asRefused(), holds ? record.bytes() : Slice.EMPTY, now);
+    addToPipeline(
+        preconditionHolds ? applied : applied.asRefused(),
+        preconditionHolds ? record.bytes() : Slice.EMPTY,
+        now);
     return new AppendOutcome(
-        holds ? AppendOutcome.Kind.COMMITTED : AppendOutcome.Kind.PRECONDITION_FAILED,
+        preconditionHolds ? AppendOutcome.Kind.COMMITTED : AppendOutcome.Kind.PRECONDITION_FAILED,
         record.sequence(),
         length,
         bytes);
   }
 
-  private @Nullable Refused duplicate(
+  private @Nullable Refused answerDuplicate(
       WriterEntry entry, AppendRecord record, List<AppendOutcome> outcomes) {
     RecordedResult result = entry.results().find(record.sequence());
-    if (result == null && entry.results().reachesBackTo(record.sequence())) {
-      // The row would have it, so it was never recorded, and now others have been.
+    if (result == null && entry.results().covers(record.sequence())) {
+      // The window covers this sequence and does not have it, so the writer skipped it.
       return outOfSequence(entry.writer(), record.sequence() - 1, entry.lastSequence());
     }
     meter.duplicate();
@@ -166,26 +177,29 @@ final class Admission {
     return null;
   }
 
-  private void join(IdempotencyRecord record, Slice payload, long now) {
+  private void addToPipeline(IdempotencyRecord record, Slice payload, long now) {
     long lsn = pipeline.add(record, payload, now);
-    writers.fold(chunk.chunk(), lsn, record, now);
+    writers.apply(chunk.chunk(), lsn, record, now);
   }
 
   private boolean isFull(int bytes) {
     return pipeline.isFull(chunk, bytes);
   }
 
-  /** What an answer about this writer rests on; for one without a row, on all that is admitted. */
-  private long restsOn(@Nullable WriterId writer) {
+  /**
+   * Returns the LSN that an answer about this writer depends on. For an unknown writer, that is the
+   * newest one.
+   */
+  private long dependsOnLsn(@Nullable WriterId writer) {
     WriterEntry entry = writer == null ? null : writers.find(writer);
     return entry == null ? pipeline.lastLsn() : entry.lastLsn();
   }
 
-  private AdmissionResult refused(AdmissionResult verdict) {
-    if (verdict.reply() instanceof Refused refused) {
-      meter.refused(refused.code());
+  private AdmissionResult countRefusal(AdmissionResult result) {
+    if (result.reply() instanceof Refused countRefusal) {
+      meter.refused(countRefusal.code());
     }
-    return verdict;
+    return result;
   }
 
   private static Refused outOfSequence(WriterId writer, long previous, long last) {

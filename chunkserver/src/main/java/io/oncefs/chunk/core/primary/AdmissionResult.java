@@ -5,11 +5,11 @@ import io.oncefs.protocol.ChunkReply;
 /**
  * The result of admitting a request.
  *
- * @param rests the LSN that must be committed before the reply may be told; {@link #NOTHING} if it
- *     shows no state
- * @param chunkFull whether the chunk has no room for what the reply refuses
+ * @param dependsOnLsn the LSN that must be committed before the reply is sent, or {@link #NOTHING}
+ *     if the reply reveals no state
+ * @param chunkFull whether the request was refused because the chunk is full
  */
-record AdmissionResult(ChunkReply reply, long rests, boolean chunkFull) {
+record AdmissionResult(ChunkReply reply, long dependsOnLsn, boolean chunkFull) {
   static final long NOTHING = -1;
 
   static AdmissionResult now(ChunkReply reply) {

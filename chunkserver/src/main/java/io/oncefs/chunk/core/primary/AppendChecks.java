@@ -7,11 +7,11 @@ import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Whether an append request makes sense at all, whatever the state; null if it does. */
+/** Validates an append request without looking at any state. Returns null if it is valid. */
 final class AppendChecks {
   private AppendChecks() {}
 
-  static @Nullable Refused of(Append request) {
+  static @Nullable Refused validate(Append request) {
     int count = request.records().size();
     if (count < 1 || count > Limits.BATCH_RECORDS_MAX) {
       return Refusals.invalid("an append has 1 to " + Limits.BATCH_RECORDS_MAX + " records");

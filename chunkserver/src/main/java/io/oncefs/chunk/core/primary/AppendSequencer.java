@@ -20,46 +20,46 @@ import org.jspecify.annotations.Nullable;
 final class AppendSequencer {
   private final Pipeline pipeline;
   private final WriterState writers;
-  private final Admission appends;
-  private final WriterChanges changes;
-  private final long sinceNanos;
+  private final Admission admission;
+  private final WriterChanges writerChanges;
+  private final long createdNanos;
 
   AppendSequencer(
-      ServerContext standing,
+      ServerContext context,
       ChunkDescription chunk,
       WriterState writers,
       Pipeline pipeline,
       long now) {
     this.pipeline = pipeline;
     this.writers = writers;
-    this.appends = new Admission(chunk, writers, pipeline, standing.meter());
-    this.changes =
+    this.admission = new Admission(chunk, writers, pipeline, context.meter());
+    this.writerChanges =
         new WriterChanges(
-            chunk, writers, pipeline, standing.meter(), standing.settings().forgetting(), now);
-    this.sinceNanos = now;
+            chunk, writers, pipeline, context.meter(), context.settings().writerExpiry(), now);
+    this.createdNanos = now;
   }
 
-  /** Decides about a writer's request; what it admits has joined the pipeline. */
+  /** Decides a writer's request, and adds the admitted records to the pipeline. */
   AdmissionResult decide(ChunkRequest request, long now) {
-    changes.forgetSome(now);
+    writerChanges.evictExpired(now);
     if (request instanceof Append append) {
-      return appends.append(append, now);
+      return admission.append(append, now);
     } else if (request instanceof OpenWriter open) {
-      return changes.open(open, now);
+      return writerChanges.open(open, now);
     } else if (request instanceof CloseWriter close) {
-      return changes.close(close, now);
+      return writerChanges.close(close, now);
     } else if (request instanceof RemoveWriter remove) {
-      return changes.remove(remove, now);
+      return writerChanges.remove(remove, now);
     }
-    return changes.list((ListWriters) request, now);
+    return writerChanges.list((ListWriters) request, now);
   }
 
-  /** The same for what has to be alone in its batch. */
+  /** Like {@link #decide}, but evicts no writers, so that the append is alone in its batch. */
   AdmissionResult decideAlone(Append request, long now) {
-    return appends.append(request, now);
+    return admission.append(request, now);
   }
 
-  /** The writer table as of this position, if that is where everything admitted ends. */
+  /** Returns the writer table if this position is the end of everything admitted, or else null. */
   @Nullable WriterTable tableAt(Position at, long now) {
     return at.lsn() == pipeline.lastLsn() + 1 && at.equals(pipeline.sentEnd())
         ? writers.table(now)
@@ -70,8 +70,8 @@ final class AppendSequencer {
     return writers.memoryBytes();
   }
 
-  /** How long there has been a writer table here. */
-  long heldNanos(long now) {
-    return now - sinceNanos;
+  /** Returns how long this server has had the writer table. */
+  long ageNanos(long now) {
+    return now - createdNanos;
   }
 }

@@ -16,59 +16,59 @@ import java.util.function.Consumer;
  */
 final class DeferredRequests {
   private final ChunkId chunk;
-  private final long tellNanos;
+  private final long timeoutNanos;
   private final PrimaryTimers timers;
-  private List<Kept> kept = new ArrayList<>();
+  private List<Entry> requests = new ArrayList<>();
   private long sinceNanos;
 
-  /** So many of them were there when the timer ran out last: it began for others, maybe. */
-  private int old;
+  /** How many requests were already waiting when the timer last expired. */
+  private int overdueCount;
 
-  /** A request, and who waits for its answer. */
-  record Kept(ChunkRequest request, Consumer<ChunkReply> answer) {}
+  /** A request and the callback for its reply. */
+  record Entry(ChunkRequest request, Consumer<ChunkReply> answer) {}
 
   /**
-   * @param tellNanos after this long at least, and twice that at most
+   * @param timeoutNanos a request is told to retry after between one and two times this long
    */
-  DeferredRequests(ChunkId chunk, long tellNanos, PrimaryTimers timers) {
+  DeferredRequests(ChunkId chunk, long timeoutNanos, PrimaryTimers timers) {
     this.chunk = chunk;
-    this.tellNanos = tellNanos;
+    this.timeoutNanos = timeoutNanos;
     this.timers = timers;
   }
 
-  void keep(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (kept.isEmpty()) {
+  void add(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
+    if (requests.isEmpty()) {
       sinceNanos = now;
     }
-    kept.add(new Kept(request, answer));
-    timers.start(ChunkTimer.KEPT, tellNanos, effects);
+    requests.add(new Entry(request, answer));
+    timers.start(ChunkTimer.DEFERRED_TIMEOUT, timeoutNanos, effects);
   }
 
   boolean isEmpty() {
-    return kept.isEmpty();
+    return requests.isEmpty();
   }
 
-  /** Since when somebody has waited. */
+  /** Returns the time since which requests have been waiting without a break. */
   long sinceNanos() {
     return sinceNanos;
   }
 
-  /** All of them, in the order they came; none is kept any more. */
-  List<Kept> take() {
-    List<Kept> taken = kept;
-    kept = new ArrayList<>();
-    old = 0;
+  /** Removes and returns all requests, in order of arrival. */
+  List<Entry> take() {
+    List<Entry> taken = requests;
+    requests = new ArrayList<>();
+    overdueCount = 0;
     return taken;
   }
 
-  /** The timer ran out: has those ask again that have waited for long. */
-  void tell(Effects effects) {
-    List<Kept> late = kept.subList(0, old);
-    late.forEach(each -> effects.reply(each.answer(), Refusals.busy(chunk)));
-    late.clear();
-    old = kept.size();
-    if (old > 0) {
-      timers.start(ChunkTimer.KEPT, tellNanos, effects);
+  /** Tells the requests that have waited for a whole timer period to retry. */
+  void onTimeout(Effects effects) {
+    List<Entry> overdue = requests.subList(0, overdueCount);
+    overdue.forEach(each -> effects.reply(each.answer(), Refusals.busy(chunk)));
+    overdue.clear();
+    overdueCount = requests.size();
+    if (overdueCount > 0) {
+      timers.start(ChunkTimer.DEFERRED_TIMEOUT, timeoutNanos, effects);
     }
   }
 }

@@ -20,88 +20,92 @@ import org.jspecify.annotations.Nullable;
  * grant is returned. If it is not returned, the chunk is sealed.
  */
 final class DirectWrites {
-  private static final int WANTED_MAX_TIMES = 64;
+  private static final int BACKOFF_FACTOR_MAX = 64;
 
-  private final DirectWriteSettings terms;
-  private final boolean others;
+  private final DirectWriteSettings settings;
+  private final boolean hasOtherReplicas;
   private final Pipeline pipeline;
-  private final DeferredRequests kept;
+  private final DeferredRequests deferred;
   private final PrimaryState state;
   private @Nullable WriterId writer;
-  private int inARow;
+  private int consecutiveAppends;
 
-  /** So many in a row are wanted for the next turn. */
-  private int wanted;
+  /** How many consecutive appends the next grant requires. */
+  private int requiredAppends;
 
-  /** Appends of the turn that is out. */
-  private int made;
+  /** How many direct writes the current grant has been used for. */
+  private int writesInGrant;
 
-  private long answeredNanos;
-  private long heardNanos;
+  private long lastReplyNanos;
+  private long lastActivityNanos;
 
   /**
-   * @param replicas of the chunk: without others there is no way to save
-   * @param kept who waits until the turn is returned
+   * @param replicas the chunk's replica count. With one replica, a direct write saves nothing.
+   * @param deferred the requests that wait until the grant is returned
    */
   DirectWrites(
-      DirectWriteSettings terms,
+      DirectWriteSettings settings,
       int replicas,
       Pipeline pipeline,
-      DeferredRequests kept,
+      DeferredRequests deferred,
       PrimaryState state) {
-    this.terms = terms;
-    this.wanted = terms.afterAppends();
-    this.others = replicas > 1;
+    this.settings = settings;
+    this.requiredAppends = settings.afterAppends();
+    this.hasOtherReplicas = replicas > 1;
     this.pipeline = pipeline;
-    this.kept = kept;
+    this.deferred = deferred;
     this.state = state;
   }
 
-  /** Whether the next LSN is a writer's, or was and nobody knows what became of it. */
-  boolean isOut() {
+  /** Whether a writer holds the grant, or held it and never returned it. */
+  boolean isGranted() {
     return !state.is(Grant.NONE);
   }
 
-  /** A request is about to be admitted in the usual way. */
-  void admits(ChunkRequest request, long now) {
-    WriterId of = pipeline.isIdle() && mayTakeTurns(request) ? ((Append) request).writer() : null;
-    boolean goesOn =
-        of != null && Objects.equals(writer, of) && now - answeredNanos <= terms.withinNanos();
-    inARow = goesOn ? inARow + 1 : 0;
-    writer = of;
+  /** Counts the consecutive appends of one writer. Called before each ordinary admission. */
+  void observe(ChunkRequest request, long now) {
+    WriterId candidate =
+        pipeline.isIdle() && isEligible(request) ? ((Append) request).writer() : null;
+    boolean consecutive =
+        candidate != null
+            && Objects.equals(writer, candidate)
+            && now - lastReplyNanos <= settings.withinNanos();
+    consecutiveAppends = consecutive ? consecutiveAppends + 1 : 0;
+    writer = candidate;
   }
 
-  private static boolean mayTakeTurns(ChunkRequest request) {
+  private static boolean isEligible(ChunkRequest request) {
     return request instanceof Append append && append.takesTurns() && append.records().size() == 1;
   }
 
   /**
-   * Answers who waited for a batch that is committed now; the one who is to have the turn, with it.
+   * Sends the replies of a committed batch, and adds a grant to one of them if its writer
+   * qualifies.
    *
-   * @param mayGive whether the chunk goes on, and its replicas vote soon
+   * @param mayGrant whether the chunk is serving and its replicas vote quickly
    */
-  void answer(InflightBatch committed, boolean mayGive, long now, Effects effects) {
-    answeredNanos = now;
-    boolean gives = mayGive && others && inARow >= wanted;
+  void sendReplies(InflightBatch committed, boolean mayGrant, long now, Effects effects) {
+    lastReplyNanos = now;
+    boolean grants = mayGrant && hasOtherReplicas && consecutiveAppends >= requiredAppends;
     for (PendingReply each : committed.waiting()) {
       ChunkReply reply = each.reply();
-      if (gives && !isOut() && isFree() && reply instanceof Appended appended) {
+      if (grants && !isGranted() && isIdle() && reply instanceof Appended appended) {
         state.enter(Grant.OUT);
-        made = 0;
-        heardNanos = now;
+        writesInGrant = 0;
+        lastActivityNanos = now;
         reply = appended.withTurn(pipeline.committedAt());
       }
       effects.reply(each.to(), reply);
     }
   }
 
-  private boolean isFree() {
-    return pipeline.isIdle() && kept.isEmpty();
+  private boolean isIdle() {
+    return pipeline.isIdle() && deferred.isEmpty();
   }
 
-  /** Whether this is what the writer whose turn it is has sent to the others. */
-  boolean isOwn(ChunkRequest request) {
-    if (!isOut() || !(request instanceof Append append)) {
+  /** Whether this is the batch that the grant's holder has sent to the other replicas. */
+  boolean isDirectWrite(ChunkRequest request) {
+    if (!isGranted() || !(request instanceof Append append)) {
       return false;
     }
     Position prepared = append.prepared();
@@ -110,49 +114,50 @@ final class DirectWrites {
         && Objects.equals(writer, append.writer());
   }
 
-  /** What it has sent is on its way to this server's disk. */
-  void storing() {
+  /** Notes that the direct write is being stored locally. */
+  void onStoring() {
     state.enter(Grant.STORING);
-    made++;
+    writesInGrant++;
   }
 
-  /** The writer learns that it is stored here; it knows itself when it is everywhere. */
-  void stored(Position at, boolean serving, long now, Effects effects) {
+  /** Sends the local vote to the writer, which counts the votes itself. */
+  void onStored(Position at, boolean serving, long now, Effects effects) {
     state.enter(Grant.OUT);
-    heardNanos = now;
-    Vote vote = new Vote(at, serving && kept.isEmpty());
-    pipeline.votedHere(at.lsn() - 1, now).forEach(each -> effects.reply(each.to(), vote));
+    lastActivityNanos = now;
+    Vote vote = new Vote(at, serving && deferred.isEmpty());
+    pipeline.onLocalVote(at.lsn() - 1, now).forEach(each -> effects.reply(each.to(), vote));
   }
 
   /**
-   * The next LSN is this server's again. One that was hardly used has cost more than it saved, as
-   * where each append waits for somebody who reads the one before: the next one comes later.
+   * Ends the grant. A grant that was hardly used cost more than it saved, for example when each
+   * append waits for a reader of the previous one. The next grant then requires more appends.
    */
-  void returned() {
+  void endGrant() {
     state.enter(Grant.NONE);
-    inARow = 0;
-    wanted =
-        made >= wanted
-            ? terms.afterAppends()
-            : Math.min(2 * wanted, WANTED_MAX_TIMES * terms.afterAppends());
+    consecutiveAppends = 0;
+    requiredAppends =
+        writesInGrant >= requiredAppends
+            ? settings.afterAppends()
+            : Math.min(2 * requiredAppends, BACKOFF_FACTOR_MAX * settings.afterAppends());
   }
 
   /**
-   * Whether the writer should have said something by now.
+   * Whether the grant's holder has been silent for too long.
    *
-   * @param boundNanos what a replica may take
-   * @param idleNanos what the writer may take while nobody else waits
+   * @param boundNanos the limit while other requests wait
+   * @param idleNanos the limit otherwise
    */
   boolean isOverdue(long now, long boundNanos, long idleNanos) {
     if (!state.is(Grant.OUT)) {
       return false;
     }
-    return now - heardNanos > idleNanos
-        || (!kept.isEmpty() && now - Math.max(heardNanos, kept.sinceNanos()) > boundNanos);
+    return now - lastActivityNanos > idleNanos
+        || (!deferred.isEmpty()
+            && now - Math.max(lastActivityNanos, deferred.sinceNanos()) > boundNanos);
   }
 
-  /** Whether nobody was told of more than is known to be committed here. */
+  /** Whether the writer cannot know of a greater committed length than this server does. */
   boolean knowsLength() {
-    return !isOut() || pipeline.isIdle();
+    return !isGranted() || pipeline.isIdle();
   }
 }

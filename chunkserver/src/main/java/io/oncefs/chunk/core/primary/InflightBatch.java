@@ -10,13 +10,13 @@ import java.util.List;
 
 /** One batch between admission and commit, with the replies that wait for it. */
 final class InflightBatch {
-  /** What is worth a message and a place in a table file of its own. */
+  /** The size from which a batch is sent and stored on its own. */
   static final int LARGE_BYTES = 256 << 10;
 
   private final long lsn;
   private final long admittedNanos;
   private final List<IdempotencyRecord> records = new ArrayList<>();
-  private final List<Slice> pieces = new ArrayList<>();
+  private final List<Slice> payloads = new ArrayList<>();
   private final List<PendingReply> waiting = new ArrayList<>();
   private int bytes;
   private long sentNanos;
@@ -31,33 +31,36 @@ final class InflightBatch {
   void add(IdempotencyRecord record, Slice payload) {
     records.add(record);
     if (payload.length() > 0) {
-      pieces.add(payload);
+      payloads.add(payload);
       bytes += payload.length();
     }
   }
 
-  void wait(PendingReply waiter) {
+  void addWaiter(PendingReply waiter) {
     waiting.add(waiter);
   }
 
-  /** The batch as it goes out: the only copy of the bytes between the wire and the disk. */
+  /**
+   * Builds the batch to send. This is the only time that the bytes are copied between the network
+   * and the disk.
+   */
   Batch batch() {
-    if (pieces.size() == 1) {
-      return new Batch(records, pieces.get(0));
+    if (payloads.size() == 1) {
+      return new Batch(records, payloads.get(0));
     }
     byte[] payload = new byte[bytes];
     int at = 0;
-    for (Slice each : pieces) {
+    for (Slice each : payloads) {
       each.copyTo(payload, at);
       at += each.length();
     }
     return new Batch(records, Slice.of(payload));
   }
 
-  Position sent(PrepareContent content, Position before, long now) {
+  Position markSent(PrepareContent content, Position before, long now) {
     after = content.after(before);
     sentNanos = now;
-    pieces.clear();
+    payloads.clear();
     return after;
   }
 
@@ -73,9 +76,12 @@ final class InflightBatch {
     return bytes >= LARGE_BYTES;
   }
 
-  /** A large record stays alone: to join it to others would copy its bytes, and save nothing. */
+  /**
+   * Whether more bytes may be added. A single large record stays alone, because adding to it would
+   * copy it.
+   */
   boolean mayGrow() {
-    return !isLarge() || pieces.size() > 1;
+    return !isLarge() || payloads.size() > 1;
   }
 
   int records() {
@@ -90,20 +96,19 @@ final class InflightBatch {
     return sentNanos;
   }
 
-  /** Where the chunk stands with this batch, once it was sent. */
+  /** Returns the chunk's position after this batch. Valid once the batch was sent. */
   Position after() {
     return after;
   }
 
-  /** The primary has voted, and will hear later when the others had. */
-  void voted(long now) {
+  /** Records the local vote for a direct write. The primary learns of the other votes later. */
+  void markVoted(long now) {
     votedNanos = now;
   }
 
   /**
-   * About when all had voted.
-   *
-   * @param now when that is known
+   * Returns the approximate time at which all replicas had voted, or {@code now} if none was
+   * recorded.
    */
   long votedNanos(long now) {
     return votedNanos == 0 ? now : votedNanos;

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * batch is committed when every replica has voted for it, and never before.
  */
 final class Pipeline {
-  /** What is worth a batch of its own beside others. */
-  private static final int WORTH_JOINING_RECORDS = 64;
+  /** From this size on, a batch is sent although others are in flight. */
+  private static final int WORTH_SENDING_RECORDS = 64;
 
-  private static final int WORTH_JOINING_BYTES = 64 << 10;
+  private static final int WORTH_SENDING_BYTES = 64 << 10;
 
   private final ArrayDeque<InflightBatch> building = new ArrayDeque<>();
   private final ArrayDeque<InflightBatch> sent = new ArrayDeque<>();
-  private final long[] voted;
+  private final long[] votedLsn;
   private final long[] votedAtNanos;
   private long sentBytes;
   private long sentRecords;
@@ -40,53 +40,54 @@ final class Pipeline {
   private long lastPayloadNanos;
 
   Pipeline(int replicas, long now) {
-    this.voted = new long[replicas];
+    this.votedLsn = new long[replicas];
     this.votedAtNanos = new long[replicas];
     java.util.Arrays.fill(votedAtNanos, now);
   }
 
-  /** Batch 0 is the first round; nothing joins it. */
-  void first(long now) {
+  /** Adds batch 0, which takes no records. */
+  void addFirstBatch(long now) {
     invariant(nextLsn == 0, "batch 0 is the first");
     building.add(new InflightBatch(0, now));
     nextLsn = 1;
   }
 
-  /** Puts a record into the batch being built, or the next one; returns its LSN. */
+  /** Adds a record to the batch being built, or to a new one, and returns the batch's LSN. */
   long add(IdempotencyRecord record, Slice payload, long now) {
-    InflightBatch round = building.peekLast();
-    if (round == null || round.lsn() == 0 || !fits(round, payload.length())) {
-      round = new InflightBatch(nextLsn++, now);
-      building.addLast(round);
+    InflightBatch batch = building.peekLast();
+    if (batch == null || batch.lsn() == 0 || !fits(batch, payload.length())) {
+      batch = new InflightBatch(nextLsn++, now);
+      building.addLast(batch);
     }
-    round.add(record, payload);
+    batch.add(record, payload);
     admittedLength += payload.length();
     admittedRecords++;
     if (payload.length() > 0) {
       lastPayloadNanos = now;
     }
-    return round.lsn();
+    return batch.lsn();
   }
 
-  private static boolean fits(InflightBatch round, int bytes) {
-    return round.records() < Limits.BATCH_RECORDS_MAX
-        && (bytes == 0 || (round.mayGrow() && bytes < InflightBatch.LARGE_BYTES))
-        && (long) round.bytes() + bytes <= Limits.BATCH_BYTES_MAX;
+  private static boolean fits(InflightBatch batch, int bytes) {
+    return batch.records() < Limits.BATCH_RECORDS_MAX
+        && (bytes == 0 || (batch.mayGrow() && bytes < InflightBatch.LARGE_BYTES))
+        && (long) batch.bytes() + bytes <= Limits.BATCH_BYTES_MAX;
   }
 
-  /** Answers once the batch at {@code lsn}, which is under way, is committed. */
+  /** Holds a reply until the batch at this LSN, which must be in flight, is committed. */
   void await(long lsn, PendingReply waiter) {
-    InflightBatch round = find(building, lsn);
-    if (round == null) {
-      round = find(sent, lsn);
+    InflightBatch batch = find(building, lsn);
+    if (batch == null) {
+      batch = find(sent, lsn);
     }
-    invariant(round != null, "nothing is under way at LSN %s", lsn);
-    java.util.Objects.requireNonNull(round).wait(waiter);
+    invariant(batch != null, "nothing is under way at LSN %s", lsn);
+    java.util.Objects.requireNonNull(batch).addWaiter(waiter);
   }
 
-  private static @Nullable InflightBatch find(ArrayDeque<InflightBatch> rounds, long lsn) {
-    for (Iterator<InflightBatch> down = rounds.descendingIterator(); down.hasNext(); ) {
-      InflightBatch each = down.next();
+  private static @Nullable InflightBatch find(ArrayDeque<InflightBatch> batches, long lsn) {
+    for (Iterator<InflightBatch> newestFirst = batches.descendingIterator();
+        newestFirst.hasNext(); ) {
+      InflightBatch each = newestFirst.next();
       if (each.lsn() == lsn) {
         return each;
       }
@@ -94,74 +95,75 @@ final class Pipeline {
     return null;
   }
 
-  /** The next batch to send, or null. */
+  /** Returns the next batch to send, or null. */
   @Nullable InflightBatch nextToSend() {
     return building.peekFirst();
   }
 
-  /** The first of {@link #building} goes out; returns where it belongs. */
-  Position send(InflightBatch round, PrepareContent content, long now) {
-    invariant(building.pollFirst() == round, "batches go out in order");
+  /** Marks the oldest unsent batch as sent, and returns the position before it. */
+  Position send(InflightBatch batch, PrepareContent content, long now) {
+    invariant(building.pollFirst() == batch, "batches go out in order");
     Position before = sentEnd;
-    invariant(before.lsn() == round.lsn(), "LSN %s follows %s", round.lsn(), before);
-    sentEnd = round.sent(content, before, now);
-    sent.addLast(round);
-    sentBytes += round.bytes();
-    sentRecords += round.records();
+    invariant(before.lsn() == batch.lsn(), "LSN %s follows %s", batch.lsn(), before);
+    sentEnd = batch.markSent(content, before, now);
+    sent.addLast(batch);
+    sentBytes += batch.bytes();
+    sentRecords += batch.records();
     return before;
   }
 
   /**
-   * A replica's vote.
+   * Records a replica's vote.
    *
-   * @return false if it claims what was never sent, or another digest
+   * @return false if the vote is for a batch that was never sent, or has another digest
    */
   boolean vote(int replica, Position prepared, long now) {
     long lsn = prepared.lsn();
-    if (lsn <= voted[replica]) {
+    if (lsn <= votedLsn[replica]) {
       return true;
     }
-    InflightBatch round = find(sent, lsn - 1);
-    if (round == null || !round.after().equals(prepared)) {
+    InflightBatch batch = find(sent, lsn - 1);
+    if (batch == null || !batch.after().equals(prepared)) {
       return false;
     }
-    voted[replica] = lsn;
+    votedLsn[replica] = lsn;
     votedAtNanos[replica] = now;
     return true;
   }
 
-  /** All replicas but the primary's own have voted for everything that was sent. */
+  /** Records that all other replicas have voted for everything that was sent. */
   void othersHaveVoted(long now) {
-    for (int i = 1; i < voted.length; i++) {
-      voted[i] = sentEnd.lsn();
+    for (int i = 1; i < votedLsn.length; i++) {
+      votedLsn[i] = sentEnd.lsn();
       votedAtNanos[i] = now;
     }
   }
 
   /**
-   * The primary has voted for the batch at this LSN, which its writer has sent to the others.
-   *
-   * @return who waits for it; nobody waits any more
+   * Records the local vote for a direct write, and removes and returns the replies that wait for
+   * it.
    */
-  List<PendingReply> votedHere(long lsn, long now) {
-    InflightBatch round = find(sent, lsn);
-    if (round == null) {
+  List<PendingReply> onLocalVote(long lsn, long now) {
+    InflightBatch batch = find(sent, lsn);
+    if (batch == null) {
       return List.of();
     }
-    round.voted(now);
-    return round.takeWaiting();
+    batch.markVoted(now);
+    return batch.takeWaiting();
   }
 
-  /** When the batch at this LSN, if it is still under way, was sent. */
+  /** Returns when the batch at this LSN was sent, or {@code otherwise} if it is not in flight. */
   long sentNanos(long lsn, long otherwise) {
-    InflightBatch round = find(sent, lsn);
-    return round == null ? otherwise : round.sentNanos();
+    InflightBatch batch = find(sent, lsn);
+    return batch == null ? otherwise : batch.sentNanos();
   }
 
-  /** The oldest batch that every replica has voted for and that was not taken yet; or null. */
+  /**
+   * Removes and returns the oldest batch if every replica has voted for it. Otherwise returns null.
+   */
   @Nullable InflightBatch takeCommitted() {
     InflightBatch oldest = sent.peekFirst();
-    if (oldest == null || !isEverywhere(oldest.lsn())) {
+    if (oldest == null || !allVotedFor(oldest.lsn())) {
       return null;
     }
     sent.removeFirst();
@@ -177,13 +179,13 @@ final class Pipeline {
   }
 
   /** Whether every replica has batch 0. */
-  boolean hasBegun() {
-    return isEverywhere(0);
+  boolean allHaveFirstBatch() {
+    return allVotedFor(0);
   }
 
   /** Whether every replica has voted for the batch at this LSN. */
-  private boolean isEverywhere(long lsn) {
-    for (long each : voted) {
+  private boolean allVotedFor(long lsn) {
+    for (long each : votedLsn) {
       if (each <= lsn) {
         return false;
       }
@@ -191,64 +193,66 @@ final class Pipeline {
     return true;
   }
 
-  /** Gives up what was not sent, newest last; what was sent stays. */
+  /** Removes and returns the unsent batches, oldest first. */
   ArrayDeque<InflightBatch> dropUnsent() {
     ArrayDeque<InflightBatch> dropped = new ArrayDeque<>(building);
     building.clear();
     return dropped;
   }
 
-  /** What was admitted and is not committed, oldest first. */
-  List<InflightBatch> underWay() {
+  /** Returns the batches that are admitted and not committed, oldest first. */
+  List<InflightBatch> inFlight() {
     List<InflightBatch> all = new ArrayList<>(sent);
     all.addAll(building);
     return all;
   }
 
   /**
-   * Since when the vote that is due for longest has been due; empty if all other replicas have
-   * voted for all that was sent. The first replica is the primary's own: if its disk is slow, so it
-   * is for whatever would follow on it.
+   * Returns the time since which the most overdue vote has been due, or empty if no vote is
+   * outstanding. The primary's own replica is not considered: if its disk is slow, a new chunk on
+   * it would be slow too.
    */
   OptionalLong voteDueSince() {
-    OptionalLong worst = OptionalLong.empty();
-    for (int i = 1; i < voted.length; i++) {
-      InflightBatch round = voted[i] < sentEnd.lsn() ? find(sent, voted[i]) : null;
-      if (round != null) {
-        long since = Math.max(round.sentNanos(), votedAtNanos[i]);
-        if (worst.isEmpty() || since - worst.getAsLong() < 0) {
-          worst = OptionalLong.of(since);
+    OptionalLong earliest = OptionalLong.empty();
+    for (int i = 1; i < votedLsn.length; i++) {
+      InflightBatch batch = votedLsn[i] < sentEnd.lsn() ? find(sent, votedLsn[i]) : null;
+      if (batch != null) {
+        long since = Math.max(batch.sentNanos(), votedAtNanos[i]);
+        if (earliest.isEmpty() || since - earliest.getAsLong() < 0) {
+          earliest = OptionalLong.of(since);
         }
       }
     }
-    return worst;
+    return earliest;
   }
 
-  /** Whether a record of so many bytes has no room in the chunk any more. */
+  /** Whether a record of this size no longer fits in the chunk. */
   boolean isFull(ChunkDescription chunk, int bytes) {
-    return ChunkCapacity.isOver(chunk, admittedLength + bytes, admittedCount() + 1);
+    return ChunkCapacity.exceedsHardLimit(chunk, admittedLength + bytes, admittedCount() + 1);
   }
 
-  /** Whether the chunk holds what it should, and is to end as soon as there can be a next one. */
-  boolean isDue(ChunkDescription chunk) {
-    return ChunkCapacity.isDue(chunk, admittedLength, admittedCount());
+  /**
+   * Whether the chunk has reached its capacity, and should be sealed once a leader is available.
+   */
+  boolean isAtCapacity(ChunkDescription chunk) {
+    return ChunkCapacity.isAtCapacity(chunk, admittedLength, admittedCount());
   }
 
   boolean isIdle() {
     return building.isEmpty() && sent.isEmpty();
   }
 
-  /** Whether a batch is worth its cost beside those under way: it is as much as they, or much. */
-  boolean isWorthJoining(InflightBatch round) {
-    return round.records() >= Math.min(sentRecords, WORTH_JOINING_RECORDS)
-        || round.bytes() >= WORTH_JOINING_BYTES;
+  /** Whether a batch is large enough to be sent while others are in flight. */
+  boolean isWorthSending(InflightBatch batch) {
+    return batch.records() >= Math.min(sentRecords, WORTH_SENDING_RECORDS)
+        || batch.bytes() >= WORTH_SENDING_BYTES;
   }
 
   int sentCount() {
     return sent.size();
   }
 
-  /** Of the batches that were sent and are not committed. */
+  /** Returns the bytes of the batches that are sent and not committed. */
   long sentBytes() {
     return sentBytes;
   }
@@ -262,22 +266,22 @@ final class Pipeline {
     return committedAt;
   }
 
-  /** Where the chunk stands once everything sent is stored. */
+  /** Returns the position after the last batch that was sent. */
   Position sentEnd() {
     return sentEnd;
   }
 
-  /** The LSN of the newest batch, be it still being built. */
+  /** Returns the LSN of the newest batch, even if it is still being built. */
   long lastLsn() {
     return nextLsn - 1;
   }
 
-  /** Bytes of the chunk, everything admitted included. */
+  /** Returns the chunk's length, including everything admitted. */
   long admittedLength() {
     return admittedLength;
   }
 
-  /** Records of the chunk, or batches if there are more of them, everything admitted included. */
+  /** Returns the number of admitted records or of batches, whichever is greater. */
   long admittedCount() {
     return Math.max(admittedRecords, nextLsn);
   }

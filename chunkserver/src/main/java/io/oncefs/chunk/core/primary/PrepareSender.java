@@ -21,137 +21,147 @@ import org.jspecify.annotations.Nullable;
 final class PrepareSender {
   private static final long PREPARE_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /** Of batches under way, beyond the first few; replicas hold as much until it is on disk. */
+  /**
+   * Limits the bytes in flight beyond the pipeline depth. Replicas keep them in memory until they
+   * are on disk.
+   */
   private static final long SENT_BYTES_MAX = 16L << 20;
 
-  /** The primary's own replica stands first; it is asked without a message. */
-  private static final int OTHERS = 1;
+  /** Replica 0 is the primary's own, which is called directly. */
+  private static final int FIRST_REMOTE = 1;
 
   private final ChunkDescription chunk;
-  private final Replica own;
+  private final Replica localReplica;
   private final Pipeline pipeline;
   private final CoreSettings settings;
-  private final List<Integer> offerAgain = new ArrayList<>();
+  private final List<Integer> resendFirstBatch = new ArrayList<>();
 
-  /** Null once it is committed. */
+  /** Batch 0, or null once it is committed. */
   private @Nullable FirstBatch first;
 
-  private long announced;
+  private long announcedLsn;
 
   PrepareSender(
       ChunkDescription chunk,
       FirstBatch first,
-      Replica own,
+      Replica localReplica,
       Pipeline pipeline,
       CoreSettings settings) {
     this.chunk = chunk;
     this.first = first;
-    this.own = own;
+    this.localReplica = localReplica;
     this.pipeline = pipeline;
     this.settings = settings;
   }
 
-  /** Sends what may go now. */
+  /** Sends every batch that may be sent now. */
   void flush(long now, Effects effects) {
-    InflightBatch round = pipeline.nextToSend();
-    while (round != null && maySend(round)) {
-      send(round, now, effects);
-      round = pipeline.nextToSend();
+    InflightBatch batch = pipeline.nextToSend();
+    while (batch != null && maySend(batch)) {
+      send(batch, now, effects);
+      batch = pipeline.nextToSend();
     }
   }
 
   /**
-   * A small batch waits to grow while others are under way, unless it is as much as they are: a
-   * batch costs far more than a record in it. A large one gains nothing by it.
+   * A batch costs far more than a record in it, so a small batch waits and grows while others are
+   * in flight. A large batch gains nothing from waiting.
    */
-  private boolean maySend(InflightBatch round) {
-    if (round.lsn() == 0) {
+  private boolean maySend(InflightBatch batch) {
+    if (batch.lsn() == 0) {
       return true;
     }
-    if (!pipeline.hasBegun()) {
+    if (!pipeline.allHaveFirstBatch()) {
       return false;
     }
     return pipeline.sentCount() == 0
-        || (pipeline.sentCount() < settings.pipelineDepth() && pipeline.isWorthJoining(round))
-        || (round.isLarge() && pipeline.sentBytes() + round.bytes() <= SENT_BYTES_MAX);
+        || (pipeline.sentCount() < settings.pipelineDepth() && pipeline.isWorthSending(batch))
+        || (batch.isLarge() && pipeline.sentBytes() + batch.bytes() <= SENT_BYTES_MAX);
   }
 
-  private void send(InflightBatch round, long now, Effects effects) {
-    PrepareContent content = round.lsn() == 0 ? Objects.requireNonNull(first) : round.batch();
-    Prepare prepare = prepare(round, content, now);
-    for (int i = OTHERS; i < chunk.replicas().size(); i++) {
+  private void send(InflightBatch batch, long now, Effects effects) {
+    PrepareContent content = batch.lsn() == 0 ? Objects.requireNonNull(first) : batch.batch();
+    Prepare prepare = prepare(batch, content, now);
+    for (int i = FIRST_REMOTE; i < chunk.replicas().size(); i++) {
       send(i, prepare, effects);
     }
-    own.prepare(prepare, null, effects);
+    localReplica.prepare(prepare, null, effects);
   }
 
-  private Prepare prepare(InflightBatch round, PrepareContent content, long now) {
-    Position before = pipeline.send(round, content, now);
+  private Prepare prepare(InflightBatch batch, PrepareContent content, long now) {
+    Position before = pipeline.send(batch, content, now);
     long committed = pipeline.committedAt().lsn();
-    announced = committed;
-    return new Prepare(chunk.chunk(), before, content, round.after(), committed);
+    announcedLsn = committed;
+    return new Prepare(chunk.chunk(), before, content, batch.after(), committed);
   }
 
   /**
-   * The next batch is what its writer has sent to the other replicas: stores it here.
+   * Stores the next batch locally, as a direct write that the writer has sent to the other
+   * replicas.
    *
-   * @param after where the chunk stands there with it
-   * @return false if it is another one
+   * @param after the position that the writer computed for the batch
+   * @return false if there is no such batch, or it leads to another position
    */
-  boolean sendHere(Position after, long now, Effects effects) {
-    InflightBatch round = pipeline.nextToSend();
-    if (round == null) {
+  boolean prepareLocally(Position after, long now, Effects effects) {
+    InflightBatch batch = pipeline.nextToSend();
+    if (batch == null) {
       return false;
     }
-    PrepareContent content = round.batch();
+    PrepareContent content = batch.batch();
     if (!content.after(pipeline.sentEnd()).equals(after)) {
       return false;
     }
-    own.prepare(prepare(round, content, now), null, effects);
+    localReplica.prepare(prepare(batch, content, now), null, effects);
     return true;
   }
 
   private void send(int replica, Prepare prepare, Effects effects) {
-    tell(replica, prepare, new AwaitedReply.VoteOf(replica, prepare.before().lsn()), effects);
+    sendRequest(
+        replica, prepare, new AwaitedReply.VoteOf(replica, prepare.before().lsn()), effects);
   }
 
-  private void tell(int replica, ChunkRequest request, AwaitedReply awaited, Effects effects) {
+  private void sendRequest(
+      int replica, ChunkRequest request, AwaitedReply awaited, Effects effects) {
     effects.add(
         new Effect.Send(
             chunk.replicas().get(replica).destination(), request, PREPARE_TIMEOUT_NANOS, awaited));
   }
 
-  /** This replica could not take batch 0 yet. */
-  void mayOfferAgain(int replica) {
-    offerAgain.add(replica);
+  /** Notes that this replica could not accept batch 0 yet. */
+  void scheduleResend(int replica) {
+    resendFirstBatch.add(replica);
   }
 
-  /** Sends batch 0 again to those that could not take it. */
-  void offerAgain(Effects effects) {
+  /** Sends batch 0 again to the replicas that could not accept it. */
+  void resendFirstBatch(Effects effects) {
     FirstBatch content = first;
     if (content != null) {
       Prepare prepare =
           new Prepare(chunk.chunk(), Position.ZERO, content, content.after(Position.ZERO), 0);
-      offerAgain.forEach(each -> send(each, prepare, effects));
+      resendFirstBatch.forEach(each -> send(each, prepare, effects));
     }
-    offerAgain.clear();
+    resendFirstBatch.clear();
   }
 
-  /** Batch 0 is committed: the writer table it holds is not needed any more. */
-  void started() {
+  /** Releases batch 0 and its writer table, once the batch is committed. */
+  void onFirstBatchCommitted() {
     first = null;
   }
 
   /** Whether more is committed than the replicas have been told. */
-  boolean mayAnnounce() {
-    return announced < pipeline.committedAt().lsn();
+  boolean hasUnannouncedCommit() {
+    return announcedLsn < pipeline.committedAt().lsn();
   }
 
   void announce(Effects effects) {
-    if (mayAnnounce()) {
-      announced = pipeline.committedAt().lsn();
-      for (int i = OTHERS; i < chunk.replicas().size(); i++) {
-        tell(i, new CommitNotice(chunk.chunk(), announced), AwaitedReply.Nothing.INSTANCE, effects);
+    if (hasUnannouncedCommit()) {
+      announcedLsn = pipeline.committedAt().lsn();
+      for (int i = FIRST_REMOTE; i < chunk.replicas().size(); i++) {
+        sendRequest(
+            i,
+            new CommitNotice(chunk.chunk(), announcedLsn),
+            AwaitedReply.Nothing.INSTANCE,
+            effects);
       }
     }
   }

@@ -44,21 +44,21 @@ import org.jspecify.annotations.Nullable;
  * replica fails, it asks the masters for a seal. {@link PrimaryState} lists its states.
  */
 public final class Primary {
-  private static final long OFFER_AGAIN_NANOS = 50_000_000L;
+  private static final long RETRY_NANOS = 50_000_000L;
 
-  private final ServerContext standing;
+  private final ServerContext context;
   private final CoreSettings settings;
-  private final Replica own;
+  private final Replica localReplica;
   private final Pipeline pipeline;
-  private final VoteCollector voting;
-  private final WriterTableFetcher search;
-  private final StartDeadline startBound;
-  private final WriterTableReservation share;
-  private final DirectWrites turns;
-  private final DeferredRequests kept;
+  private final VoteCollector votes;
+  private final WriterTableFetcher tableFetcher;
+  private final StartDeadline startDeadline;
+  private final WriterTableReservation reservation;
+  private final DirectWrites directWrites;
+  private final DeferredRequests deferred;
   private final PrimaryTimers timers = new PrimaryTimers();
   private final PrimaryState state = new PrimaryState();
-  private final long beganNanos;
+  private final long createdNanos;
 
   /** Requests that wait for the seal, so that their clients find the next tail. */
   private final List<Held> held = new ArrayList<>();
@@ -69,140 +69,150 @@ public final class Primary {
   /** False if the chunk ends because it is idle, so that the file needs no new tail yet. */
   private boolean successorWanted = true;
 
-  private @Nullable PrepareSender sending;
+  private @Nullable PrepareSender sender;
 
-  /** Null until the writer table is there. */
-  private @Nullable AppendSequencer desk;
+  /** Null until the writer table has arrived. */
+  private @Nullable AppendSequencer sequencer;
 
-  /** A held request. It gets {@code reply} if the batch {@code rests} commits after all. */
-  private record Held(Consumer<ChunkReply> to, @Nullable ChunkReply reply, long rests) {}
+  /**
+   * A held request. It gets {@code reply} if the batch at {@code dependsOnLsn} commits after all.
+   */
+  private record Held(Consumer<ChunkReply> to, @Nullable ChunkReply reply, long dependsOnLsn) {}
 
-  public Primary(ServerContext standing, Replica own, ChunkDescription chunk, long now) {
-    invariant(
-        chunk.primary().store().equals(standing.store()), "%s is led by another store", chunk);
-    this.standing = standing;
-    this.settings = standing.settings();
-    this.own = own;
+  public Primary(ServerContext context, Replica localReplica, ChunkDescription chunk, long now) {
+    invariant(chunk.primary().store().equals(context.store()), "%s is led by another store", chunk);
+    this.context = context;
+    this.settings = context.settings();
+    this.localReplica = localReplica;
     this.chunk = chunk;
     this.pipeline = new Pipeline(chunk.replicas().size(), now);
-    this.voting = new VoteCollector(standing, own, pipeline);
-    this.search = new WriterTableFetcher(standing.store(), chunk);
-    this.startBound = new StartDeadline(settings.startNanos(), now);
-    this.share = new WriterTableReservation(standing.tables(), now);
-    this.kept = new DeferredRequests(chunk.chunk(), settings.startNanos() / 4, timers);
-    this.turns = new DirectWrites(settings.turns(), chunk.replicas().size(), pipeline, kept, state);
-    this.beganNanos = now;
+    this.votes = new VoteCollector(context, localReplica, pipeline);
+    this.tableFetcher = new WriterTableFetcher(context.store(), chunk);
+    this.startDeadline = new StartDeadline(settings.startNanos(), now);
+    this.reservation = new WriterTableReservation(context.tables(), now);
+    this.deferred = new DeferredRequests(chunk.chunk(), settings.startNanos() / 4, timers);
+    this.directWrites =
+        new DirectWrites(
+            settings.directWrites(), chunk.replicas().size(), pipeline, deferred, state);
+    this.createdNanos = now;
   }
 
-  /** Begins to learn the writer table. */
+  /** Starts to fetch the writer table. */
   public void begin(long now, Effects effects) {
     timers.start(ChunkTimer.START, settings.startNanos(), effects);
     if (chunk.predecessor() == null) {
       start(WriterTable.EMPTY, now, effects);
     } else {
-      search.ask(effects);
+      tableFetcher.askNext(effects);
     }
   }
 
   private void start(WriterTable table, long now, Effects effects) {
     state.enter(Phase.STARTING);
-    WriterState fold = WriterState.of(table, now);
-    if (!share.hasRoom(fold.memoryBytes())) {
-      // Another server may have the memory for it; the master asks one.
-      askSeal(SealReason.TAIL_NOT_STARTED, effects);
+    WriterState writerState = WriterState.of(table, now);
+    if (!reservation.hasRoom(writerState.memoryBytes())) {
+      // The master opens the next tail elsewhere, where there may be enough memory.
+      requestSeal(SealReason.TAIL_NOT_STARTED, effects);
       return;
     }
-    startBound.came(table, now);
-    sending = new PrepareSender(chunk, new FirstBatch(chunk, table), own, pipeline, settings);
-    desk = new AppendSequencer(standing, chunk, fold, pipeline, now);
-    pipeline.first(now);
-    if (!startBound.isLarge()) {
-      admitKept(now, effects);
+    startDeadline.onTableReceived(table, now);
+    sender =
+        new PrepareSender(chunk, new FirstBatch(chunk, table), localReplica, pipeline, settings);
+    sequencer = new AppendSequencer(context, chunk, writerState, pipeline, now);
+    pipeline.addFirstBatch(now);
+    if (!startDeadline.isLarge()) {
+      admitDeferred(now, effects);
     }
   }
 
-  private void admitKept(long now, Effects effects) {
-    for (DeferredRequests.Kept each : kept.take()) {
+  private void admitDeferred(long now, Effects effects) {
+    for (DeferredRequests.Entry each : deferred.take()) {
       if (each.request() instanceof CommittedLength) {
-        length(each.request(), each.answer(), now, effects);
+        onCommittedLength(each.request(), each.answer(), now, effects);
       } else {
         admit(each.request(), each.answer(), now, effects);
       }
     }
   }
 
-  /** A writer's request. */
+  /** Handles a writer's request. */
   public void admit(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
-    AppendSequencer table = desk;
-    boolean own = turns.isOwn(request);
-    if (own) {
+    AppendSequencer table = sequencer;
+    boolean direct = directWrites.isDirectWrite(request);
+    if (direct) {
       pipeline.othersHaveVoted(now);
       commit(now, effects);
     }
     if (request instanceof ReturnTurn returned) {
-      takeBack(returned, now, effects);
+      onGrantReturned(returned, now, effects);
       effects.reply(answer, new ChunkReply.Done());
     } else if (!state.isBefore(Phase.REDIRECTING)) {
       effects.reply(answer, Refusals.notTail(chunk.chunk()));
     } else if (!state.isBefore(Phase.CLOSING)) {
       hold(answer);
-    } else if (table == null || (state.is(Phase.STARTING) && startBound.isLarge())) {
-      kept.keep(request, answer, now, effects);
-    } else if (own) {
-      share.used(now);
+    } else if (table == null || (state.is(Phase.STARTING) && startDeadline.isLarge())) {
+      deferred.add(request, answer, now, effects);
+    } else if (direct) {
+      reservation.touch(now);
       store((Append) request, table.decideAlone((Append) request, now), answer, now, effects);
-    } else if (turns.isOut()) {
-      kept.keep(request, answer, now, effects);
+    } else if (directWrites.isGranted()) {
+      deferred.add(request, answer, now, effects);
     } else {
-      share.used(now);
-      turns.admits(request, now);
-      tell(table.decide(request, now), answer, effects);
+      reservation.touch(now);
+      directWrites.observe(request, now);
+      respond(table.decide(request, now), answer, effects);
     }
   }
 
-  /**
-   * What the writer whose turn it is has sent to the others: here, too, or nothing is at its LSN.
-   */
+  /** Stores a direct write locally. If that fails, the chunk is sealed. */
   private void store(
-      Append own, AdmissionResult verdict, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (sending != null && sending.sendHere(Objects.requireNonNull(own.prepared()), now, effects)) {
-      turns.storing();
-      pipeline.await(verdict.rests(), new PendingReply(answer, verdict.reply()));
+      Append append,
+      AdmissionResult result,
+      Consumer<ChunkReply> answer,
+      long now,
+      Effects effects) {
+    if (sender != null
+        && sender.prepareLocally(Objects.requireNonNull(append.prepared()), now, effects)) {
+      directWrites.onStoring();
+      pipeline.await(result.dependsOnLsn(), new PendingReply(answer, result.reply()));
       return;
     }
-    tell(verdict, answer, effects);
+    respond(result, answer, effects);
     if (state.is(Phase.SERVING)) {
-      askSeal(SealReason.REQUESTED, effects);
+      requestSeal(SealReason.REQUESTED, effects);
     }
   }
 
-  /** A late copy of what was heard already does not count. */
-  private void takeBack(ReturnTurn returned, long now, Effects effects) {
-    if (!turns.isOut()) {
+  /** Handles a returned grant. Ignores a duplicate of one that was already returned. */
+  private void onGrantReturned(ReturnTurn returned, long now, Effects effects) {
+    if (!directWrites.isGranted()) {
       return;
     }
     if (!returned.everywhere()) {
-      askSeal(SealReason.REQUESTED, effects);
+      requestSeal(SealReason.REQUESTED, effects);
     } else if (returned.at().equals(pipeline.sentEnd())) {
-      turns.returned();
+      directWrites.endGrant();
       pipeline.othersHaveVoted(now);
       commit(now, effects);
-      admitKept(now, effects);
+      admitDeferred(now, effects);
     }
   }
 
   /**
-   * How long what is committed is. A writer may have been told of more than is known here while it
-   * has the turn.
+   * Answers with the committed length. Waits during a direct write, because the writer may know a
+   * greater one.
    */
-  public void length(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
-    if (turns.knowsLength()) {
+  public void onCommittedLength(
+      ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
+    if (directWrites.knowsLength()) {
       effects.reply(
           answer,
           new ChunkReply.CommittedTo(
-              pipeline.committedAt().length(), pipeline.idleMillis(now), own.appendedMillis()));
+              pipeline.committedAt().length(),
+              pipeline.idleMillis(now),
+              localReplica.appendedMillis()));
     } else if (state.is(Phase.SERVING)) {
-      kept.keep(request, answer, now, effects);
+      deferred.add(request, answer, now, effects);
     } else if (!state.isBefore(Phase.REDIRECTING)) {
       effects.reply(answer, Refusals.notTail(chunk.chunk()));
     } else {
@@ -210,31 +220,33 @@ public final class Primary {
     }
   }
 
-  private void tell(AdmissionResult verdict, Consumer<ChunkReply> answer, Effects effects) {
-    if (verdict.chunkFull()) {
+  private void respond(AdmissionResult result, Consumer<ChunkReply> answer, Effects effects) {
+    if (result.chunkFull()) {
       state.enter(Phase.CLOSING);
-      held.add(new Held(answer, verdict.reply(), verdict.rests()));
-    } else if (verdict.rests() < pipeline.committedAt().lsn()) {
-      effects.reply(answer, verdict.reply());
+      held.add(new Held(answer, result.reply(), result.dependsOnLsn()));
+    } else if (result.dependsOnLsn() < pipeline.committedAt().lsn()) {
+      effects.reply(answer, result.reply());
     } else {
-      pipeline.await(verdict.rests(), new PendingReply(answer, verdict.reply()));
+      pipeline.await(result.dependsOnLsn(), new PendingReply(answer, result.reply()));
     }
   }
 
-  /** All that waited has been heard: sends what may go, and looks after what is overdue. */
+  /** Handles expired timers and sends batches. Called after all queued events have been handled. */
   public void endOfDrain(long now, Effects effects) {
-    lookAtVotes(now, effects);
-    lookAtStart(now, effects);
-    lookAtMemory(now, effects);
+    checkVotes(now, effects);
+    checkStartDeadline(now, effects);
+    checkMemory(now, effects);
     flush(now, effects);
-    if (!leaderAsked && state.is(Phase.SERVING) && (pipeline.isDue(chunk) || share.isAged(now))) {
+    if (!leaderAsked
+        && state.is(Phase.SERVING)
+        && (pipeline.isAtCapacity(chunk) || reservation.isAged(now))) {
       leaderAsked = true;
       effects.add(new Effect.AskMaster(MasterQuery.LEADER, new ConfirmLeader(chunk.chunk())));
     }
-    if ((pipeline.sentCount() > 0 || turns.isOut()) && isLeading()) {
-      timers.start(ChunkTimer.SILENCE, voting.lookNanos(), effects);
+    if ((pipeline.sentCount() > 0 || directWrites.isGranted()) && isLeading()) {
+      timers.start(ChunkTimer.VOTE_CHECK, votes.checkIntervalNanos(), effects);
     }
-    if (sending != null && sending.mayAnnounce()) {
+    if (sender != null && sender.hasUnannouncedCommit()) {
       timers.start(ChunkTimer.COMMIT_NOTICE, settings.commitNoticeNanos(), effects);
     }
     if (state.is(Phase.CLOSING) && pipeline.isIdle()) {
@@ -242,113 +254,117 @@ public final class Primary {
     }
   }
 
-  private void lookAtVotes(long now, Effects effects) {
-    if (!timers.takeDue(ChunkTimer.SILENCE) || !started()) {
+  private void checkVotes(long now, Effects effects) {
+    if (!timers.takeDue(ChunkTimer.VOTE_CHECK) || !isStarted()) {
       return;
     }
-    if (turns.isOut()) {
-      // No replica is to blame for a writer that says nothing.
-      if (turns.isOverdue(now, voting.boundNanos(), settings.silenceMaxNanos())) {
-        askSeal(SealReason.REQUESTED, effects);
+    if (directWrites.isGranted()) {
+      // A silent writer is not the fault of any replica.
+      if (directWrites.isOverdue(now, votes.timeoutNanos(), settings.silenceMaxNanos())) {
+        requestSeal(SealReason.REQUESTED, effects);
       }
-    } else if (voting.isOverdue(now)) {
-      askSeal(SealReason.REPLICA_SILENT, effects);
+    } else if (votes.isOverdue(now)) {
+      requestSeal(SealReason.REPLICA_SILENT, effects);
     }
   }
 
-  private void lookAtStart(long now, Effects effects) {
+  private void checkStartDeadline(long now, Effects effects) {
     if (!timers.takeDue(ChunkTimer.START)) {
       return;
     }
-    if (!started()) {
-      long left = startBound.leftNanos(now);
+    if (!isStarted()) {
+      long left = startDeadline.remainingNanos(now);
       if (left <= 0) {
-        askSeal(SealReason.TAIL_NOT_STARTED, effects);
+        requestSeal(SealReason.TAIL_NOT_STARTED, effects);
       } else {
         timers.start(ChunkTimer.START, left, effects);
       }
     }
   }
 
-  private void lookAtMemory(long now, Effects effects) {
-    if (timers.takeDue(ChunkTimer.TABLE_MEMORY) && state.is(Phase.SERVING) && share.mustGo(now)) {
+  private void checkMemory(long now, Effects effects) {
+    if (timers.takeDue(ChunkTimer.TABLE_MEMORY)
+        && state.is(Phase.SERVING)
+        && reservation.mustClose(now)) {
       successorWanted = false;
       state.enter(Phase.CLOSING);
     }
-    if (!state.isBefore(Phase.CLOSING) && share.isSmall()) {
-      // It will leave memory soon; if it counted until then, others would go in its place.
-      share.gone();
-    } else if (desk != null) {
-      share.is(desk.memoryBytes());
+    if (!state.isBefore(Phase.CLOSING) && reservation.isSmall()) {
+      // The table leaves memory soon. If it still counted, other chunks would be closed needlessly.
+      reservation.release();
+    } else if (sequencer != null) {
+      reservation.resize(sequencer.memoryBytes());
     }
     if (isLeading()) {
-      timers.start(ChunkTimer.TABLE_MEMORY, share.lookNanos(), effects);
+      timers.start(ChunkTimer.TABLE_MEMORY, reservation.checkIntervalNanos(), effects);
     }
   }
 
-  /** It is let go of: its table leaves memory. */
+  /** Releases the memory reservation when this primary is discarded. */
   public void end() {
-    share.gone();
+    reservation.release();
   }
 
-  /** There is a leader, so a chunk that is due can end without stalling its writers. */
+  /** Starts to close the chunk. A leader is available, so the seal does not stall the writers. */
   public void onLeaderConfirmed(long now) {
     if (state.is(Phase.SERVING)) {
       state.enter(Phase.CLOSING);
-      successorWanted = !share.isCold(now);
+      successorWanted = !reservation.isCold(now);
     }
   }
 
-  private boolean started() {
+  private boolean isStarted() {
     return pipeline.committedAt().lsn() > 0;
   }
 
   private void flush(long now, Effects effects) {
-    if (sending != null && isLeading()) {
-      sending.flush(now, effects);
+    if (sender != null && isLeading()) {
+      sender.flush(now, effects);
     }
   }
 
-  /** What a replica, this server's own included, says to a prepare. */
-  public void onVote(AwaitedReply.VoteOf of, ChunkReply reply, long now, Effects effects) {
+  /** Handles the reply to a prepare from any replica, including the local one. */
+  public void onVote(AwaitedReply.VoteOf awaited, ChunkReply reply, long now, Effects effects) {
     if (reply instanceof ChunkReply.Vote vote) {
-      if (!voting.vote(of, vote.prepared(), now)) {
-        askSeal(SealReason.REPLICA_BROKEN, effects);
+      if (!votes.vote(awaited, vote.prepared(), now)) {
+        requestSeal(SealReason.REPLICA_BROKEN, effects);
       }
-      if (turns.isOut()) {
-        turns.stored(vote.prepared(), state.is(Phase.SERVING), now, effects);
+      if (directWrites.isGranted()) {
+        directWrites.onStored(vote.prepared(), state.is(Phase.SERVING), now, effects);
       }
       commit(now, effects);
-    } else if (of.lsn() == 0
+    } else if (awaited.lsn() == 0
         && state.is(Phase.STARTING)
-        && sending != null
-        && mayBeOfferedAgain(reply)) {
-      sending.mayOfferAgain(of.replica());
-      timers.start(ChunkTimer.OFFER_AGAIN, OFFER_AGAIN_NANOS, effects);
+        && sender != null
+        && isRetryable(reply)) {
+      sender.scheduleResend(awaited.replica());
+      timers.start(ChunkTimer.RESEND_FIRST_BATCH, RETRY_NANOS, effects);
     } else {
-      onBroken(effects);
+      onPrepareFailed(effects);
     }
   }
 
-  /** A prepare will get no answer. */
-  public void onBroken(Effects effects) {
-    askSeal(pipeline.hasBegun() ? SealReason.REPLICA_BROKEN : SealReason.TAIL_NOT_STARTED, effects);
+  /** Handles a prepare that failed or got no reply. */
+  public void onPrepareFailed(Effects effects) {
+    requestSeal(
+        pipeline.allHaveFirstBatch() ? SealReason.REPLICA_BROKEN : SealReason.TAIL_NOT_STARTED,
+        effects);
   }
 
-  private static boolean mayBeOfferedAgain(ChunkReply reply) {
+  private static boolean isRetryable(ChunkReply reply) {
     return reply instanceof Refused refused
         && (refused.code() == Code.NOT_REGISTERED || refused.code() == Code.UNAVAILABLE);
   }
 
   private void commit(long now, Effects effects) {
-    for (InflightBatch each = voting.commitNext(now); each != null; each = voting.commitNext(now)) {
-      turns.answer(each, state.is(Phase.SERVING) && voting.isQuick(), now, effects);
+    for (InflightBatch each = votes.commitNext(now); each != null; each = votes.commitNext(now)) {
+      directWrites.sendReplies(each, state.is(Phase.SERVING) && votes.isQuick(), now, effects);
       if (state.is(Phase.STARTING)) {
         state.enter(Phase.SERVING);
-        if (sending != null) {
-          sending.started();
+        if (sender != null) {
+          sender.onFirstBatchCommitted();
         }
-        admitKept(now, effects);
+        admitDeferred(now, effects);
       }
     }
   }
@@ -356,20 +372,23 @@ public final class Primary {
   /** Everything is committed: fences the local replica, then asks for a seal at that position. */
   private void close(long now, Effects effects) {
     Position at = pipeline.committedAt();
-    invariant(own.staged().equals(at), "%s: own replica at %s, c is %s", chunk, own.staged(), at);
+    invariant(
+        localReplica.staged().equals(at),
+        "%s: own replica at %s, c is %s",
+        chunk,
+        localReplica.staged(),
+        at);
     stopSending(Phase.SEALING);
-    double seconds = Math.max(1, now - beganNanos) / 1e9;
+    double seconds = Math.max(1, now - createdNanos) / 1e9;
     CleanSeal clean = new CleanSeal(at, Math.max(1, (long) (at.length() / seconds)));
     boolean wanted = successorWanted || !held.isEmpty();
     SealChunk seal = new SealChunk(chunk.chunk(), SealReason.CHUNK_FULL, clean, wanted);
-    own.fenceThen(new Effect.AskMaster(MasterQuery.SEAL, seal), effects);
-    sealAsked(SealReason.CHUNK_FULL, effects);
+    localReplica.fenceThen(new Effect.AskMaster(MasterQuery.SEAL, seal), effects);
+    onSealRequested(SealReason.CHUNK_FULL, effects);
   }
 
-  /**
-   * Something failed: admits nothing more, and asks the masters to seal the chunk where they can.
-   */
-  private void askSeal(SealReason reason, Effects effects) {
+  /** Stops admitting after a failure, and asks the masters to choose the chunk's end. */
+  private void requestSeal(SealReason reason, Effects effects) {
     if (!state.isBefore(Phase.SEALING)) {
       return;
     }
@@ -377,11 +396,11 @@ public final class Primary {
     boolean wanted = !held.isEmpty() || hasWaiting();
     effects.add(
         new Effect.AskMaster(MasterQuery.SEAL, new SealChunk(chunk.chunk(), reason, null, wanted)));
-    sealAsked(reason, effects);
+    onSealRequested(reason, effects);
   }
 
   private boolean hasWaiting() {
-    for (InflightBatch each : pipeline.underWay()) {
+    for (InflightBatch each : pipeline.inFlight()) {
       if (!each.waiting().isEmpty()) {
         return true;
       }
@@ -389,16 +408,16 @@ public final class Primary {
     return false;
   }
 
-  private void sealAsked(SealReason reason, Effects effects) {
-    standing.meter().sealAsked(reason);
-    effects.timer(ChunkTimer.SEAL_BOUND, settings.sealWaitNanos());
+  private void onSealRequested(SealReason reason, Effects effects) {
+    context.meter().sealRequested(reason);
+    effects.timer(ChunkTimer.SEAL_TIMEOUT, settings.sealWaitNanos());
   }
 
   /** Holds every request whose batch has not been sent. */
   private void stopSending(Phase next) {
     state.enter(next);
-    kept.take().forEach(each -> hold(each.answer()));
-    pipeline.dropUnsent().forEach(round -> round.waiting().forEach(each -> hold(each.to())));
+    deferred.take().forEach(each -> hold(each.answer()));
+    pipeline.dropUnsent().forEach(batch -> batch.waiting().forEach(each -> hold(each.to())));
   }
 
   private void hold(Consumer<ChunkReply> answer) {
@@ -407,12 +426,12 @@ public final class Primary {
 
   /** Answers every waiting request. Those that were not committed are sent to the next tail. */
   private void release(Effects effects) {
-    for (InflightBatch each : pipeline.underWay()) {
+    for (InflightBatch each : pipeline.inFlight()) {
       each.waiting().forEach(waiter -> hold(waiter.to()));
       each.waiting().clear();
     }
     for (Held each : held) {
-      ChunkReply reply = each.rests() < pipeline.committedAt().lsn() ? each.reply() : null;
+      ChunkReply reply = each.dependsOnLsn() < pipeline.committedAt().lsn() ? each.reply() : null;
       effects.reply(each.to(), reply == null ? Refusals.notTail(chunk.chunk()) : reply);
     }
     held.clear();
@@ -421,22 +440,22 @@ public final class Primary {
   /** Stops holding requests for a seal that was refused or takes too long. */
   private void redirect(Effects effects) {
     release(effects);
-    askSeal(SealReason.REQUESTED, effects);
+    requestSeal(SealReason.REQUESTED, effects);
     if (state.is(Phase.SEALING)) {
       state.enter(Phase.REDIRECTING);
     }
   }
 
   /** The local replica accepts no more prepares, because somebody else is sealing the chunk. */
-  public void fencedHere(Effects effects) {
+  public void onFenced(Effects effects) {
     if (isLeading()) {
       stopSending(Phase.FENCED);
-      effects.timer(ChunkTimer.SEAL_BOUND, settings.sealWaitNanos());
+      effects.timer(ChunkTimer.SEAL_TIMEOUT, settings.sealWaitNanos());
     }
   }
 
   /** The chunk is sealed, so waiting clients must go to the next tail. */
-  public void sealed(Effects effects) {
+  public void onSealed(Effects effects) {
     if (!state.is(Phase.ENDED)) {
       stopSending(Phase.ENDED);
       release(effects);
@@ -453,8 +472,8 @@ public final class Primary {
     ChunkInfo tail = decided.nextTail();
     if (tail != null
         && tail.isOpen()
-        && tail.description().primary().store().equals(standing.store())) {
-      effects.add(new Effect.OpenHere(tail.description()));
+        && tail.description().primary().store().equals(context.store())) {
+      effects.add(new Effect.OpenLocally(tail.description()));
     }
   }
 
@@ -463,70 +482,70 @@ public final class Primary {
     return state.isBefore(Phase.FENCED);
   }
 
-  /** What the master knows of this chunk by now. */
+  /** Handles the master's current description of this chunk. */
   public void onDescribed(MasterReply reply, Effects effects) {
     if (!state.is(Phase.LEARNING)) {
       return;
     }
     if (reply instanceof MasterReply.Chunk known && known.chunk().isOpen()) {
       chunk = known.chunk().description();
-      search.located(chunk);
-      search.ask(effects);
+      tableFetcher.setLocations(chunk);
+      tableFetcher.askNext(effects);
     } else {
-      timers.start(ChunkTimer.TABLE, OFFER_AGAIN_NANOS, effects);
+      timers.start(ChunkTimer.FETCH_TABLE, RETRY_NANOS, effects);
     }
   }
 
-  /** The writer table, or none from whom it was asked. */
+  /** Handles the reply to a request for the writer table. The reply is null if the call failed. */
   public void onWriters(
       AwaitedReply.Writers awaited, @Nullable ChunkReply reply, long now, Effects effects) {
-    if (!state.is(Phase.LEARNING) || !search.isCurrent(awaited)) {
+    if (!state.is(Phase.LEARNING) || !tableFetcher.isCurrent(awaited)) {
       return;
     }
-    if (reply instanceof ChunkReply.Writers found && WriterTableChecks.isSound(found.table())) {
+    if (reply instanceof ChunkReply.Writers found && WriterTableChecks.isValid(found.table())) {
       start(found.table(), now, effects);
     } else if (reply instanceof Refused refused && refused.code() == Code.IN_HAND) {
-      startBound.comes(now);
-      search.askAgain(effects);
+      startDeadline.onTableLoading(now);
+      tableFetcher.askAgain(effects);
     } else {
-      search.ask(effects);
+      tableFetcher.askNext(effects);
     }
   }
 
-  /** A timer of this chunk ran out. */
+  /** Handles an expired timer. */
   public void onTimer(ChunkTimer timer, Effects effects) {
-    timers.ranOut(timer);
+    timers.onExpired(timer);
     switch (timer) {
       case COMMIT_NOTICE -> {
-        if (sending != null) {
-          sending.announce(effects);
+        if (sender != null) {
+          sender.announce(effects);
         }
       }
-      case KEPT -> kept.tell(effects);
-      case TABLE -> {
+      case DEFERRED_TIMEOUT -> deferred.onTimeout(effects);
+      case FETCH_TABLE -> {
         if (state.is(Phase.LEARNING)) {
-          search.goOn(effects);
+          tableFetcher.resume(effects);
         }
       }
-      case OFFER_AGAIN -> {
-        if (sending != null && state.is(Phase.STARTING)) {
-          sending.offerAgain(effects);
+      case RESEND_FIRST_BATCH -> {
+        if (sender != null && state.is(Phase.STARTING)) {
+          sender.resendFirstBatch(effects);
         }
       }
-      case SEAL_BOUND -> redirect(effects);
-      case SILENCE, START, TABLE_MEMORY -> timers.setDue(timer);
-      case RETIRE, LOOKUP -> {} // the core's own
+      case SEAL_TIMEOUT -> redirect(effects);
+      case VOTE_CHECK, START, TABLE_MEMORY -> timers.setDue(timer);
+      case RETIRE, LOOKUP -> {} // ChunkCore handles these.
     }
   }
 
-  /** The writer table as of this position, if that is where everything admitted ends. */
+  /** Returns the writer table if this position is the end of everything admitted, or else null. */
   public @Nullable WriterTable tableAt(Position at, long now) {
-    return desk == null ? null : desk.tableAt(at, now);
+    return sequencer == null ? null : sequencer.tableAt(at, now);
   }
 
-  /** How long it has had a writer table. */
-  public long writersForNanos(long now) {
-    return desk == null ? 0 : desk.heldNanos(now);
+  /** Returns how long this primary has had the writer table. */
+  public long writerTableAgeNanos(long now) {
+    return sequencer == null ? 0 : sequencer.ageNanos(now);
   }
 
   ChunkId chunk() {

@@ -29,25 +29,25 @@ import org.jspecify.annotations.Nullable;
  * a client arrives earlier, its requests wait for a limited time while the master is asked, once.
  */
 public final class PrimaryCreation {
-  private final ServerContext standing;
+  private final ServerContext context;
   private final ChunkId chunk;
   private final Replica replica;
   private final List<Parked> parked = new ArrayList<>();
-  private boolean asked;
+  private boolean lookupPending;
   private boolean overdue;
 
-  /** A request, and who waits for its answer. */
+  /** A request and the callback for its reply. */
   public record Parked(ChunkRequest request, Consumer<ChunkReply> answer) {}
 
-  public PrimaryCreation(ServerContext standing, ChunkId chunk, Replica replica) {
-    this.standing = standing;
+  public PrimaryCreation(ServerContext context, ChunkId chunk, Replica replica) {
+    this.context = context;
     this.chunk = chunk;
     this.replica = replica;
   }
 
-  /** A request that only the primary could answer. */
+  /** Handles a request that only a primary can answer. */
   public void onRequest(ChunkRequest request, Consumer<ChunkReply> answer, Effects effects) {
-    if (isUnheardOf()) {
+    if (isNew()) {
       park(request, answer, effects);
       return;
     }
@@ -55,27 +55,30 @@ public final class PrimaryCreation {
     effects.reply(answer, otherLeads ? Refusals.notHere(chunk) : Refusals.notTail(chunk));
   }
 
-  /** Whether nothing is known here of the chunk, and it may yet be opened. */
-  private boolean isUnheardOf() {
-    return replica.state() == ReplicaState.ABSENT && chunk.value() >= standing.floor();
+  /** Whether this server has nothing of the chunk, and may still open it. */
+  private boolean isNew() {
+    return replica.state() == ReplicaState.ABSENT && chunk.value() >= context.floor();
   }
 
   private boolean isLedHere(@Nullable ChunkDescription description) {
-    return description == null || description.primary().store().equals(standing.store());
+    return description == null || description.primary().store().equals(context.store());
   }
 
   private void park(ChunkRequest request, Consumer<ChunkReply> answer, Effects effects) {
     parked.add(new Parked(request, answer));
     if (parked.size() == 1) {
-      effects.timer(ChunkTimer.LOOKUP, standing.settings().startNanos());
+      effects.timer(ChunkTimer.LOOKUP, context.settings().startNanos());
     }
-    if (!asked) {
-      asked = true;
+    if (!lookupPending) {
+      lookupPending = true;
       effects.add(new Effect.AskMaster(MasterQuery.DESCRIBE, new DescribeChunk(chunk)));
     }
   }
 
-  /** The master's answer: the chunk, if it is open. Who waits is told if it is not. */
+  /**
+   * Handles the master's answer. Returns the chunk if it is open, and otherwise refuses the parked
+   * requests.
+   */
   public @Nullable ChunkDescription onDescribed(MasterReply reply, Effects effects) {
     if (!(reply instanceof MasterReply.Chunk known)) {
       refuse(Refusals.notHere(chunk), effects);
@@ -88,18 +91,18 @@ public final class PrimaryCreation {
   }
 
   /**
-   * Why this server does not lead a chunk that the master has opened; null if it is to. Who waits
-   * is told too, unless the chunk can never begin here: then it is for the seal that they wait.
+   * Returns why this server does not become the primary of an open chunk, or null if it does. The
+   * parked requests are refused too, unless this call asks for a seal; they then wait for it.
    */
   public @Nullable Refused refusal(ChunkDescription description, Effects effects) {
-    if (!ReplicaChecks.isPossible(description)) {
+    if (!ReplicaChecks.isValid(description)) {
       return Refusals.invalid("there is no such chunk: " + description);
     } else if (mayLead(description)) {
       return null;
     }
     boolean ledHere = isLedHere(description);
-    if (ledHere && isUnheardOf()) {
-      neverToBegin(effects);
+    if (ledHere && isNew()) {
+      sealAbandoned(effects);
       return Refusals.notTail(chunk);
     }
     Refused refusal = ledHere ? Refusals.notTail(chunk) : Refusals.notHere(chunk);
@@ -107,57 +110,57 @@ public final class PrimaryCreation {
     return refusal;
   }
 
-  /** Whether it was opened for this start of the server to lead, which has nothing of it yet. */
+  /** Whether the chunk names this generation of the server as its primary, and is new here. */
   private boolean mayLead(ChunkDescription description) {
-    return isUnheardOf()
+    return isNew()
         && isLedHere(description)
-        && ReplicaChecks.openedByThisStart(standing, description);
+        && ReplicaChecks.isOfCurrentGeneration(context, description);
   }
 
-  /** Opened for an earlier start of this server, which ended before it had stored anything. */
-  private void neverToBegin(Effects effects) {
-    standing.meter().sealAsked(SealReason.PRIMARY_RESTARTED);
+  /** Asks to seal a chunk that was opened for an earlier generation, which stored nothing of it. */
+  private void sealAbandoned(Effects effects) {
+    context.meter().sealRequested(SealReason.PRIMARY_RESTARTED);
     effects.add(
         new Effect.AskMaster(
             MasterQuery.SEAL,
             new SealChunk(chunk, SealReason.PRIMARY_RESTARTED, null, !parked.isEmpty())));
   }
 
-  /** Whether the master has yet to say what the chunk is, or what becomes of it. */
-  public boolean isAsked() {
-    return asked;
+  /** Whether an answer of the master is outstanding. */
+  public boolean isLookupPending() {
+    return lookupPending;
   }
 
-  /** Whether no request waits here, and no answer of the master is due. */
+  /** Whether no request is parked and no answer of the master is outstanding. */
   public boolean isIdle() {
-    return parked.isEmpty() && !asked;
+    return parked.isEmpty() && !lookupPending;
   }
 
-  /** It is known what the chunk is: all that waited, in the order they came. */
+  /** Ends the lookup. Removes and returns the parked requests, in order of arrival. */
   public List<Parked> take() {
-    asked = false;
+    lookupPending = false;
     List<Parked> taken = List.copyOf(parked);
     parked.clear();
     return taken;
   }
 
-  /** It is known that they are in the wrong place. */
+  /** Refuses all parked requests. */
   public void refuse(Refused refusal, Effects effects) {
     take().forEach(each -> effects.reply(each.answer(), refusal));
   }
 
-  /** The bound has passed. */
+  /** Notes that the lookup has timed out. */
   public void setOverdue() {
     overdue = true;
   }
 
-  /** Has those ask again who have waited for too long. */
+  /** Tells the parked requests to retry if the lookup has timed out. */
   public void endOfDrain(Effects effects) {
     if (overdue) {
       overdue = false;
-      Refused later =
+      Refused retry =
           new Refused(Code.UNAVAILABLE, 0, "the master does not say what " + chunk + " is");
-      parked.forEach(each -> effects.reply(each.answer(), later));
+      parked.forEach(each -> effects.reply(each.answer(), retry));
       parked.clear();
     }
   }

@@ -38,7 +38,7 @@ import java.util.Set;
  */
 final class PrimaryState {
 
-  /** How far the chunk is in its life. */
+  /** The stages of a chunk's life on its primary, in order. */
   enum Phase {
     LEARNING,
     STARTING,

@@ -12,24 +12,23 @@ final class PrimaryTimers {
   private final Set<ChunkTimer> running = EnumSet.noneOf(ChunkTimer.class);
   private final Set<ChunkTimer> due = EnumSet.noneOf(ChunkTimer.class);
 
-  /** Starts it, unless it runs. */
+  /** Starts the timer, unless it is already running. */
   void start(ChunkTimer timer, long delayNanos, Effects effects) {
     if (running.add(timer)) {
       effects.timer(timer, delayNanos);
     }
   }
 
-  /** It ran out. */
-  void ranOut(ChunkTimer timer) {
+  void onExpired(ChunkTimer timer) {
     running.remove(timer);
   }
 
-  /** What is to be done about it waits until {@link #takeDue}. */
+  /** Defers the handling of an expired timer until {@link #takeDue}. */
   void setDue(ChunkTimer timer) {
     due.add(timer);
   }
 
-  /** Whether it has become due since this was last asked. */
+  /** Whether the timer has become due since the last call. */
   boolean takeDue(ChunkTimer timer) {
     return due.remove(timer);
   }

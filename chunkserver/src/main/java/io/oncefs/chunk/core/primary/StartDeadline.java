@@ -11,19 +11,19 @@ import io.oncefs.protocol.WriterTable;
 final class StartDeadline {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
-  /** After a replica said that it has the table in hand. */
-  private static final long IN_HAND_NANOS = 12 * SECOND_NANOS;
+  /** The extension after a replica reports that it is assembling the table. */
+  private static final long LOADING_NANOS = 12 * SECOND_NANOS;
 
-  /** However often that is said. */
+  /** The limit on all such extensions together. */
   private static final long LONGEST_NANOS = 60 * SECOND_NANOS;
 
-  /** A table is stored on every replica at least this fast. */
+  /** The lowest rate at which replicas are expected to store a table. */
   private static final long BYTES_PER_SECOND = 4L << 20;
 
   private static final long ROW_BYTES = 64;
   private static final long RESULT_BYTES = 40;
 
-  /** Nobody admits appends behind a table of this size before it is stored everywhere. */
+  /** With a larger table, appends are deferred until batch 0 is committed. */
   private static final long LARGE_BYTES = 1L << 20;
 
   private final long latestNanos;
@@ -35,34 +35,34 @@ final class StartDeadline {
     this.latestNanos = nowNanos + LONGEST_NANOS;
   }
 
-  /** A replica has the table in hand and will give it. */
-  void comes(long nowNanos) {
-    raise(Math.min(latestNanos, nowNanos + IN_HAND_NANOS));
+  /** Extends the deadline, because a replica is assembling the table. */
+  void onTableLoading(long nowNanos) {
+    extendTo(Math.min(latestNanos, nowNanos + LOADING_NANOS));
   }
 
-  /** The table is here. */
-  void came(WriterTable table, long nowNanos) {
+  /** Extends the deadline by the time needed to store the table. */
+  void onTableReceived(WriterTable table, long nowNanos) {
     long bytes = 0;
     for (WriterRow each : table.rows()) {
       bytes += ROW_BYTES + each.writer().bytes() + RESULT_BYTES * each.results().size();
     }
     large = bytes > LARGE_BYTES;
-    raise(nowNanos + bytes * SECOND_NANOS / BYTES_PER_SECOND);
+    extendTo(nowNanos + bytes * SECOND_NANOS / BYTES_PER_SECOND);
   }
 
-  private void raise(long nanos) {
+  private void extendTo(long nanos) {
     if (nanos - deadlineNanos > 0) {
       deadlineNanos = nanos;
     }
   }
 
-  /** Whether the table is so large that appends are not admitted behind it. */
+  /** Whether appends must wait until the table is stored on all replicas. */
   boolean isLarge() {
     return large;
   }
 
-  /** What is left of it; not positive if nothing is. */
-  long leftNanos(long nowNanos) {
+  /** Returns the time until the deadline; zero or negative once it has passed. */
+  long remainingNanos(long nowNanos) {
     return deadlineNanos - nowNanos;
   }
 }

@@ -12,33 +12,33 @@ import org.jspecify.annotations.Nullable;
  * is overdue.
  */
 final class VoteCollector {
-  /** The primary's own replica: that it is slow says nothing of the others. */
+  /** The primary's own replica. Its latency says nothing about the others. */
   private static final int SELF = 0;
 
-  private final ServerContext standing;
-  private final Replica own;
+  private final ServerContext context;
+  private final Replica localReplica;
   private final Pipeline pipeline;
-  private final VoteTimeout clock;
+  private final VoteTimeout timeout;
 
-  VoteCollector(ServerContext standing, Replica own, Pipeline pipeline) {
-    this.standing = standing;
-    this.own = own;
+  VoteCollector(ServerContext context, Replica localReplica, Pipeline pipeline) {
+    this.context = context;
+    this.localReplica = localReplica;
     this.pipeline = pipeline;
-    this.clock = new VoteTimeout(standing.settings());
+    this.timeout = new VoteTimeout(context.settings());
   }
 
   /**
-   * A replica has voted.
+   * Records a replica's vote.
    *
-   * @return false if it claims what was never sent, or another digest
+   * @return false if the vote is for a batch that was never sent, or has another digest
    */
-  boolean vote(AwaitedReply.VoteOf of, Position prepared, long now) {
-    long sent = pipeline.sentNanos(of.lsn(), now);
-    if (!pipeline.vote(of.replica(), prepared, now)) {
+  boolean vote(AwaitedReply.VoteOf awaited, Position prepared, long now) {
+    long sent = pipeline.sentNanos(awaited.lsn(), now);
+    if (!pipeline.vote(awaited.replica(), prepared, now)) {
       return false;
     }
-    if (of.replica() != SELF) {
-      clock.voteTook(now - sent);
+    if (awaited.replica() != SELF) {
+      timeout.recordLatency(now - sent);
     }
     return true;
   }
@@ -46,38 +46,38 @@ final class VoteCollector {
   /** Whether a vote has been due for too long. */
   boolean isOverdue(long now) {
     OptionalLong since = pipeline.voteDueSince();
-    return since.isPresent() && now - since.getAsLong() > boundNanos();
+    return since.isPresent() && now - since.getAsLong() > timeoutNanos();
   }
 
-  /** After what time to look again whether one is. */
-  long lookNanos() {
-    return boundNanos() / 4;
+  /** Returns the interval between checks for overdue votes. */
+  long checkIntervalNanos() {
+    return timeoutNanos() / 4;
   }
 
-  /** Whether votes come so soon that a writer, who does not know what is usual, can judge them. */
+  /** Whether votes are fast enough for direct writes, whose writer uses a fixed vote timeout. */
   boolean isQuick() {
-    return clock.boundNanos(0) <= standing.settings().silenceMinNanos();
+    return timeout.nanos(0) <= context.settings().silenceMinNanos();
   }
 
-  /** What a vote may take. */
-  long boundNanos() {
-    return clock.boundNanos(pipeline.sentBytes());
+  /** Returns the current vote timeout. */
+  long timeoutNanos() {
+    return timeout.nanos(pipeline.sentBytes());
   }
 
-  /** Commits the next batch that all have voted for; null if there is none. */
+  /** Commits and returns the next batch that all replicas have voted for, or returns null. */
   @Nullable InflightBatch commitNext(long now) {
-    InflightBatch round = pipeline.takeCommitted();
-    if (round == null) {
+    InflightBatch batch = pipeline.takeCommitted();
+    if (batch == null) {
       return null;
     }
-    own.commit(round.lsn() + 1);
-    standing
+    localReplica.commit(batch.lsn() + 1);
+    context
         .meter()
         .batchCommitted(
-            round.records(),
-            round.bytes(),
-            round.sentNanos() - round.admittedNanos(),
-            round.votedNanos(now) - round.sentNanos());
-    return round;
+            batch.records(),
+            batch.bytes(),
+            batch.sentNanos() - batch.admittedNanos(),
+            batch.votedNanos(now) - batch.sentNanos());
+    return batch;
   }
 }

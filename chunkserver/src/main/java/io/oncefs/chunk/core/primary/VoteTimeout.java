@@ -7,7 +7,7 @@ import io.oncefs.chunk.core.context.CoreSettings;
  * time that a slow disk needs for the bytes in flight. It rises quickly and falls slowly.
  */
 final class VoteTimeout {
-  private static final int PATIENCE = 16;
+  private static final int LATENCY_FACTOR = 16;
 
   /** 10 MB/s. */
   private static final long NANOS_PER_BYTE = 100;
@@ -21,17 +21,17 @@ final class VoteTimeout {
     this.maxNanos = settings.silenceMaxNanos();
   }
 
-  void voteTook(long nanos) {
+  void recordLatency(long nanos) {
     recentNanos += (nanos - recentNanos) / (nanos > recentNanos ? 4 : 32);
   }
 
   /**
-   * The bound now.
+   * Returns the current timeout.
    *
-   * @param bytes that are under way
+   * @param bytes the bytes in flight
    */
-  long boundNanos(long bytes) {
-    long slow = minNanos + bytes * NANOS_PER_BYTE;
-    return Math.min(maxNanos, Math.max(slow, recentNanos * PATIENCE));
+  long nanos(long bytes) {
+    long slowDiskNanos = minNanos + bytes * NANOS_PER_BYTE;
+    return Math.min(maxNanos, Math.max(slowDiskNanos, recentNanos * LATENCY_FACTOR));
   }
 }

@@ -26,58 +26,58 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about the writer table itself: who is in it, under which epoch, and who leaves. What it
- * admits and what it answers is bound to the pipeline as for {@link Admission}.
+ * Decides the requests that open, close, remove and list writers, and evicts expired ones. As in
+ * {@link Admission}, a reply waits until the records that it depends on are committed.
  */
 final class WriterChanges {
-  /** Forgotten at one look: no request waits for long, and no batch is theirs alone. */
-  private static final int FORGOTTEN_MAX = 1_000;
+  /** Limits the evictions in one pass, so that they do not delay requests or fill a batch. */
+  private static final int EVICTIONS_MAX = 1_000;
 
   private final ChunkDescription chunk;
   private final WriterState writers;
   private final Pipeline pipeline;
   private final CoreMeter meter;
-  private final WriterExpiry ages;
-  private long nextLookNanos;
+  private final WriterExpiry expiry;
+  private long nextEvictionNanos;
 
   /**
-   * @param now when the fold was begun
+   * @param now when the writer table was loaded
    */
   WriterChanges(
       ChunkDescription chunk,
       WriterState writers,
       Pipeline pipeline,
       CoreMeter meter,
-      WriterExpiry ages,
+      WriterExpiry expiry,
       long now) {
     this.chunk = chunk;
     this.writers = writers;
     this.pipeline = pipeline;
     this.meter = meter;
-    this.ages = ages;
-    this.nextLookNanos = now;
+    this.expiry = expiry;
+    this.nextEvictionNanos = now;
   }
 
   /**
-   * Forgets random-id writers that are due. Called before a request is decided about: a file that
-   * nobody asks anything of needs no room for writers.
+   * Evicts expired anonymous writers. It runs before each request, because an idle file needs no
+   * room for new writers.
    */
-  void forgetSome(long now) {
-    if (now - nextLookNanos < 0) {
+  void evictExpired(long now) {
+    if (now - nextEvictionNanos < 0) {
       return;
     }
-    List<WriterId> due = writers.forgettable(ages, now, FORGOTTEN_MAX);
+    List<WriterId> due = writers.expired(expiry, now, EVICTIONS_MAX);
     for (WriterId each : due) {
       if (pipeline.isFull(chunk, 0)) {
         return;
       }
-      change(RecordKind.EVICT_WRITER, each, new WriterEpoch(0), 0, now);
-      meter.writerForgotten();
+      addRecord(RecordKind.EVICT_WRITER, each, new WriterEpoch(0), 0, now);
+      meter.writerEvicted();
     }
-    nextLookNanos = due.size() == FORGOTTEN_MAX ? now : now + ages.everyNanos();
+    nextEvictionNanos = due.size() == EVICTIONS_MAX ? now : now + expiry.intervalNanos();
   }
 
-  /** Grants the next epoch, if the caller saw the current one; repeats the grant to its holder. */
+  /** Grants the next epoch if the caller saw the current one. A retry gets the same grant. */
   AdmissionResult open(OpenWriter request, long now) {
     WriterEntry entry = writers.find(request.writer());
     WriterEpoch current = entry == null ? new WriterEpoch(0) : entry.epoch();
@@ -107,28 +107,28 @@ final class WriterChanges {
       return new AdmissionResult(Refusals.notTail(chunk.chunk()), AdmissionResult.NOTHING, true);
     }
     WriterEpoch granted = new WriterEpoch(writers.lastEpoch().value() + 1);
-    long lsn = change(RecordKind.OPEN_WRITER, request.writer(), granted, request.nonce(), now);
+    long lsn = addRecord(RecordKind.OPEN_WRITER, request.writer(), granted, request.nonce(), now);
     WriterEntry opened = Objects.requireNonNull(writers.find(request.writer()));
     return AdmissionResult.after(lsn, new ChunkReply.WriterOpened(true, opened.row(now)));
   }
 
-  /** Lets a random-id writer go; it is forgotten later. */
+  /** Closes an anonymous writer, which is evicted later. */
   AdmissionResult close(CloseWriter request, long now) {
     WriterEntry entry = writers.find(request.writer());
     if (request.writer().isNamed() || request.epoch().value() != 0) {
       return AdmissionResult.now(Refusals.invalid("closing needs an anonymous writer and epoch 0"));
     }
     if (entry == null || entry.life() != Life.ACTIVE) {
-      return AdmissionResult.after(restsOn(entry), new ChunkReply.Done());
+      return AdmissionResult.after(dependsOnLsn(entry), new ChunkReply.Done());
     }
     if (pipeline.isFull(chunk, 0)) {
       return new AdmissionResult(Refusals.notTail(chunk.chunk()), AdmissionResult.NOTHING, true);
     }
-    long lsn = change(RecordKind.CLOSE_WRITER, request.writer(), request.epoch(), 0, now);
+    long lsn = addRecord(RecordKind.CLOSE_WRITER, request.writer(), request.epoch(), 0, now);
     return AdmissionResult.after(lsn, new ChunkReply.Done());
   }
 
-  /** Leaves a tombstone of a named writer, for ever. */
+  /** Replaces a named writer with a permanent tombstone. */
   AdmissionResult remove(RemoveWriter request, long now) {
     WriterEntry entry = writers.find(request.writer());
     if (!request.writer().isNamed()) {
@@ -136,16 +136,16 @@ final class WriterChanges {
           Refusals.invalid("only a named writer can be removed; anonymous writers expire"));
     }
     if (entry == null || entry.life() == Life.EXPIRED) {
-      return AdmissionResult.after(restsOn(entry), new ChunkReply.Done());
+      return AdmissionResult.after(dependsOnLsn(entry), new ChunkReply.Done());
     }
     if (pipeline.isFull(chunk, 0)) {
       return new AdmissionResult(Refusals.notTail(chunk.chunk()), AdmissionResult.NOTHING, true);
     }
-    long lsn = change(RecordKind.EXPIRE_WRITER, request.writer(), entry.epoch(), 0, now);
+    long lsn = addRecord(RecordKind.EXPIRE_WRITER, request.writer(), entry.epoch(), 0, now);
     return AdmissionResult.after(lsn, new ChunkReply.Done());
   }
 
-  /** A page of the table. */
+  /** Returns a page of the writer table. */
   AdmissionResult list(ListWriters request, long now) {
     if (request.max() < 1 || request.max() > Limits.PAGE_MAX) {
       return AdmissionResult.now(
@@ -160,24 +160,28 @@ final class WriterChanges {
     return AdmissionResult.after(pipeline.lastLsn(), new ChunkReply.WriterPage(rows, next));
   }
 
-  private long change(RecordKind kind, WriterId writer, WriterEpoch epoch, long nonce, long now) {
+  private long addRecord(
+      RecordKind kind, WriterId writer, WriterEpoch epoch, long nonce, long now) {
     long length = chunk.start() + pipeline.admittedLength();
     IdempotencyRecord record =
         new IdempotencyRecord(kind, writer, epoch, nonce, 0, 0, length, 0, 0);
     long lsn = pipeline.add(record, Slice.EMPTY, now);
-    writers.fold(chunk.chunk(), lsn, record, now);
+    writers.apply(chunk.chunk(), lsn, record, now);
     return lsn;
   }
 
-  /** What an answer about this writer rests on; for one without a row, on all that is admitted. */
-  private long restsOn(@Nullable WriterEntry entry) {
+  /**
+   * Returns the LSN that an answer about this writer depends on. For an unknown writer, that is the
+   * newest one.
+   */
+  private long dependsOnLsn(@Nullable WriterEntry entry) {
     return entry == null ? pipeline.lastLsn() : entry.lastLsn();
   }
 
-  private AdmissionResult refused(AdmissionResult verdict) {
-    if (verdict.reply() instanceof Refused refused) {
+  private AdmissionResult refused(AdmissionResult result) {
+    if (result.reply() instanceof Refused refused) {
       meter.refused(refused.code());
     }
-    return verdict;
+    return result;
   }
 }

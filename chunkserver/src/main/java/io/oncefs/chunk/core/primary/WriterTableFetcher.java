@@ -20,8 +20,8 @@ import java.util.List;
  */
 final class WriterTableFetcher {
   private static final long MILLISECOND = 1_000_000;
-  private static final long ANSWER_NANOS = 1_500 * MILLISECOND;
-  private static final long IN_HAND_NANOS = 10_000 * MILLISECOND;
+  private static final long TIMEOUT_NANOS = 1_500 * MILLISECOND;
+  private static final long LOADING_TIMEOUT_NANOS = 10_000 * MILLISECOND;
   private static final long PAUSE_NANOS = 100 * MILLISECOND;
 
   private final StoreId self;
@@ -29,36 +29,36 @@ final class WriterTableFetcher {
   private ChunkDescription chunk;
   private int attempt;
   private int next;
-  private boolean inHand;
+  private boolean loading;
 
   WriterTableFetcher(StoreId self, ChunkDescription chunk) {
     this.self = self;
     this.chunk = chunk;
-    located(chunk);
+    setLocations(chunk);
   }
 
-  /** The master has said where the replicas are. */
-  void located(ChunkDescription description) {
+  /** Starts over with the replica locations that the master has reported. */
+  void setLocations(ChunkDescription description) {
     chunk = description;
     next = 0;
-    inHand = false;
+    loading = false;
     ChunkDescription.Predecessor predecessor = description.predecessor();
     candidates = new ArrayList<>();
     if (predecessor != null) {
-      predecessor.valid().stream().filter(this::isHere).forEach(candidates::add);
-      predecessor.valid().stream().filter(each -> !isHere(each)).forEach(candidates::add);
+      predecessor.valid().stream().filter(this::isLocal).forEach(candidates::add);
+      predecessor.valid().stream().filter(each -> !isLocal(each)).forEach(candidates::add);
     }
   }
 
-  private boolean isHere(ReplicaLocation location) {
+  private boolean isLocal(ReplicaLocation location) {
     return location.store().equals(self);
   }
 
-  /** Asks the next candidate; or, when there is none left, pauses before it asks the master. */
-  void ask(Effects effects) {
+  /** Asks the next candidate. If none is left, pauses and then asks the master. */
+  void askNext(Effects effects) {
     ChunkDescription.Predecessor predecessor = chunk.predecessor();
     if (predecessor == null || next == candidates.size()) {
-      effects.timer(ChunkTimer.TABLE, PAUSE_NANOS);
+      effects.timer(ChunkTimer.FETCH_TABLE, PAUSE_NANOS);
       return;
     }
     ReplicaLocation candidate = candidates.get(next++);
@@ -67,28 +67,28 @@ final class WriterTableFetcher {
         new Effect.Send(
             candidate.destination(),
             new FetchWriters(predecessor.chunk(), predecessor.sealedAt()),
-            inHand ? IN_HAND_NANOS : ANSWER_NANOS,
+            loading ? LOADING_TIMEOUT_NANOS : TIMEOUT_NANOS,
             new AwaitedReply.Writers(attempt)));
-    inHand = false;
+    loading = false;
   }
 
-  /** The candidate asked last has the table in hand: it is asked again after a pause. */
+  /** Asks the last candidate again after a pause, because it is still assembling the table. */
   void askAgain(Effects effects) {
-    inHand = true;
+    loading = true;
     next--;
-    effects.timer(ChunkTimer.TABLE, PAUSE_NANOS);
+    effects.timer(ChunkTimer.FETCH_TABLE, PAUSE_NANOS);
   }
 
-  /** The pause is over. */
-  void goOn(Effects effects) {
-    if (inHand) {
-      ask(effects);
+  /** Continues after the pause. */
+  void resume(Effects effects) {
+    if (loading) {
+      askNext(effects);
       return;
     }
     effects.add(new Effect.AskMaster(MasterQuery.DESCRIBE, new DescribeChunk(chunk.chunk())));
   }
 
-  /** Whether this answer belongs to the last question. */
+  /** Whether this reply belongs to the latest attempt. */
   boolean isCurrent(AwaitedReply.Writers awaited) {
     return awaited.attempt() == attempt;
   }

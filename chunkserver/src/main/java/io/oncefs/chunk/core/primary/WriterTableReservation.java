@@ -5,17 +5,17 @@ import io.oncefs.chunk.core.context.WriterTableLimits;
 
 /** One primary's share of the server's memory budget, for its writer table and its chunk. */
 final class WriterTableReservation {
-  /** So many times as seldom as others are chunks looked after whose tables are small change. */
-  private static final int SELDOM = 6;
+  /** Chunks with tiny tables are checked less often, by this factor. */
+  private static final int SMALL_INTERVAL_FACTOR = 6;
 
   private final WriterTableBudget budget;
-  private final long begunNanos;
-  private long counted;
+  private final long createdNanos;
+  private long reservedBytes;
   private long usedNanos;
 
   WriterTableReservation(WriterTableBudget budget, long nowNanos) {
     this.budget = budget;
-    this.begunNanos = nowNanos;
+    this.createdNanos = nowNanos;
     this.usedNanos = nowNanos;
   }
 
@@ -23,50 +23,51 @@ final class WriterTableReservation {
     return budget.hasRoom(bytes);
   }
 
-  /** Somebody appends. */
-  void used(long nowNanos) {
+  /** Notes that a writer has used the chunk. */
+  void touch(long nowNanos) {
     usedNanos = nowNanos;
   }
 
-  /** The table has this size now. */
-  void is(long tableBytes) {
-    count(budget.limits().chunkBytes() + tableBytes);
+  /** Updates the size of the writer table. */
+  void resize(long tableBytes) {
+    reserve(budget.limits().chunkBytes() + tableBytes);
   }
 
-  /** Nothing of it is in memory any more, or will be soon. */
-  void gone() {
-    count(0);
+  /** Releases the reservation. */
+  void release() {
+    reserve(0);
   }
 
-  private void count(long bytes) {
-    if (bytes != counted) {
-      budget.grown(bytes - counted);
-      counted = bytes;
+  private void reserve(long bytes) {
+    if (bytes != reservedBytes) {
+      budget.add(bytes - reservedBytes);
+      reservedBytes = bytes;
     }
   }
 
-  /** After what time to look again whether the chunk has to end. */
-  long lookNanos() {
+  /** Returns the interval between checks of whether the chunk must be closed. */
+  long checkIntervalNanos() {
     WriterTableLimits limits = budget.limits();
-    return counted > 2 * limits.chunkBytes() ? limits.coldNanos() : SELDOM * limits.coldNanos();
+    return reservedBytes > 2 * limits.chunkBytes()
+        ? limits.coldNanos()
+        : SMALL_INTERVAL_FACTOR * limits.coldNanos();
   }
 
   boolean isCold(long nowNanos) {
     return nowNanos - usedNanos > budget.limits().coldNanos();
   }
 
-  /** Whether it has been open for so long that it should end when it can. */
+  /** Whether the chunk has been open for so long that it should be sealed. */
   boolean isAged(long nowNanos) {
-    return nowNanos - begunNanos > budget.limits().agedNanos();
+    return nowNanos - createdNanos > budget.limits().agedNanos();
   }
 
   /**
-   * Whether the chunk has to end now to leave memory. One with a small table goes only where there
-   * is too much and nobody appends: it is the number of them that can be too much. As long as there
-   * is not far too much it goes only after longer: a file that gets a line each minute would have a
-   * chunk for each.
+   * Whether the chunk must be closed to free memory. A chunk with a small table is closed only if
+   * it is idle and the budget is exceeded. Unless the excess is large, it must have been idle for
+   * long; otherwise a file that gets one line a minute would get a chunk for each line.
    */
-  boolean mustGo(long nowNanos) {
+  boolean mustClose(long nowNanos) {
     if (isSmall()) {
       return budget.isFarExceeded()
           ? isCold(nowNanos)
@@ -76,6 +77,6 @@ final class WriterTableReservation {
   }
 
   boolean isSmall() {
-    return counted <= budget.limits().smallBytes();
+    return reservedBytes <= budget.limits().smallBytes();
   }
 }

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of a replica is known to be committed, and the positions above it: so that {@code c},
- * which travels as an LSN, can be told in bytes, and a cut be checked against its digest, without
- * asking the disk. There are as many as batches under way.
+ * Tracks the committed position of a replica and the prepared positions above it, one for each
+ * batch in flight. With them, a committed LSN is converted to a length and a seal is checked
+ * against its digest without reading the disk.
  */
 final class CommittedPrefix {
   private final ArrayDeque<Position> above;
@@ -24,7 +24,7 @@ final class CommittedPrefix {
     above.addLast(prepared);
   }
 
-  /** Everything below this LSN is committed; does nothing if that is known. */
+  /** Marks everything below this LSN as committed. */
   void raise(long lsn) {
     Position next = above.peekFirst();
     while (next != null && next.lsn() <= lsn) {
@@ -34,7 +34,7 @@ final class CommittedPrefix {
     }
   }
 
-  /** Forgets what lies above this LSN. */
+  /** Removes the positions above this LSN. */
   void cutAbove(long lsn) {
     Position last = above.peekLast();
     while (last != null && last.lsn() > lsn) {
@@ -47,12 +47,12 @@ final class CommittedPrefix {
     return committedAt.lsn();
   }
 
-  /** Bytes that are committed. */
+  /** Returns the committed length. */
   long length() {
     return committedAt.length();
   }
 
-  /** The position at this LSN; null if there is none, or if it is below what is committed. */
+  /** Returns the position at this LSN, or null if it is unknown or below the committed one. */
   @Nullable Position at(long lsn) {
     if (lsn == committedAt.lsn()) {
       return committedAt;

@@ -14,20 +14,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Some batches of a copy on their way to a replica, each checked as if a primary had sent it. */
+/**
+ * Validates one frame of a replica copy and turns it into store changes. Each batch is checked like
+ * a prepare.
+ */
 final class CopiedFrame {
   private final ChunkId chunk;
   private final List<Change> changes = new ArrayList<>();
 
-  /** Behind each batch. */
+  /** The position after each batch. */
   private final List<Position> added = new ArrayList<>();
 
   private @Nullable ChunkDescription description;
   private Position at;
 
   /**
-   * @param description of the chunk; null if its first batch is yet to come
-   * @param at where the replica stands
+   * @param description the chunk's description, or null if batch 0 has not arrived yet
+   * @param at the replica's current position
    */
   CopiedFrame(ChunkId chunk, @Nullable ChunkDescription description, Position at) {
     this.chunk = chunk;
@@ -35,15 +38,15 @@ final class CopiedFrame {
     this.at = at;
   }
 
-  /** Takes all of it, or says what is wrong. */
+  /** Adds all batches of the frame and returns null, or returns the reason for refusing it. */
   @Nullable Refused add(ChunkReply.Batches frame) {
     FirstBatch first = frame.first();
     if (first != null) {
-      if (!ReplicaChecks.isPossible(first)) {
+      if (!ReplicaChecks.isValid(first)) {
         return Refusals.invalid("there is no such chunk: " + first.chunk());
       }
       description = first.chunk();
-      move(first.after(Position.ZERO));
+      advance(first.after(Position.ZERO));
       changes.add(new Change.BeginCopy(first, at));
     }
     for (Batch each : frame.batches()) {
@@ -56,21 +59,22 @@ final class CopiedFrame {
   }
 
   private @Nullable Refused add(Batch batch) {
-    ChunkDescription about = description;
-    if (about == null || !about.chunk().equals(chunk)) {
-      return Refusals.invalid(chunk + " is not what the copy describes: " + about);
+    ChunkDescription known = description;
+    if (known == null || !known.chunk().equals(chunk)) {
+      return Refusals.invalid(chunk + " is not what the copy describes: " + known);
     }
     Position before = at;
     Position after = batch.after(before);
-    Refused refusal = ReplicaChecks.ofBatch(about, new Prepare(chunk, before, batch, after, 0), 0);
+    Refused refusal =
+        ReplicaChecks.checkBatch(known, new Prepare(chunk, before, batch, after, 0), 0);
     if (refusal == null) {
       changes.add(new Change.Append(chunk, before, batch, after, 0));
-      move(after);
+      advance(after);
     }
     return refusal;
   }
 
-  private void move(Position to) {
+  private void advance(Position to) {
     at = to;
     added.add(to);
   }
@@ -87,7 +91,7 @@ final class CopiedFrame {
     return description;
   }
 
-  /** Where the replica stands with it. */
+  /** Returns the replica's position after the frame. */
   Position at() {
     return at;
   }

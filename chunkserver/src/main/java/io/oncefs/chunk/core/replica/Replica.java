@@ -6,7 +6,7 @@ import io.oncefs.chunk.core.context.Refusals;
 import io.oncefs.chunk.core.context.ServerContext;
 import io.oncefs.chunk.core.effect.Effect;
 import io.oncefs.chunk.core.effect.Effects;
-import io.oncefs.chunk.core.replica.ReplicaWrites.Held;
+import io.oncefs.chunk.core.replica.ReplicaWrites.Version;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this server holds of one chunk.
+ * This server's replica of one chunk.
  *
  * <pre>
  *            ABSENT         OPEN           FENCED      COPYING          SEALED
@@ -35,19 +35,18 @@ import org.jspecify.annotations.Nullable;
  * drop       ABSENT, or FENCED at 0 where the chunk might still be opened
  * </pre>
  *
- * <p>* only if L is 0; a replica that does not hold the position L is diverged and serves nothing.
- * ** only a fence of a chunk that was never heard of, or was dropped.
+ * <p>* Only if L is 0. A replica that does not hold the position L has diverged, and serves
+ * nothing. ** Only if the fence is all that is stored of the chunk.
  *
- * <p>State moves when a change is given to persist, so that what follows is judged by it; nobody
- * hears of it before it is durable. One unit is built while the disk may have the one before:
- * {@link #storing} says that it has the next, {@link #persisted} that this is durable, {@link
- * #storeFull} that nothing which is not durable will be; what was asked is then answered anew from
- * the state before.
+ * <p>The state changes as soon as a change is staged, so that later requests are checked against
+ * it. No reply reveals it before it is durable. One write unit is built while the previous one is
+ * written. {@link #storing} starts a write and {@link #persisted} completes it. {@link #storeFull}
+ * rolls back everything that is not durable, and replays its requests.
  */
 public final class Replica {
-  private final ServerContext standing;
+  private final ServerContext context;
   private final ChunkId chunk;
-  private final ReplicaWrites units;
+  private final ReplicaWrites writes;
   private CommittedPrefix prefix;
   private @Nullable ChunkDescription description;
   private ReplicaState state;
@@ -56,36 +55,36 @@ public final class Replica {
   private long appendedMillis;
 
   private Replica(
-      ServerContext standing,
+      ServerContext context,
       ChunkId chunk,
       ReplicaState state,
       @Nullable ChunkDescription description,
-      Position stands,
+      Position position,
       CommittedPrefix prefix) {
-    this.standing = standing;
+    this.context = context;
     this.chunk = chunk;
     this.state = state;
     this.description = description;
-    this.staged = stands;
+    this.staged = position;
     this.prefix = prefix;
-    this.units = new ReplicaWrites(new Held(state, stands, description));
+    this.writes = new ReplicaWrites(new Version(state, position, description));
   }
 
-  /** Of a chunk this store knows nothing of. */
-  public static Replica absent(ServerContext standing, ChunkId chunk) {
-    return new Replica(standing, chunk, ReplicaState.ABSENT, null, Position.ZERO, nothing());
+  /** Creates the replica of a chunk that is not in the store. */
+  public static Replica absent(ServerContext context, ChunkId chunk) {
+    return new Replica(context, chunk, ReplicaState.ABSENT, null, Position.ZERO, emptyPrefix());
   }
 
-  private static CommittedPrefix nothing() {
+  private static CommittedPrefix emptyPrefix() {
     return new CommittedPrefix(Position.ZERO, List.of());
   }
 
-  /** As it was stored. One that was opened under an older generation is fenced. */
-  public static Replica stored(ServerContext standing, StoredChunk stored) {
+  /** Creates a replica from the store. One that was opened under an older generation is fenced. */
+  public static Replica stored(ServerContext context, StoredChunk stored) {
     ReplicaState state =
         switch (stored.replica().phase()) {
           case OPEN ->
-              ReplicaChecks.openedByThisStart(standing, stored.replica().description())
+              ReplicaChecks.isOfCurrentGeneration(context, stored.replica().description())
                   ? ReplicaState.OPEN
                   : ReplicaState.FENCED;
           case FENCED -> ReplicaState.FENCED;
@@ -93,7 +92,7 @@ public final class Replica {
           case SEALED -> ReplicaState.SEALED;
         };
     return new Replica(
-        standing,
+        context,
         stored.replica().chunk(),
         state,
         stored.replica().description(),
@@ -102,8 +101,8 @@ public final class Replica {
   }
 
   /**
-   * A prepare, from another server's primary or (without {@code answer}) from this one's, which has
-   * checked the batch itself.
+   * Handles a prepare. {@code answer} is null if it comes from the local primary, which has already
+   * checked the batch.
    */
   public void prepare(Prepare request, @Nullable Consumer<ChunkReply> answer, Effects effects) {
     Refused refusal = refusal(request, answer == null);
@@ -115,7 +114,7 @@ public final class Replica {
     staged = request.after();
     prefix.add(staged);
     state = ReplicaState.OPEN;
-    units.next().addPrepare(again -> again.add(vote(request, answer, Refusals.diskFull(chunk))));
+    writes.next().addPrepare(replay -> replay.add(vote(request, answer, Refusals.diskFull(chunk))));
     Effect vote = vote(request, answer, new ChunkReply.Vote(staged));
     if (request.content() instanceof FirstBatch first) {
       description = first.chunk();
@@ -123,14 +122,14 @@ public final class Replica {
     } else {
       Batch batch = (Batch) request.content();
       if (staged.length() > request.before().length()) {
-        appendedMillis = standing.wallMillis();
+        appendedMillis = context.wallMillis();
       }
       effects.persist(
           new Change.Append(chunk, request.before(), batch, staged, prefix.committed()), vote);
     }
   }
 
-  private @Nullable Refused refusal(Prepare request, boolean ours) {
+  private @Nullable Refused refusal(Prepare request, boolean local) {
     if (state == ReplicaState.FENCED || state == ReplicaState.SEALED) {
       return Refusals.fenced(chunk);
     }
@@ -144,49 +143,54 @@ public final class Replica {
       return Refusals.diverged(chunk + " stands at " + staged + ", not at " + request.before());
     }
     if (state == ReplicaState.ABSENT && request.content() instanceof FirstBatch first) {
-      return ReplicaChecks.ofFirst(standing, chunk, first, request);
+      return ReplicaChecks.checkFirstBatch(context, chunk, first, request);
     }
     if (state != ReplicaState.OPEN || description == null) {
       return Refusals.invalid(chunk + " begins with batch 0");
     }
-    return ours ? null : ReplicaChecks.ofBatch(description, request, units.durable().at().lsn());
+    return local
+        ? null
+        : ReplicaChecks.checkBatch(description, request, writes.durable().at().lsn());
   }
 
   private static Effect vote(
       Prepare request, @Nullable Consumer<ChunkReply> answer, ChunkReply reply) {
     return answer == null
-        ? new Effect.OwnVote(request.before().lsn(), reply)
+        ? new Effect.LocalVote(request.before().lsn(), reply)
         : new Effect.Reply(answer, reply);
   }
 
-  /** Everything below this LSN is committed. */
+  /** Marks everything below this LSN as committed. */
   public void commit(long committed) {
-    if (state == ReplicaState.SEALED || units.isDropping() || committed <= prefix.committed()) {
+    if (state == ReplicaState.SEALED || writes.isDropping() || committed <= prefix.committed()) {
       return;
     }
     invariant(
-        committed <= units.durable().at().lsn(),
+        committed <= writes.durable().at().lsn(),
         "%s: committed %s without the vote of this replica, which stands at %s",
         chunk,
         committed,
-        units.durable().at());
+        writes.durable().at());
     prefix.raise(committed);
   }
 
-  /** No prepare is accepted from now on; told where the replica stands once that is durable. */
+  /**
+   * Refuses all further prepares, and answers with the replica's position once the fence is
+   * durable.
+   */
   public void fence(Consumer<ChunkReply> answer, Effects effects) {
     Change fence = stageFence();
-    Effect told = new Effect.Reply(answer, fenced());
-    units.give(fence, told, again -> fence(answer, again), effects);
+    Effect outcome = new Effect.Reply(answer, fenceReply());
+    writes.persist(fence, outcome, replay -> fence(answer, replay), effects);
   }
 
-  /** The same with nobody to answer: does {@code then} once it is durable. */
+  /** Fences the replica, and runs {@code then} once the fence is durable. */
   public void fenceThen(Effect then, Effects effects) {
-    units.give(stageFence(), then, again -> fenceThen(then, again), effects);
+    writes.persist(stageFence(), then, replay -> fenceThen(then, replay), effects);
   }
 
   private @Nullable Change stageFence() {
-    boolean absent = state == ReplicaState.ABSENT && chunk.value() >= standing.floor();
+    boolean absent = state == ReplicaState.ABSENT && chunk.value() >= context.floor();
     if (state != ReplicaState.OPEN && !absent) {
       return null;
     }
@@ -195,14 +199,14 @@ public final class Replica {
   }
 
   private long committed() {
-    return units.isDropping() ? 0 : prefix.committed();
+    return writes.isDropping() ? 0 : prefix.committed();
   }
 
-  private ChunkReply fenced() {
+  private ChunkReply fenceReply() {
     boolean sealed = state == ReplicaState.SEALED;
     return new ChunkReply.Fenced(
-        standing.store(),
-        standing.generation(),
+        context.store(),
+        context.generation(),
         sealed,
         staged,
         sealed ? staged.lsn() : committed(),
@@ -210,25 +214,25 @@ public final class Replica {
   }
 
   /**
-   * The decision: cuts to it, and does {@code then} once that is durable; or answers that this
-   * replica does not hold it.
+   * Cuts the replica at the seal's position, and runs {@code then} once that is durable. If the
+   * replica does not hold that position, answers with a refusal instead.
    */
   public void seal(Position at, Consumer<ChunkReply> answer, Effect then, Effects effects) {
     Change change = null;
-    Effect told = then;
+    Effect outcome = then;
     boolean sealedThere = state == ReplicaState.SEALED && staged.equals(at);
-    boolean forgotten = state == ReplicaState.ABSENT && chunk.value() < standing.floor();
-    Position here = units.isDropping() ? Position.ZERO : prefix.at(at.lsn());
-    boolean held = state != ReplicaState.SEALED && at.equals(here);
-    if (!sealedThere && !held) {
-      told = new Effect.Reply(answer, diverged(at));
+    boolean forgotten = state == ReplicaState.ABSENT && chunk.value() < context.floor();
+    Position localPosition = writes.isDropping() ? Position.ZERO : prefix.at(at.lsn());
+    boolean holdsPosition = state != ReplicaState.SEALED && at.equals(localPosition);
+    if (!sealedThere && !holdsPosition) {
+      outcome = new Effect.Reply(answer, diverged(at));
       change = stageFence();
-    } else if (held && !forgotten) {
+    } else if (holdsPosition && !forgotten) {
       state = ReplicaState.SEALED;
       staged = at;
       change = new Change.Seal(chunk, at);
     }
-    units.give(change, told, again -> seal(at, answer, then, again), effects);
+    writes.persist(change, outcome, replay -> seal(at, answer, then, replay), effects);
   }
 
   private Refused diverged(Position at) {
@@ -247,14 +251,14 @@ public final class Replica {
   }
 
   /**
-   * Removes all trace of it, by order of the master. Where a prepare of it might still be under way
-   * a fence takes its place, so that the chunk is not opened again.
+   * Deletes the replica. If a prepare for the chunk might still arrive, leaves a fence so that the
+   * chunk is not opened again.
    */
   public void drop(Effect then, Effects effects) {
-    boolean mayBeOpened = chunk.value() >= standing.floor();
+    boolean mayBeOpened = chunk.value() >= context.floor();
     boolean nothingHere = state == ReplicaState.ABSENT || (isFenceOnly() && mayBeOpened);
     if (nothingHere) {
-      units.give(null, then, again -> drop(then, again), effects);
+      writes.persist(null, then, replay -> drop(then, replay), effects);
       return;
     }
     List<Change> changes = new ArrayList<>(List.of(new Change.Drop(chunk)));
@@ -264,7 +268,7 @@ public final class Replica {
     state = mayBeOpened ? ReplicaState.FENCED : ReplicaState.ABSENT;
     staged = Position.ZERO;
     description = null;
-    units.next().addDrop(again -> drop(then, again));
+    writes.next().addDrop(replay -> drop(then, replay));
     effects.persist(changes, then);
   }
 
@@ -272,12 +276,12 @@ public final class Replica {
     return state == ReplicaState.FENCED && description == null;
   }
 
-  /** More of a copy, from where it stands; every batch is checked as if a primary had sent it. */
+  /** Appends the next frame of a copy. Each batch is checked like a prepare. */
   public void copy(ChunkReply.Batches frame, Consumer<ChunkReply> answer, Effects effects) {
     FirstBatch first = frame.first();
-    boolean begins = !units.isDropping() && (state == ReplicaState.ABSENT || isFenceOnly());
-    boolean goesOn = state == ReplicaState.COPYING;
-    if (begins ? first == null : !goesOn || first != null) {
+    boolean begins = !writes.isDropping() && (state == ReplicaState.ABSENT || isFenceOnly());
+    boolean continues = state == ReplicaState.COPYING;
+    if (begins ? first == null : !continues || first != null) {
       effects.reply(answer, Refusals.invalid(chunk + " is " + state + " here: no such copy"));
       return;
     }
@@ -299,23 +303,26 @@ public final class Replica {
     description = copied.description();
     copied.added().forEach(prefix::add);
     staged = copied.at();
-    units.next().add(again -> again.reply(answer, Refusals.diskFull(chunk)));
+    writes.next().add(replay -> replay.reply(answer, Refusals.diskFull(chunk)));
     effects.persist(copied.changes(), new Effect.Reply(answer, new ChunkReply.Vote(staged)));
   }
 
-  /** The disk has the unit that was built; what comes from now on is for the next one. */
+  /**
+   * Notes that the unit with all changes so far is being written. Later changes go into the next
+   * one.
+   */
   public void storing() {
-    units.storing(new Held(state, staged, description));
+    writes.storing(new Version(state, staged, description));
   }
 
-  /** The unit that the disk had is durable. */
+  /** Notes that the unit that was being written is durable. */
   public void persisted() {
-    boolean wasSealed = units.durable().state() == ReplicaState.SEALED;
-    if (units.persisted()) {
+    boolean wasSealed = writes.durable().state() == ReplicaState.SEALED;
+    if (writes.persisted()) {
       diverged = false;
-      prefix = nothing();
+      prefix = emptyPrefix();
     }
-    Held durable = units.durable();
+    Version durable = writes.durable();
     Position at = durable.at();
     if (durable.state() == ReplicaState.SEALED && !wasSealed) {
       prefix.cutAbove(at.lsn());
@@ -328,21 +335,21 @@ public final class Replica {
   }
 
   /**
-   * What is not durable was not stored. Prepares are refused and the replica is fenced, which needs
-   * no room: it has promised nothing and will not go on. Everything else is asked again.
+   * Rolls back everything that is not durable. Lost prepares are refused, and the replica is then
+   * fenced, which needs no disk space. All other requests are replayed.
    */
   public void storeFull(Effects effects) {
-    List<ReplicaWrite> notStored = units.takeBack();
-    Held durable = units.durable();
+    List<ReplicaWrite> notStored = writes.rollBack();
+    Version durable = writes.durable();
     staged = durable.at();
     state = durable.state();
     description = durable.description();
     prefix.cutAbove(staged.lsn());
-    notStored.forEach(each -> each.askAgain(effects));
+    notStored.forEach(each -> each.replayAll(effects));
     if (notStored.stream().anyMatch(ReplicaWrite::prepares) && state == ReplicaState.OPEN) {
       state = ReplicaState.FENCED;
-      // Whoever asks for a fence waits for this one.
-      units.next().add(again -> {});
+      // Makes later fence requests wait until this fence is durable.
+      writes.next().add(replay -> {});
       effects.persist(new Change.Fence(chunk, prefix.committed()));
     }
   }
@@ -355,7 +362,7 @@ public final class Replica {
     return description;
   }
 
-  /** Where it stands once the unit being built is durable. */
+  /** Returns the position that the replica has once all staged changes are durable. */
   public Position staged() {
     return staged;
   }
@@ -365,9 +372,9 @@ public final class Replica {
     return appendedMillis;
   }
 
-  /** What readers may know; nothing that is not durable. */
+  /** Returns the durable state, for readers. */
   public ReplicaView view() {
-    Held durable = units.durable();
+    Version durable = writes.durable();
     return new ReplicaView(
         chunk,
         durable.state(),

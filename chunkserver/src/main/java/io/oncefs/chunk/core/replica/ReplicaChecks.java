@@ -19,26 +19,29 @@ import io.oncefs.protocol.ReplicaLocation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a prepare must hold before a replica stores it; the answer is null if all is well. */
+/**
+ * Validates a prepare before a replica stores it. The checks return a refusal, or null if it is
+ * valid.
+ */
 public final class ReplicaChecks {
   private ReplicaChecks() {}
 
-  /** Batch 0: the chunk must be one that this start of this server may still open. */
-  static @Nullable Refused ofFirst(
-      ServerContext standing, ChunkId chunk, FirstBatch first, Prepare request) {
+  /** Checks batch 0. This generation of the server must still be allowed to open the chunk. */
+  static @Nullable Refused checkFirstBatch(
+      ServerContext context, ChunkId chunk, FirstBatch first, Prepare request) {
     ChunkDescription description = first.chunk();
-    Generation opened = generationHere(standing, description);
+    Generation opened = localGeneration(context, description);
     if (!description.chunk().equals(chunk) || opened == null) {
       return Refusals.invalid("batch 0 of " + chunk + " describes no chunk of this store");
     }
-    if (chunk.value() < standing.floor() || opened.compareTo(standing.generation()) < 0) {
+    if (chunk.value() < context.floor() || opened.compareTo(context.generation()) < 0) {
       return Refusals.fenced(chunk);
     }
-    if (opened.compareTo(standing.generation()) > 0) {
+    if (opened.compareTo(context.generation()) > 0) {
       return Refusals.invalid(
           chunk + " was opened under " + opened + ", which is later than this store's generation");
     }
-    return isPossible(first)
+    return isValid(first)
             && description.replicas().size() <= Limits.REPLICATION_MAX
             && request.committed() == 0
             && request.after().equals(first.after(Position.ZERO))
@@ -46,13 +49,13 @@ public final class ReplicaChecks {
         : Refusals.invalid("batch 0 of " + chunk + " breaks a limit or its digest is wrong");
   }
 
-  /** Whether there can be such a chunk with such a writer table. */
-  static boolean isPossible(FirstBatch first) {
-    return isPossible(first.chunk()) && WriterTableChecks.isSound(first.writers());
+  /** Whether the chunk description and the writer table are well formed. */
+  static boolean isValid(FirstBatch first) {
+    return isValid(first.chunk()) && WriterTableChecks.isValid(first.writers());
   }
 
-  /** Whether there can be such a chunk: every place in it has an offset in the file. */
-  public static boolean isPossible(ChunkDescription chunk) {
+  /** Whether the chunk's start and capacity are in range, so that no file offset overflows. */
+  public static boolean isValid(ChunkDescription chunk) {
     return chunk.start() >= 0
         && chunk.start() <= Long.MAX_VALUE - Limits.CHUNK_BYTES_MAX
         && chunk.capacity() > 0
@@ -60,16 +63,16 @@ public final class ReplicaChecks {
   }
 
   /** Whether the chunk was opened under the generation this server runs under. */
-  public static boolean openedByThisStart(
-      ServerContext standing, @Nullable ChunkDescription description) {
+  public static boolean isOfCurrentGeneration(
+      ServerContext context, @Nullable ChunkDescription description) {
     return description != null
-        && standing.generation().equals(generationHere(standing, description));
+        && context.generation().equals(localGeneration(context, description));
   }
 
-  private static @Nullable Generation generationHere(
-      ServerContext standing, ChunkDescription description) {
+  private static @Nullable Generation localGeneration(
+      ServerContext context, ChunkDescription description) {
     for (ReplicaLocation each : description.replicas()) {
-      if (each.store().equals(standing.store())) {
+      if (each.store().equals(context.store())) {
         return each.generation();
       }
     }
@@ -77,11 +80,11 @@ public final class ReplicaChecks {
   }
 
   /**
-   * Any later batch: records, bytes and position must agree.
+   * Checks a later batch: its records, bytes and position must agree.
    *
-   * @param voted the LSN up to which this replica has voted: more cannot be committed
+   * @param voted the LSN up to which this replica has voted, which bounds the committed LSN
    */
-  static @Nullable Refused ofBatch(ChunkDescription chunk, Prepare request, long voted) {
+  static @Nullable Refused checkBatch(ChunkDescription chunk, Prepare request, long voted) {
     if (!(request.content() instanceof Batch batch)) {
       return Refusals.invalid("only LSN 0 holds a writer table");
     }
@@ -90,7 +93,7 @@ public final class ReplicaChecks {
     if (records.isEmpty()
         || records.size() > Limits.BATCH_RECORDS_MAX
         || batch.payload().length() > Limits.RECORD_BYTES_MAX
-        || ChunkCapacity.isOver(chunk, after.length(), after.lsn())
+        || ChunkCapacity.exceedsHardLimit(chunk, after.length(), after.lsn())
         || request.committed() < 0
         || request.committed() > voted) {
       return Refusals.invalid("a batch of " + chunk.chunk() + " breaks a limit");
@@ -103,7 +106,7 @@ public final class ReplicaChecks {
           || each.epoch().value() > Limits.WRITER_EPOCH_MAX) {
         return Refusals.invalid("a record's length or epoch is wrong: " + each);
       }
-      if (append && !holds(chunk, request.before(), batch, at, each)) {
+      if (append && !matchesPayload(chunk, request.before(), batch, at, each)) {
         return Refusals.invalid("a record's bytes, place or checksum are wrong: " + each);
       }
       at += each.length();
@@ -113,7 +116,7 @@ public final class ReplicaChecks {
         : Refusals.invalid("a batch's position does not follow from its records: " + after);
   }
 
-  private static boolean holds(
+  private static boolean matchesPayload(
       ChunkDescription chunk, Position before, Batch batch, int at, IdempotencyRecord record) {
     return record.length() <= batch.payload().length() - at
         && record.offset() == chunk.start() + before.length() + at

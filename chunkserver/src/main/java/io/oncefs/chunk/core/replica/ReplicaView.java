@@ -7,12 +7,12 @@ import io.oncefs.protocol.ChunkReply.ReplicaState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica at one moment, for readers on other threads.
+ * An immutable view of a replica, for readers on other threads.
  *
- * @param prepared where it stands, durably
- * @param committed the LSN below which it knows everything to be committed
- * @param committedLength the bytes below that
- * @param diverged whether it was found not to hold what was decided
+ * @param prepared the durable position
+ * @param committed the LSN below which everything is known to be committed
+ * @param committedLength the length at that LSN
+ * @param diverged whether the replica contradicts the chunk's seal
  */
 public record ReplicaView(
     ChunkId chunk,
@@ -27,15 +27,15 @@ public record ReplicaView(
     return state == ReplicaState.SEALED;
   }
 
-  /** Whether it is a copy that is not complete: nobody is served from it. */
+  /** Whether this is an incomplete copy, which serves no reads. */
   public boolean isCopying() {
     return state == ReplicaState.COPYING;
   }
 
   /**
-   * How many bytes may be served.
+   * Returns how many bytes may be served.
    *
-   * @param provenLength a committed length the reader knows of; 0 if none
+   * @param provenLength a committed length that the reader knows, or 0
    */
   public long servable(long provenLength) {
     if (isCopying()) {

@@ -7,39 +7,39 @@ import java.util.function.Consumer;
 
 /** One replica's part of a write unit. Its requests are replayed if the unit cannot be stored. */
 final class ReplicaWrite {
-  private final List<Consumer<Effects>> asked = new ArrayList<>();
+  private final List<Consumer<Effects>> replays = new ArrayList<>();
   private boolean prepares;
   private boolean drops;
 
-  void add(Consumer<Effects> again) {
-    asked.add(again);
+  void add(Consumer<Effects> replay) {
+    replays.add(replay);
   }
 
-  void addPrepare(Consumer<Effects> again) {
+  void addPrepare(Consumer<Effects> replay) {
     prepares = true;
-    add(again);
+    add(replay);
   }
 
-  void addDrop(Consumer<Effects> again) {
+  void addDrop(Consumer<Effects> replay) {
     drops = true;
-    add(again);
+    add(replay);
   }
 
   boolean isEmpty() {
-    return asked.isEmpty();
+    return replays.isEmpty();
   }
 
-  /** Whether a primary has more of the chunk stored in it. */
+  /** Whether the write includes a prepare. */
   boolean prepares() {
     return prepares;
   }
 
-  /** Whether all that was here before goes with it. */
+  /** Whether the write deletes the replica. */
   boolean drops() {
     return drops;
   }
 
-  void askAgain(Effects effects) {
-    asked.forEach(each -> each.accept(effects));
+  void replayAll(Effects effects) {
+    replays.forEach(each -> each.accept(effects));
   }
 }

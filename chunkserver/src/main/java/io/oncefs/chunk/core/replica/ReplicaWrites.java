@@ -17,61 +17,64 @@ import org.jspecify.annotations.Nullable;
  * the previous one is being written.
  */
 final class ReplicaWrites {
-  /** As the last unit that is durable left it. */
-  private Held durable;
+  /** The state after the last durable unit. */
+  private Version durable;
 
-  /** As the unit that the disk has will leave it; the same if it has none. */
-  private Held storing;
+  /** The state after the unit that is being written, or the durable state if there is none. */
+  private Version storing;
 
   private ReplicaWrite inNextUnit = new ReplicaWrite();
   private ReplicaWrite inStoredUnit = new ReplicaWrite();
 
-  /** What there is of a chunk, as of some unit. */
-  record Held(ReplicaState state, Position at, @Nullable ChunkDescription description) {}
+  /** The state of a replica after some write unit. */
+  record Version(ReplicaState state, Position at, @Nullable ChunkDescription description) {}
 
-  ReplicaWrites(Held durable) {
+  ReplicaWrites(Version durable) {
     this.durable = durable;
     this.storing = durable;
   }
 
-  Held durable() {
+  Version durable() {
     return durable;
   }
 
-  /** The share of the unit that is being built. */
+  /** Returns this replica's part of the unit that is being built. */
   ReplicaWrite next() {
     return inNextUnit;
   }
 
-  /** Whether all that was here goes with a unit that is not durable yet. */
+  /** Whether a unit that is not durable yet deletes the replica. */
   boolean isDropping() {
     return inNextUnit.drops() || inStoredUnit.drops();
   }
 
-  /** Persists a change, if there is one; what follows waits for all that is not durable yet. */
-  void give(@Nullable Change change, Effect then, Consumer<Effects> again, Effects effects) {
+  /**
+   * Persists the change, if there is one, and runs {@code then} once all changes so far are
+   * durable.
+   */
+  void persist(@Nullable Change change, Effect then, Consumer<Effects> replay, Effects effects) {
     if (change != null) {
-      inNextUnit.add(again);
+      inNextUnit.add(replay);
       effects.persist(change, then);
     } else if (!inNextUnit.isEmpty() || !inStoredUnit.isEmpty()) {
-      inNextUnit.add(again);
+      inNextUnit.add(replay);
       effects.afterPersist(then);
     } else {
       effects.add(then);
     }
   }
 
-  /** The disk has the unit that was built, which leaves the replica like this. */
-  void storing(Held as) {
-    storing = as;
+  /** Notes that the built unit is being written, and the state that it leads to. */
+  void storing(Version result) {
+    storing = result;
     inStoredUnit = inNextUnit;
     inNextUnit = new ReplicaWrite();
   }
 
   /**
-   * The unit that the disk had is durable.
+   * Notes that the unit that was being written is durable.
    *
-   * @return whether all that was here before went with it
+   * @return whether it deleted the replica
    */
   boolean persisted() {
     boolean dropped = inStoredUnit.drops();
@@ -85,12 +88,8 @@ final class ReplicaWrites {
     return dropped;
   }
 
-  /**
-   * Nothing that is not durable was stored, or will be.
-   *
-   * @return what was asked for with it, oldest first
-   */
-  List<ReplicaWrite> takeBack() {
+  /** Discards the units that are not durable, and returns their requests, oldest first. */
+  List<ReplicaWrite> rollBack() {
     List<ReplicaWrite> notStored = List.of(inStoredUnit, inNextUnit);
     inStoredUnit = new ReplicaWrite();
     inNextUnit = new ReplicaWrite();

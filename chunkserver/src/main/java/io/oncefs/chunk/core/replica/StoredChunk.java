@@ -5,7 +5,7 @@ import io.oncefs.common.Position;
 import java.util.List;
 
 /**
- * A replica as read from the store, with what its core keeps at hand.
+ * A replica as read from the store, with the positions that its core keeps in memory.
  *
  * @param committedAt the position at {@code replica.committed()}
  * @param above the positions of every LSN above that, up to {@code replica.prepared()}

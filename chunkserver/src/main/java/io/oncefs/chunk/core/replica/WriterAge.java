@@ -10,7 +10,7 @@ import io.oncefs.protocol.ChunkReply.ReplicaState;
  */
 public final class WriterAge {
   private final long retireNanos;
-  private boolean holds;
+  private boolean known;
   private boolean retiring;
   private long sinceNanos;
 
@@ -18,31 +18,31 @@ public final class WriterAge {
     this.retireNanos = retireNanos;
   }
 
-  /** Batch 0 has come. */
-  public void begins(long nowNanos) {
+  /** Notes the arrival of batch 0. */
+  public void start(long nowNanos) {
     sinceNanos = nowNanos;
-    holds = true;
+    known = true;
   }
 
-  /** Begins to forget it once the replica is sealed. */
-  public void follow(ReplicaState state, Effects effects) {
-    if (holds && !retiring && state == ReplicaState.SEALED) {
+  /** Starts the timer that discards the age, once the replica is sealed. */
+  public void onReplicaState(ReplicaState state, Effects effects) {
+    if (known && !retiring && state == ReplicaState.SEALED) {
       retiring = true;
       effects.timer(ChunkTimer.RETIRE, retireNanos);
     }
   }
 
   public void forget() {
-    holds = false;
+    known = false;
   }
 
-  /** 0 if that is not known. */
+  /** Returns the age, or 0 if it is unknown. */
   public long nanos(long nowNanos) {
-    return holds ? nowNanos - sinceNanos : 0;
+    return known ? nowNanos - sinceNanos : 0;
   }
 
-  /** Whether a sealed replica is kept at hand for this. */
+  /** Whether the sealed replica must stay in memory to keep the age. */
   public boolean isRetiring() {
-    return holds && retiring;
+    return known && retiring;
   }
 }

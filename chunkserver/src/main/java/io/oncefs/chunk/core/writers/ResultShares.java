@@ -3,15 +3,15 @@ package io.oncefs.chunk.core.writers;
 import java.util.Collection;
 
 /**
- * What the rows of a table may keep when all of them keep too much: everyone the same share, and
- * who has less than that loses nothing. The share depends on the rows alone, so every fold of the
- * same records cuts the same.
+ * Reduces the results that a writer table keeps. All rows get the same limit, and smaller rows lose
+ * nothing. The limit depends only on the rows, so every server that applies the same records drops
+ * the same results.
  */
 final class ResultShares {
   private ResultShares() {}
 
   /**
-   * Leaves at most this many results, the newest of every row.
+   * Drops the oldest results of the largest rows, until at most {@code most} are left in total.
    *
    * @return how many are left
    */

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of one writer that its client has not acknowledged seeing: a ring by ascending
- * sequence, at most {@link Limits#WRITER_WINDOW_MAX}, the newest win.
+ * The results of one writer that its client has not acknowledged yet. It is a ring buffer in
+ * sequence order, which keeps the newest {@link Limits#WRITER_WINDOW_MAX} results.
  */
 public final class ResultWindow {
   private static final int FIRST_CAPACITY = 4;
 
-  /** Memory is counted by results: the room that a burst has left must not stay. */
+  /** Memory is accounted by results, so the buffer must shrink after a burst. */
   private static final int SLOTS_PER_RESULT_MAX = 4;
 
   private @Nullable RecordedResult[] ring = new @Nullable RecordedResult[FIRST_CAPACITY];
@@ -30,31 +30,30 @@ public final class ResultWindow {
     size++;
   }
 
-  /** Forgets every result up to this sequence. */
+  /** Drops every result up to and including this sequence. */
   void dropThrough(long sequence) {
     while (size > 0 && at(0).sequence() <= sequence) {
       removeOldest();
     }
     if (ring.length > SLOTS_PER_RESULT_MAX * Math.max(FIRST_CAPACITY, size)) {
-      fit();
+      shrink();
     }
   }
 
-  /** Forgets the oldest until this many are left; gives the room back. */
+  /** Drops all but the newest results, and shrinks the buffer. */
   void keepNewest(int count) {
     if (size > count) {
       while (size > count) {
         removeOldest();
       }
-      fit();
+      shrink();
     }
   }
 
-  private void fit() {
+  private void shrink() {
     resize(Math.max(FIRST_CAPACITY, Integer.highestOneBit(Math.max(1, size * 2 - 1))));
   }
 
-  /** How many results there is room for. */
   int capacity() {
     return ring.length;
   }
@@ -63,7 +62,7 @@ public final class ResultWindow {
     return size;
   }
 
-  /** The result of this sequence, or null if it is not in the window. */
+  /** Returns the result of this sequence, or null if it is not in the window. */
   public @Nullable RecordedResult find(long sequence) {
     int low = 0;
     int high = size - 1;
@@ -83,10 +82,10 @@ public final class ResultWindow {
   }
 
   /**
-   * Whether the window would hold this sequence, at most the writer's last one, had it been
-   * recorded.
+   * Whether this sequence would be in the window if it had been recorded. It must not exceed the
+   * writer's last sequence.
    */
-  public boolean reachesBackTo(long sequence) {
+  public boolean covers(long sequence) {
     return size > 0 && sequence >= at(0).sequence();
   }
 

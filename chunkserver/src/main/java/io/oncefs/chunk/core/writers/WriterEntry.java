@@ -10,7 +10,7 @@ import io.oncefs.protocol.WriterRow.Life;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One writer's row while it changes; {@link #row(long)} is the value of the moment. */
+/** The mutable state of one writer. {@link #row(long)} returns an immutable copy. */
 public final class WriterEntry {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -42,7 +42,7 @@ public final class WriterEntry {
     return entry;
   }
 
-  /** Folds the outcome of an append in. */
+  /** Applies the outcome of an append. */
   void appended(ChunkId chunk, long lsn, IdempotencyRecord record) {
     lastSequence = record.sequence();
     lastChunk = chunk;
@@ -62,22 +62,22 @@ public final class WriterEntry {
     lastLsn = lsn;
   }
 
-  /** Its client asks for nothing any more: repetitions under way are answered from the chunks. */
+  /** Closes the writer and drops its results. Late retries are answered from the chunks. */
   void closed(long lsn) {
     life = Life.CLOSED;
     results.keepNewest(0);
     lastLsn = lsn;
   }
 
-  /** Turns the row into a tombstone; its epoch stays taken. */
+  /** Turns the row into a tombstone, which keeps its epoch. */
   void expired(long lsn) {
     life = Life.EXPIRED;
     results.keepNewest(0);
     lastLsn = lsn;
   }
 
-  /** Something of the writer is being recorded. */
-  void touched(long nowNanos) {
+  /** Resets the idle time. */
+  void touch(long nowNanos) {
     idleSinceNanos = nowNanos;
   }
 
@@ -89,15 +89,15 @@ public final class WriterEntry {
     return row(nowNanos, results.toList());
   }
 
-  /** For a list of writers, which would be too long with the results of each. */
+  /** Returns the row for a listing, which would be too large with the results. */
   public WriterRow rowWithoutResults(long nowNanos) {
     return row(nowNanos, List.of());
   }
 
-  private WriterRow row(long nowNanos, List<RecordedResult> shown) {
+  private WriterRow row(long nowNanos, List<RecordedResult> included) {
     long idleMillis = idleNanos(nowNanos) / NANOS_PER_MILLI;
     return new WriterRow(
-        writer, life, epoch, nonce, lastSequence, ackedThrough, lastChunk, shown, idleMillis);
+        writer, life, epoch, nonce, lastSequence, ackedThrough, lastChunk, included, idleMillis);
   }
 
   public WriterId writer() {
@@ -124,7 +124,7 @@ public final class WriterEntry {
     return lastSequence;
   }
 
-  /** LSN of the batch that changed this row last; 0 if it came with the writer table. */
+  /** Returns the LSN of the batch that last changed this row, or 0 if the row came with batch 0. */
   public long lastLsn() {
     return lastLsn;
   }

@@ -10,24 +10,24 @@ import io.oncefs.protocol.WriterRow.Life;
  * arrive, because a forgotten writer would be taken for a new one. Named writers are never
  * forgotten.
  *
- * @param closedNanos after it said goodbye
- * @param idleNanos after its last record, if it did not
- * @param everyNanos between two looks for those that are due, at least
+ * @param closedNanos the delay after it has closed
+ * @param idleNanos the delay after its last record, if it has not closed
+ * @param intervalNanos the minimum time between two searches for expired writers
  */
-public record WriterExpiry(long closedNanos, long idleNanos, long everyNanos) {
+public record WriterExpiry(long closedNanos, long idleNanos, long intervalNanos) {
   private static final long SECOND = 1_000_000_000L;
 
-  /** An hour after the goodbye, seven days after the last record; a look every minute. */
+  /** One hour after closing, or seven days after the last record, checked every minute. */
   public static final WriterExpiry DEFAULT =
       new WriterExpiry(3_600 * SECOND, 7 * 24 * 3_600 * SECOND, 60 * SECOND);
 
   public WriterExpiry {
     argument(
-        0 < everyNanos && 0 < closedNanos && closedNanos <= idleNanos,
+        0 < intervalNanos && 0 < closedNanos && closedNanos <= idleNanos,
         "invalid writer expiry times");
   }
 
-  boolean isDue(WriterId writer, Life life, long idle) {
+  boolean isExpired(WriterId writer, Life life, long idle) {
     return !writer.isNamed() && idle >= (life == Life.CLOSED ? closedNanos : idleNanos);
   }
 }

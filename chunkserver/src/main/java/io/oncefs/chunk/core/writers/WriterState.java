@@ -53,36 +53,38 @@ public final class WriterState {
     return of(table, 0);
   }
 
-  /** Starts from a table that was made just now. */
+  /** Starts from a table whose idle times are current. */
   public static WriterState of(WriterTable table, long nowNanos) {
     return of(table, nowNanos, Limits.TABLE_RESULTS_MAX);
   }
 
   static WriterState of(WriterTable table, long nowNanos, int resultsMax) {
-    WriterState fold = new WriterState(table.rows().size(), table.lastEpoch(), resultsMax);
+    WriterState apply = new WriterState(table.rows().size(), table.lastEpoch(), resultsMax);
     for (WriterRow each : table.rows()) {
-      fold.entries.put(each.writer(), WriterEntry.of(each, nowNanos));
-      fold.results += each.results().size();
-      fold.idBytes += each.writer().bytes();
+      apply.entries.put(each.writer(), WriterEntry.of(each, nowNanos));
+      apply.results += each.results().size();
+      apply.idBytes += each.writer().bytes();
     }
-    return fold;
+    return apply;
   }
 
   /**
-   * Folds one record in.
+   * Applies one record.
    *
-   * @param chunk that holds it
-   * @param lsn of its batch
-   * @param nowNanos when it is recorded, or some time later
+   * @param chunk the chunk that holds it
+   * @param lsn the LSN of its batch
+   * @param nowNanos when it was recorded, or any later time
    * @throws io.oncefs.common.InvariantBroken if no correct primary could have admitted it here
    */
-  public void fold(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
-    boolean folded = tryFold(chunk, lsn, record, nowNanos);
-    invariant(folded, "%s at LSN %s: no primary could have admitted %s", chunk, lsn, record);
+  public void apply(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
+    boolean applied = tryApply(chunk, lsn, record, nowNanos);
+    invariant(applied, "%s at LSN %s: no primary could have admitted %s", chunk, lsn, record);
   }
 
-  /** False, and nothing is changed, if no correct primary could have admitted the record here. */
-  private boolean tryFold(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
+  /**
+   * Returns false, and changes nothing, if no correct primary could have admitted the record here.
+   */
+  private boolean tryApply(ChunkId chunk, long lsn, IdempotencyRecord record, long nowNanos) {
     WriterEntry before = entries.get(record.writer());
     if (!mayFollow(before, record)) {
       return false;
@@ -103,7 +105,7 @@ public final class WriterState {
       case EXPIRE_WRITER -> entry.expired(lsn);
       case EVICT_WRITER -> {}
     }
-    entry.touched(nowNanos);
+    entry.touch(nowNanos);
     results += entry.results().size();
     if (results > resultsMax) {
       results = ResultShares.cut(entries.values(), resultsMax - resultsMax / 8);
@@ -126,34 +128,35 @@ public final class WriterState {
   }
 
   /**
-   * Folds in, in order and without a clock, what some other server has had stored.
+   * Applies the records of a stored batch in order, without a clock.
    *
-   * @return false if that cannot have been a correct primary: the table means nothing then
+   * @return false if no correct primary could have admitted them; this state is then unusable
    */
-  public boolean foldAll(ChunkId chunk, long lsn, List<IdempotencyRecord> records) {
+  public boolean applyAll(ChunkId chunk, long lsn, List<IdempotencyRecord> records) {
     for (IdempotencyRecord each : records) {
-      if (!tryFold(chunk, lsn, each, 0)) {
+      if (!tryApply(chunk, lsn, each, 0)) {
         return false;
       }
     }
     return true;
   }
 
-  /** The table without a clock. */
+  /** Returns the table without adding to the idle times. */
   public WriterTable table() {
     return table(0);
   }
 
-  /** The table as it is now; costs as much as it has rows. */
+  /** Returns the current table, in time proportional to its rows. */
   public WriterTable table(long nowNanos) {
     return table(each -> each.row(nowNanos));
   }
 
   /**
-   * The table of a replica, which folds without a clock. Writers of whom the chunk holds something
-   * count as heard of just now.
+   * Returns the table of a replica, which applies records without a clock. Writers with a record in
+   * the chunk count as active just now.
    *
-   * @param heldNanos for how long the chunk has been here: so much older are all others
+   * @param heldNanos how long the replica has had the chunk, which is added to the idle time of all
+   *     other writers
    */
   public WriterTable tableHeldFor(long heldNanos) {
     return table(each -> each.row(each.lastLsn() == 0 ? heldNanos : 0));
@@ -167,9 +170,9 @@ public final class WriterState {
   }
 
   /**
-   * The first entries by writer, without sorting all of them.
+   * Returns the first entries in writer order, without sorting all of them.
    *
-   * @param from the least writer wanted; null for any
+   * @param from the lowest writer to return, or null to start at the first
    */
   public List<WriterEntry> first(@Nullable WriterId from, int max) {
     PriorityQueue<WriterEntry> greatestFirst =
@@ -187,26 +190,26 @@ public final class WriterState {
     return page;
   }
 
-  /** Some of the writers that are due to be forgotten, at most so many, in no particular order. */
-  public List<WriterId> forgettable(WriterExpiry ages, long nowNanos, int max) {
+  /** Returns at most {@code max} expired writers, in no particular order. */
+  public List<WriterId> expired(WriterExpiry expiry, long nowNanos, int max) {
     List<WriterId> due = new ArrayList<>();
     for (WriterEntry each : entries.values()) {
       if (due.size() == max) {
         break;
       }
-      if (ages.isDue(each.writer(), each.life(), each.idleNanos(nowNanos))) {
+      if (expiry.isExpired(each.writer(), each.life(), each.idleNanos(nowNanos))) {
         due.add(each.writer());
       }
     }
     return due;
   }
 
-  /** About what it takes in memory. */
+  /** Estimates the memory used. */
   public long memoryBytes() {
     return entries.size() * ENTRY_MEMORY_BYTES + results * RESULT_MEMORY_BYTES + idBytes;
   }
 
-  /** The same for a fold of this table, without making one. */
+  /** Estimates the memory that this table would use, without loading it. */
   static long memoryBytes(WriterTable table) {
     long bytes = 0;
     for (WriterRow each : table.rows()) {
@@ -220,13 +223,13 @@ public final class WriterState {
     return entries.get(writer);
   }
 
-  /** Whether there is no room for this writer, who has no row. */
+  /** Whether the table has no room to add this writer. */
   public boolean isFull(WriterId writer) {
     return entries.size() >= Limits.WRITERS_PER_FILE_MAX
         || idBytes + writer.bytes() > Limits.WRITER_IDS_BYTES_MAX;
   }
 
-  /** The highest epoch ever issued in the file. */
+  /** Returns the highest epoch ever issued in the file. */
   public WriterEpoch lastEpoch() {
     return lastEpoch;
   }

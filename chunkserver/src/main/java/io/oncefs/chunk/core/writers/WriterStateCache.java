@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It returns what the store would, or nothing. Not thread-safe.
  */
 public final class WriterStateCache {
-  /** Of memory, about, beside the table and the records that wait. */
+  /** The estimated memory of a chunk, without its table and uncommitted records. */
   private static final long CHUNK_BYTES = 400;
 
   private static final long BATCH_BYTES = 200;
@@ -29,20 +29,20 @@ public final class WriterStateCache {
 
   private final long bytesMax;
 
-  /** The one that changed last is the last. */
-  private final Map<ChunkId, Running> chunks = new LinkedHashMap<>();
+  /** Ordered from the least to the most recently changed. */
+  private final Map<ChunkId, CachedChunk> chunks = new LinkedHashMap<>();
 
   private long bytes;
 
   /**
-   * @param bytesMax of memory for all; a chunk that takes more than half of it is not kept
+   * @param bytesMax the memory budget. A chunk that needs more than half of it is not cached.
    */
   public WriterStateCache(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 
   /** A batch without its payload. */
-  private record Unfolded(long lsn, List<IdempotencyRecord> records, Position after) {
+  private record PendingBatch(long lsn, List<IdempotencyRecord> records, Position after) {
     long memoryBytes() {
       long bytes = BATCH_BYTES;
       for (IdempotencyRecord each : records) {
@@ -52,32 +52,35 @@ public final class WriterStateCache {
     }
   }
 
-  /** One chunk. What may still be cut off is not folded in: that cannot be undone. */
-  private static final class Running {
-    final WriterState fold;
-    final Queue<Unfolded> uncommitted = new ArrayDeque<>(2);
-    Position folded;
+  /**
+   * The state of one chunk. Uncommitted batches are not applied yet, because a seal may still cut
+   * them off.
+   */
+  private static final class CachedChunk {
+    final WriterState writerState;
+    final Queue<PendingBatch> uncommitted = new ArrayDeque<>(2);
+    Position appliedAt;
     long uncommittedBytes;
 
-    Running(Change.Create create) {
-      this.fold = WriterState.of(create.first().writers());
-      this.folded = create.after();
+    CachedChunk(Change.Create create) {
+      this.writerState = WriterState.of(create.first().writers());
+      this.appliedAt = create.after();
     }
 
     void add(Change.Append append) {
-      Unfolded batch =
-          new Unfolded(append.before().lsn(), append.batch().records(), append.after());
+      PendingBatch batch =
+          new PendingBatch(append.before().lsn(), append.batch().records(), append.after());
       uncommitted.add(batch);
       uncommittedBytes += batch.memoryBytes();
     }
 
-    /** False if the records contradict each other. */
-    boolean foldBelow(ChunkId chunk, long lsn) {
-      while (!uncommitted.isEmpty() && folded.lsn() < lsn) {
-        Unfolded batch = uncommitted.remove();
+    /** Applies the batches below this LSN. Returns false if their records contradict each other. */
+    boolean applyBelow(ChunkId chunk, long lsn) {
+      while (!uncommitted.isEmpty() && appliedAt.lsn() < lsn) {
+        PendingBatch batch = uncommitted.remove();
         uncommittedBytes -= batch.memoryBytes();
-        folded = batch.after();
-        if (!fold.foldAll(chunk, batch.lsn(), batch.records())) {
+        appliedAt = batch.after();
+        if (!writerState.applyAll(chunk, batch.lsn(), batch.records())) {
           return false;
         }
       }
@@ -85,45 +88,48 @@ public final class WriterStateCache {
     }
 
     long memoryBytes() {
-      return CHUNK_BYTES + fold.memoryBytes() + uncommittedBytes;
-    }
-  }
-
-  /** To be told of every change, in the order in which the store has made them. */
-  public void stored(Change change) {
-    if (change instanceof Change.Append append) {
-      Running running = take(append.chunk());
-      if (running != null) {
-        running.add(append);
-        keepFolded(append.chunk(), running, append.committed());
-      }
-    } else if (change instanceof Change.Create create) {
-      if (fits(WriterState.memoryBytes(create.first().writers()))) {
-        keep(create.first().chunk().chunk(), new Running(create));
-      }
-    } else if (change instanceof Change.Seal seal) {
-      Running running = take(seal.chunk());
-      if (running != null) {
-        keepFolded(seal.chunk(), running, seal.at().lsn());
-      }
-    } else if (change instanceof Change.Drop drop) {
-      take(drop.chunk());
+      return CHUNK_BYTES + writerState.memoryBytes() + uncommittedBytes;
     }
   }
 
   /**
-   * The table as of where the chunk is sealed; null if it has to be folded from the store.
+   * Applies a change. It must be called for every change, in the order in which the store made
+   * them.
+   */
+  public void stored(Change change) {
+    if (change instanceof Change.Append append) {
+      CachedChunk cached = remove(append.chunk());
+      if (cached != null) {
+        cached.add(append);
+        applyAndPut(append.chunk(), cached, append.committed());
+      }
+    } else if (change instanceof Change.Create create) {
+      if (fits(WriterState.memoryBytes(create.first().writers()))) {
+        put(create.first().chunk().chunk(), new CachedChunk(create));
+      }
+    } else if (change instanceof Change.Seal seal) {
+      CachedChunk cached = remove(seal.chunk());
+      if (cached != null) {
+        applyAndPut(seal.chunk(), cached, seal.at().lsn());
+      }
+    } else if (change instanceof Change.Drop drop) {
+      remove(drop.chunk());
+    }
+  }
+
+  /**
+   * Returns the table at the seal's position, or null if it must be computed from the store.
    *
    * @param heldNanos see {@link WriterState#tableHeldFor}
    */
   public @Nullable WriterTable tableAt(ChunkId chunk, Position sealedAt, long heldNanos) {
-    Running running = chunks.get(chunk);
-    return running != null && running.folded.equals(sealedAt)
-        ? running.fold.tableHeldFor(heldNanos)
+    CachedChunk cached = chunks.get(chunk);
+    return cached != null && cached.appliedAt.equals(sealedAt)
+        ? cached.writerState.tableHeldFor(heldNanos)
         : null;
   }
 
-  /** About what all of it takes. */
+  /** Estimates the memory used. */
   long memoryBytes() {
     return bytes;
   }
@@ -132,22 +138,24 @@ public final class WriterStateCache {
     return chunkBytes <= bytesMax / 2;
   }
 
-  private @Nullable Running take(ChunkId chunk) {
-    Running running = chunks.remove(chunk);
-    bytes -= running == null ? 0 : running.memoryBytes();
-    return running;
+  private @Nullable CachedChunk remove(ChunkId chunk) {
+    CachedChunk cached = chunks.remove(chunk);
+    bytes -= cached == null ? 0 : cached.memoryBytes();
+    return cached;
   }
 
-  private void keepFolded(ChunkId chunk, Running running, long committed) {
-    if (running.foldBelow(chunk, committed) && fits(running.memoryBytes())) {
-      keep(chunk, running);
+  private void applyAndPut(ChunkId chunk, CachedChunk cached, long committed) {
+    if (cached.applyBelow(chunk, committed) && fits(cached.memoryBytes())) {
+      put(chunk, cached);
     }
   }
 
-  private void keep(ChunkId chunk, Running running) {
-    chunks.put(chunk, running);
-    bytes += running.memoryBytes();
-    for (Iterator<Running> oldest = chunks.values().iterator(); bytes > bytesMax; oldest.remove()) {
+  private void put(ChunkId chunk, CachedChunk cached) {
+    chunks.put(chunk, cached);
+    bytes += cached.memoryBytes();
+    for (Iterator<CachedChunk> oldest = chunks.values().iterator();
+        bytes > bytesMax;
+        oldest.remove()) {
       bytes -= oldest.next().memoryBytes();
     }
   }

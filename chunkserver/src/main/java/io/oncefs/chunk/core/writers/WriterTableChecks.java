@@ -7,12 +7,12 @@ import io.oncefs.protocol.WriterTable;
 
 /** Validates a writer table that another server has sent. */
 public final class WriterTableChecks {
-  /** A century: ages are counted on in nanoseconds. */
+  /** A century, so that an age in nanoseconds cannot overflow. */
   private static final long IDLE_MILLIS_MAX = 100L * 366 * 24 * 3_600_000;
 
   private WriterTableChecks() {}
 
-  public static boolean isSound(WriterTable table) {
+  public static boolean isValid(WriterTable table) {
     if (table.rows().size() > Limits.WRITERS_PER_FILE_MAX
         || table.lastEpoch().value() > Limits.WRITER_EPOCH_MAX) {
       return false;
@@ -23,7 +23,7 @@ public final class WriterTableChecks {
     for (WriterRow each : table.rows()) {
       if ((before != null && before.writer().compareTo(each.writer()) >= 0)
           || each.epoch().compareTo(table.lastEpoch()) > 0
-          || !isSound(each)) {
+          || !isValid(each)) {
         return false;
       }
       before = each;
@@ -33,7 +33,7 @@ public final class WriterTableChecks {
     return idBytes <= Limits.WRITER_IDS_BYTES_MAX && results <= Limits.TABLE_RESULTS_MAX;
   }
 
-  private static boolean isSound(WriterRow row) {
+  private static boolean isValid(WriterRow row) {
     long before = 0;
     for (RecordedResult each : row.results()) {
       if (each.sequence() <= before || each.sequence() > row.lastSequence()) {

@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One opening of a {@link MemoryDisk}; the disk is the lock. */
+/** One opening of a {@link MemoryDisk}. It synchronizes on the disk. */
 final class MemoryChunkStore implements ChunkStore {
   private final MemoryDisk disk;
   private final StoreSettings settings;
@@ -61,7 +61,7 @@ final class MemoryChunkStore implements ChunkStore {
     return generation;
   }
 
-  /** No disk in memory is ever copied: the generation tells its openings apart. */
+  /** A memory disk is never copied, so the generation identifies an opening. */
   @Override
   public Id128 startId() {
     return new Id128(disk.store().id().low(), generation.value());
@@ -83,7 +83,7 @@ final class MemoryChunkStore implements ChunkStore {
       }
       if (outcome != CommitFaults.Outcome.FAILS_UNWRITTEN) {
         unit.changes().forEach(this::apply);
-        settle(plan);
+        applyOutcomes(plan);
       }
       if (outcome != CommitFaults.Outcome.SUCCEEDS) {
         throw new StoreFailed("the disk failed; the unit may or may not have been written", null);
@@ -105,7 +105,7 @@ final class MemoryChunkStore implements ChunkStore {
 
   private void apply(Change change) {
     if (change instanceof Change.Append append) {
-      held(append.chunk()).add(append.batch(), append.after());
+      existing(append.chunk()).add(append.batch(), append.after());
     } else if (change instanceof Change.Create create) {
       ChunkId chunk = create.first().chunk().chunk();
       StoredReplica opened =
@@ -116,13 +116,13 @@ final class MemoryChunkStore implements ChunkStore {
       StoredReplica begun = ReplicaTransitions.beginCopy(null, begin);
       disk.replicas().put(begun.chunk(), new MemoryReplica(begun, begin.first()));
     } else if (change instanceof Change.Seal seal && disk.replicas().containsKey(seal.chunk())) {
-      held(seal.chunk()).cut(seal.at().lsn());
+      existing(seal.chunk()).cut(seal.at().lsn());
     } else if (change instanceof Change.Drop drop) {
       disk.replicas().remove(drop.chunk());
     }
   }
 
-  private void settle(UnitPlan plan) {
+  private void applyOutcomes(UnitPlan plan) {
     for (Map.Entry<ChunkId, @Nullable StoredReplica> each : plan.outcomes().entrySet()) {
       StoredReplica state = each.getValue();
       if (state == null) {
@@ -130,7 +130,7 @@ final class MemoryChunkStore implements ChunkStore {
       } else {
         disk.replicas()
             .computeIfAbsent(each.getKey(), chunk -> new MemoryReplica(state, null))
-            .become(state);
+            .setState(state);
       }
     }
     disk.raiseFloor(plan.floor());
@@ -268,7 +268,7 @@ final class MemoryChunkStore implements ChunkStore {
     disk.closedBy(this);
   }
 
-  private MemoryReplica held(ChunkId chunk) {
+  private MemoryReplica existing(ChunkId chunk) {
     return Objects.requireNonNull(disk.replicas().get(chunk));
   }
 
@@ -278,7 +278,7 @@ final class MemoryChunkStore implements ChunkStore {
     }
   }
 
-  /** The disk as it is, to plan against. */
+  /** The disk's current state, against which a unit is planned. */
   private final class Committed implements UnitPlan.View {
     @Override
     public @Nullable StoredReplica replica(ChunkId chunk) {

@@ -80,20 +80,20 @@ public final class MemoryDisk {
 
   /** Discards a replica's batches from {@code fromLsn} on, as if they had never been written. */
   public synchronized void loseBatches(ChunkId chunk, long fromLsn) {
-    MemoryReplica replica = held(chunk);
+    MemoryReplica replica = existing(chunk);
     Position at =
         Objects.requireNonNull(
             replica.positionAt(fromLsn), () -> chunk + " is shorter than " + fromLsn);
     StoredReplica was = replica.state();
     replica.cut(fromLsn);
-    replica.become(
+    replica.setState(
         new StoredReplica(
             chunk, was.phase(), was.description(), at, Math.min(was.committed(), fromLsn)));
   }
 
   /** Makes reads that include the byte at this offset of the chunk fail. */
   public synchronized void damage(ChunkId chunk, long offset) {
-    held(chunk).damage(offset);
+    existing(chunk).damage(offset);
   }
 
   /**
@@ -125,12 +125,12 @@ public final class MemoryDisk {
     retired = why;
   }
 
-  private MemoryReplica held(ChunkId chunk) {
+  private MemoryReplica existing(ChunkId chunk) {
     return Objects.requireNonNull(
         replicas.get(chunk), () -> chunk + " has no replica on this disk");
   }
 
-  /** Whether this handle speaks for the process that runs; every call of a store begins with it. */
+  /** Whether this handle is the current opening. A store checks it at the start of every call. */
   boolean isOpenedBy(MemoryChunkStore handle) {
     return opened == handle;
   }

@@ -22,7 +22,7 @@ final class MemoryReplica {
 
   private final List<Position> positions = new ArrayList<>(List.of(Position.ZERO));
 
-  /** Offsets of bytes that do not read any more. */
+  /** The offsets of the damaged bytes. */
   private final TreeSet<Long> damaged = new TreeSet<>();
 
   MemoryReplica(StoredReplica state, @Nullable FirstBatch first) {
@@ -37,7 +37,7 @@ final class MemoryReplica {
     return state;
   }
 
-  void become(StoredReplica next) {
+  void setState(StoredReplica next) {
     state = next;
   }
 
@@ -77,13 +77,13 @@ final class MemoryReplica {
     return !damaged.isEmpty();
   }
 
-  /** The first damaged offset in the range, or null. */
+  /** Returns the first damaged offset in the range, or null. */
   @Nullable Long damagedIn(long from, long to) {
     Long at = damaged.ceiling(from);
     return at != null && at < to ? at : null;
   }
 
-  /** The bytes from {@code offset} to {@code end}, which must be here. */
+  /** Returns the bytes from {@code offset} to {@code end}, which must exist. */
   Slice read(long offset, long end) {
     byte[] bytes = new byte[Math.toIntExact(end - offset)];
     int lsn = lsnHolding(offset);

@@ -191,9 +191,9 @@ class DirectWritesTest {
     getsTheTurn();
     bench.drain();
     bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    bench.later(150).timer(ChunkTimer.SILENCE);
+    bench.later(150).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(0, bench.asked.size());
-    bench.later(100).timer(ChunkTimer.SILENCE);
+    bench.later(100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REQUESTED, sealAsked());
   }
 
@@ -212,9 +212,9 @@ class DirectWritesTest {
     getsTheTurn();
     bench.later(500);
     bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    bench.later(150).timer(ChunkTimer.SILENCE);
+    bench.later(150).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(0, bench.asked.size());
-    bench.later(100).timer(ChunkTimer.SILENCE);
+    bench.later(100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REQUESTED, sealAsked());
   }
 
@@ -237,7 +237,7 @@ class DirectWritesTest {
     own.answered(Vote.class);
     bench.ask(new Fence(CHUNK));
     bench.drain().durable().drain();
-    bench.timer(ChunkTimer.SEAL_BOUND);
+    bench.timer(ChunkTimer.SEAL_TIMEOUT);
     assertEquals(Refused.Code.NOT_TAIL, other.refused());
   }
 
@@ -255,9 +255,9 @@ class DirectWritesTest {
   @Test
   void itIsGivenMoreTimeIfNobodyWaits() {
     getsTheTurn();
-    bench.later(1_900).timer(ChunkTimer.SILENCE);
+    bench.later(1_900).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(0, bench.asked.size());
-    bench.later(200).timer(ChunkTimer.SILENCE);
+    bench.later(200).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REQUESTED, sealAsked());
   }
 
@@ -290,7 +290,7 @@ class DirectWritesTest {
     Asking own = bench.ask(own());
     bench.drain().full().drain();
     assertEquals(SealReason.REPLICA_BROKEN, sealAsked());
-    bench.timer(ChunkTimer.SEAL_BOUND);
+    bench.timer(ChunkTimer.SEAL_TIMEOUT);
     assertEquals(Refused.Code.NOT_TAIL, own.refused());
   }
 }

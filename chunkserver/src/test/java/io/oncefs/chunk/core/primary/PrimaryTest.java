@@ -270,7 +270,7 @@ class PrimaryTest {
     Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.masterSays(new MasterReply.Chunk(new ChunkInfo(chunkLedBy(SECOND, HERE, THIRD), null)));
     assertEquals(Code.NOT_HERE, append.refused());
-    assertTrue(bench.core.isForgettable());
+    assertTrue(bench.core.isEvictable());
   }
 
   @Test
@@ -367,8 +367,8 @@ class PrimaryTest {
     bench = new CoreBench();
     bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
     bench.answers(SECOND, new Refused(Code.NOT_HERE, 0, ""));
-    assertTrue(bench.timers.contains(ChunkTimer.TABLE));
-    bench.timer(ChunkTimer.TABLE);
+    assertTrue(bench.timers.contains(ChunkTimer.FETCH_TABLE));
+    bench.timer(ChunkTimer.FETCH_TABLE);
     assertEquals(List.of(new DescribeChunk(CHUNK)), bench.asked);
     bench.masterSays(new MasterReply.Chunk(new ChunkInfo(following(CoreBench.at(THIRD)), null)));
     bench.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
@@ -394,7 +394,7 @@ class PrimaryTest {
     bench = new CoreBench();
     bench.ask(new OpenChunk(following(CoreBench.at(SECOND), CoreBench.at(THIRD))));
     bench.later(1_000).answers(SECOND, IN_HAND);
-    bench.later(100).timer(ChunkTimer.TABLE);
+    bench.later(100).timer(ChunkTimer.FETCH_TABLE);
     assertEquals(SECOND, bench.sent.get(0).to().store());
     assertTrue(bench.sent.get(0).timeoutNanos() > 5_000 * CoreBench.MILLISECOND);
     bench.later(900).timer(ChunkTimer.START);
@@ -411,7 +411,7 @@ class PrimaryTest {
     bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
     for (int i = 0; i < 60; i++) {
       bench.later(900).answers(SECOND, IN_HAND);
-      bench.later(100).timer(ChunkTimer.TABLE);
+      bench.later(100).timer(ChunkTimer.FETCH_TABLE);
     }
     bench.timer(ChunkTimer.START);
     assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
@@ -420,7 +420,7 @@ class PrimaryTest {
   private static WriterTable tableOf(int writers) {
     WriterState fold = WriterState.of(WriterTable.EMPTY);
     for (int i = 1; i <= writers; i++) {
-      fold.fold(
+      fold.apply(
           new ChunkId(4),
           1,
           new IdempotencyRecord(
@@ -444,9 +444,9 @@ class PrimaryTest {
     bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
     Asking early = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.later(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
-    bench.timer(ChunkTimer.KEPT);
+    bench.timer(ChunkTimer.DEFERRED_TIMEOUT);
     early.unanswered();
-    bench.timer(ChunkTimer.KEPT);
+    bench.timer(ChunkTimer.DEFERRED_TIMEOUT);
     assertEquals(Code.OVERLOADED, early.refused(), "so the client does not give this server up");
     Asking late = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.later(1_000).timer(ChunkTimer.START);
@@ -490,7 +490,7 @@ class PrimaryTest {
     assertTrue(used > 10_000 * 300, "it is counted: " + used);
     bench.later(11_000).timer(ChunkTimer.TABLE_MEMORY);
     assertEquals(List.of(), bench.asked, "there is enough");
-    bench.standing.tables.grown(1 << 20);
+    bench.standing.tables.add(1 << 20);
     bench.timer(ChunkTimer.TABLE_MEMORY);
     bench.durable();
     SealChunk seal = lastAsked();
@@ -511,10 +511,10 @@ class PrimaryTest {
     bench.answers(SECOND, new ChunkReply.Writers(tableOf(100)));
     bench.everybodyStores().everybodyStores();
     assertTrue(bench.timers.contains(ChunkTimer.TABLE_MEMORY), "it is looked after");
-    bench.standing.tables.grown(4 << 20);
+    bench.standing.tables.add(4 << 20);
     bench.later(11_000).timer(ChunkTimer.TABLE_MEMORY);
     assertEquals(List.of(), bench.asked, "large ones go first");
-    bench.standing.tables.grown(4 << 20);
+    bench.standing.tables.add(4 << 20);
     Asking used = bench.ask(append(random(1_000), 0, record(1, "abc")));
     bench.everybodyStores();
     used.answered(Appended.class);
@@ -534,10 +534,10 @@ class PrimaryTest {
     bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
     bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
     bench.everybodyStores().everybodyStores();
-    bench.standing.tables.grown(1 << 20);
+    bench.standing.tables.add(1 << 20);
     bench.later(9_000).timer(ChunkTimer.TABLE_MEMORY);
     assertEquals(List.of(), bench.asked);
-    bench.standing.tables.grown(1 << 20);
+    bench.standing.tables.add(1 << 20);
     bench.timer(ChunkTimer.TABLE_MEMORY);
     bench.durable();
     assertNotNull(lastAsked().clean());
@@ -553,7 +553,7 @@ class PrimaryTest {
     bench.everybodyStores();
     long counted = bench.standing.tables.usedBytes();
     assertTrue(counted >= WriterTableLimits.DEFAULT.chunkBytes(), "it is counted: " + counted);
-    bench.standing.tables.grown(1 << 20);
+    bench.standing.tables.add(1 << 20);
     bench.later(3_600_000).timer(ChunkTimer.TABLE_MEMORY);
     assertEquals(List.of(), bench.asked, "it may be in use");
     bench.later(1).timer(ChunkTimer.TABLE_MEMORY);
@@ -591,7 +591,7 @@ class PrimaryTest {
     bench.drain().durable();
     bench.answers(SECOND, Refusals.NOT_REGISTERED);
     assertTrue(bench.asked.isEmpty());
-    bench.timer(ChunkTimer.OFFER_AGAIN);
+    bench.timer(ChunkTimer.RESEND_FIRST_BATCH);
     bench.votes(SECOND).votes(THIRD);
     bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain();
@@ -629,9 +629,9 @@ class PrimaryTest {
       bench.ask(append(random(i), 0, record(1, large)));
     }
     bench.drain();
-    bench.later(1_000).timer(ChunkTimer.SILENCE);
+    bench.later(1_000).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(0, bench.drain().asked.size());
-    bench.later(1_100).timer(ChunkTimer.SILENCE);
+    bench.later(1_100).timer(ChunkTimer.VOTE_CHECK);
     bench.drain();
     assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
   }
@@ -640,9 +640,9 @@ class PrimaryTest {
   void silenceBeyondTheBoundMeansSeal() {
     bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable().votes(SECOND);
-    bench.later(150).timer(ChunkTimer.SILENCE);
+    bench.later(150).timer(ChunkTimer.VOTE_CHECK);
     assertTrue(bench.asked.isEmpty());
-    bench.later(100).timer(ChunkTimer.SILENCE);
+    bench.later(100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
   }
 
@@ -650,7 +650,7 @@ class PrimaryTest {
   void aSlowDiskOfThePrimaryIsNoSilence() {
     bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().votes(SECOND).votes(THIRD);
-    bench.later(1_000).timer(ChunkTimer.SILENCE);
+    bench.later(1_000).timer(ChunkTimer.VOTE_CHECK);
     assertTrue(bench.asked.isEmpty());
   }
 
@@ -661,9 +661,9 @@ class PrimaryTest {
       bench.drain().durable().later(100).votes(SECOND).votes(THIRD);
     }
     bench.ask(append(random(1), 10, record(11, "a")));
-    bench.drain().durable().later(1_000).timer(ChunkTimer.SILENCE);
+    bench.drain().durable().later(1_000).timer(ChunkTimer.VOTE_CHECK);
     assertTrue(bench.asked.isEmpty());
-    bench.later(1_100).timer(ChunkTimer.SILENCE);
+    bench.later(1_100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
   }
 
@@ -685,7 +685,7 @@ class PrimaryTest {
   void whoWaitsForASealThatTakesTooLongIsLetGo() {
     Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable().breaksTo(SECOND);
-    bench.timer(ChunkTimer.SEAL_BOUND);
+    bench.timer(ChunkTimer.SEAL_TIMEOUT);
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
@@ -832,7 +832,7 @@ class PrimaryTest {
         new SealDecided(CHUNK, bench.core.view().prepared(), new ChunkInfo(next, null)),
         bench.now,
         effects);
-    assertTrue(effects.take().contains(new Effect.OpenHere(next)));
+    assertTrue(effects.take().contains(new Effect.OpenLocally(next)));
   }
 
   @Test
@@ -882,9 +882,9 @@ class PrimaryTest {
     Position at = bench.core.view().prepared();
     bench.ask(new Sealed(CHUNK, at));
     bench.drain().durable();
-    assertTrue(!bench.core.isForgettable());
+    assertTrue(!bench.core.isEvictable());
     bench.timer(ChunkTimer.RETIRE);
-    assertTrue(bench.core.isForgettable());
+    assertTrue(bench.core.isEvictable());
   }
 
   @Test

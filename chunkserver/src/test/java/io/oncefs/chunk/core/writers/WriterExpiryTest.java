@@ -150,9 +150,9 @@ class WriterExpiryTest {
     bench.ask(new FetchWriters(CHUNK, first.after(Position.ZERO)));
     bench.drain().durable();
     assertEquals(10 * MINUTE_MILLIS * 1_000_000, bench.given.get(0).heldNanos());
-    assertEquals(false, bench.core.isForgettable());
+    assertEquals(false, bench.core.isEvictable());
     bench.timer(ChunkTimer.RETIRE);
-    assertEquals(true, bench.core.isForgettable());
+    assertEquals(true, bench.core.isEvictable());
   }
 
   @Test

@@ -33,7 +33,7 @@ class WriterStateTest {
   private long lsn = 1;
 
   private void fold(IdempotencyRecord record) {
-    fold.fold(CHUNK, lsn++, record, 0);
+    fold.apply(CHUNK, lsn++, record, 0);
   }
 
   private static IdempotencyRecord append(
@@ -96,16 +96,16 @@ class WriterStateTest {
   @Test
   void allRowsTogetherKeepSoManyResultsAndTheLongestGiveWay() {
     WriterState small = WriterState.of(WriterTable.EMPTY, 0, 100);
-    small.fold(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
+    small.apply(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
     WriterId greedy = WriterId.random(new Id128(1, 2));
     WriterId other = WriterId.random(new Id128(1, 3));
     for (int seq = 1; seq <= 49; seq++) {
-      small.fold(CHUNK, 2, append(greedy, 0, seq, 0), 0);
-      small.fold(CHUNK, 2, append(other, 0, seq, 0), 0);
+      small.apply(CHUNK, 2, append(greedy, 0, seq, 0), 0);
+      small.apply(CHUNK, 2, append(other, 0, seq, 0), 0);
     }
-    small.fold(CHUNK, 3, append(greedy, 0, 50, 0), 0);
+    small.apply(CHUNK, 3, append(greedy, 0, 50, 0), 0);
     assertEquals(List.of(1, 50, 49), resultCounts(small));
-    small.fold(CHUNK, 4, append(other, 0, 50, 0), 0);
+    small.apply(CHUNK, 4, append(other, 0, 50, 0), 0);
     assertEquals(List.of(1, 43, 43), resultCounts(small));
     assertEquals(50, newest(small, greedy));
     assertEquals(50, newest(small, other));
@@ -169,12 +169,12 @@ class WriterStateTest {
   @Test
   void agesGoOnFromTableToTableAndARecordEndsThem() {
     WriterId other = WriterId.random(new Id128(1, 2));
-    fold.fold(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
-    fold.fold(CHUNK, 1, append(other, 0, 1, 0), 0);
+    fold.apply(CHUNK, 1, append(RANDOM, 0, 1, 0), 0);
+    fold.apply(CHUNK, 1, append(other, 0, 1, 0), 0);
     WriterTable later = fold.table(5_000_000_000L);
     assertEquals(List.of(5_000L, 5_000L), ages(later));
     WriterState next = WriterState.of(later, 77_000_000_000L);
-    next.fold(CHUNK, 2, append(other, 0, 2, 0), 79_000_000_000L);
+    next.apply(CHUNK, 2, append(other, 0, 2, 0), 79_000_000_000L);
     assertEquals(List.of(8_000L, 1_000L), ages(next.table(80_000_000_000L)));
     assertEquals(later, WriterState.of(later).table());
   }
@@ -215,12 +215,12 @@ class WriterStateTest {
       }
     }
     WriterState whole = WriterState.of(WriterTable.EMPTY, 0, resultsMax);
-    whole.foldAll(CHUNK, 1, records);
+    whole.applyAll(CHUNK, 1, records);
     for (int cut = 0; cut <= records.size(); cut += 37) {
       WriterState first = WriterState.of(WriterTable.EMPTY, 0, resultsMax);
-      first.foldAll(CHUNK, 1, records.subList(0, cut));
+      first.applyAll(CHUNK, 1, records.subList(0, cut));
       WriterState second = WriterState.of(first.table(), 0, resultsMax);
-      second.foldAll(CHUNK, 1, records.subList(cut, records.size()));
+      second.applyAll(CHUNK, 1, records.subList(cut, records.size()));
       assertEquals(whole.table(), second.table());
     }
     List<WriterId> order = whole.table().rows().stream().map(WriterRow::writer).toList();

@@ -217,7 +217,7 @@ class ServedInterfacesTest {
     DropwizardMeter chunkserver = new DropwizardMeter(registry);
     for (SealReason reason : SealReason.values()) {
       master.sealed(reason, 1);
-      chunkserver.sealAsked(reason);
+      chunkserver.sealRequested(reason);
     }
     // Denials are counted before a request reaches the engine.
     EnumSet.complementOf(EnumSet.of(Refused.Code.PERMISSION_DENIED, Refused.Code.TOKEN_REJECTED))

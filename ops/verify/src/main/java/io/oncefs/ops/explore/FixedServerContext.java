@@ -12,7 +12,7 @@ import io.oncefs.common.StoreId;
 record FixedServerContext(StoreId store, Generation generation) implements ServerContext {
   /** The next LSN is left to a writer after its second append: time does not pass. */
   private static final CoreSettings SETTINGS =
-      CoreSettings.DEFAULT.withTurns(new DirectWriteSettings(1, 1));
+      CoreSettings.DEFAULT.withDirectWrites(new DirectWriteSettings(1, 1));
 
   @Override
   public long wallMillis() {

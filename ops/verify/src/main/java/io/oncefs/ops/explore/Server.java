@@ -105,7 +105,7 @@ final class Server implements Part {
     } else if (event instanceof Message.Answer answer) {
       hear(
           answer.chunk(),
-          (core, effects) -> core.onAnswer(answer.awaited(), answer.reply(), NOW, effects));
+          (core, effects) -> core.onReply(answer.awaited(), answer.reply(), NOW, effects));
     } else if (event instanceof Message.Told told) {
       hear(
           told.chunk(),
@@ -182,7 +182,7 @@ final class Server implements Part {
         if (each instanceof Effect.Persist persist) {
           persist.changes().forEach(unit::add);
           persist.then().forEach(then -> onceDurable.add(new Todo(chunk, then)));
-        } else if (each instanceof Effect.OwnVote vote) {
+        } else if (each instanceof Effect.LocalVote vote) {
           touched.add(chunk);
           core(chunk).onOwnVote(vote, NOW, effects);
         } else {
@@ -201,7 +201,7 @@ final class Server implements Part {
   private void run(ChunkId chunk, Effect effect) {
     if (effect instanceof Effect.Reply reply) {
       reply.to().accept(reply.reply());
-    } else if (effect instanceof Effect.GiveWriters give) {
+    } else if (effect instanceof Effect.SendWriterTable give) {
       giveWriters(give);
     } else if (effect instanceof Effect.Send send) {
       int to = DecisionLog.number(send.to().store());
@@ -216,12 +216,12 @@ final class Server implements Part {
       outputs.add(
           new Output.Told(
               World.MASTERS,
-              new Masters.Asked(number, life, chunk, ask.question(), describe.chunk())));
+              new Masters.Asked(number, life, chunk, ask.query(), describe.chunk())));
     }
     // Timers do not run, and seals need not be asked for: coordinators begin at any moment.
   }
 
-  private void giveWriters(Effect.GiveWriters give) {
+  private void giveWriters(Effect.SendWriterTable give) {
     try {
       WriterTable table = ChunkLoader.writersAsOf(store, give.chunk(), give.sealedAt(), 0);
       Checks.invariant(table != null, "%s is sealed and has no table", give.chunk());
@@ -250,7 +250,7 @@ final class Server implements Part {
     List<Todo> ready = waitForUnit;
     waitForUnit = new ArrayList<>();
     for (Todo each : ready) {
-      if (each.effect() instanceof Effect.OwnVote vote) {
+      if (each.effect() instanceof Effect.LocalVote vote) {
         touched.add(each.chunk());
         core(each.chunk()).onOwnVote(vote, NOW, effects);
       } else {

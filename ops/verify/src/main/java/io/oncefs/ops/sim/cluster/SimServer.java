@@ -142,7 +142,7 @@ public final class SimServer extends SimNode {
   public void takeTableMemory(long bytes) {
     SharedWriterTableBudget running = tables;
     Checks.invariant(running != null, "%s is not running", address);
-    running.grown(bytes);
+    running.add(bytes);
     tableMemoryTaken += bytes;
   }
 
@@ -150,7 +150,7 @@ public final class SimServer extends SimNode {
   public void giveTableMemoryBack() {
     SharedWriterTableBudget running = tables;
     if (running != null) {
-      running.grown(-tableMemoryTaken);
+      running.add(-tableMemoryTaken);
       tableMemoryTaken = 0;
     }
   }
@@ -191,7 +191,8 @@ public final class SimServer extends SimNode {
   private NodeSettings settings() {
     NodeSettings usual = NodeSettings.of(cluster.masterAddresses, address);
     NodeSettings forgetful =
-        usual.withCore(usual.core().withForgetting(FORGETTING).withTables(TABLES).withTurns(TURNS));
+        usual.withCore(
+            usual.core().withWriterExpiry(FORGETTING).withTables(TABLES).withDirectWrites(TURNS));
     return cluster.disksRot ? forgetful.withScrub(SCRUB) : forgetful;
   }
 

@@ -10,14 +10,14 @@ final class CloseGate {
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
   private boolean shut;
 
-  /** Begins a call, which must {@link #leave}. */
+  /** Begins a call, which must end with {@link #leave}. */
   void enter() {
     if (!tryEnter()) {
       throw new IllegalStateException("this store is closed");
     }
   }
 
-  /** The same, unless it is shut. */
+  /** Like {@link #enter}, but returns false if the gate is closed. */
   boolean tryEnter() {
     lock.readLock().lock();
     if (shut) {
@@ -31,7 +31,7 @@ final class CloseGate {
     lock.readLock().unlock();
   }
 
-  /** Returns whether this call shut it. */
+  /** Closes the gate. Returns false if it was closed already. */
   boolean shut() {
     lock.writeLock().lock();
     try {

@@ -56,13 +56,13 @@ import org.slf4j.LoggerFactory;
 final class PayloadFlusher {
   private static final Logger LOG = LoggerFactory.getLogger(PayloadFlusher.class);
 
-  /** Of one chunk. Less becomes rows, until there is more. */
+  /** The shortest run that goes to a chunk's file. Less becomes rows, until more has arrived. */
   private static final int BLOCKS_MIN = 4;
 
-  /** Their runs become durable together; units that write to files wait as long. */
-  private static final int CHUNKS_TOGETHER_MAX = 16;
+  /** Limits the runs that are synced together, because units that write to files wait meanwhile. */
+  private static final int CHUNKS_PER_SYNC_MAX = 16;
 
-  /** Of one extent. */
+  /** The longest run in one extent. */
   private static final int RUN_BLOCKS_MAX = 64;
 
   private final Database database;
@@ -70,13 +70,13 @@ final class PayloadFlusher {
   private final ChunkFiles files;
   private final DiskSpace space;
   private final ReplicaStates states;
-  private final ExtentCache keptExtents;
-  private final WriteBuffer kept;
+  private final ExtentCache extentCache;
+  private final WriteBuffer buffer;
   private final ScratchPool scratches;
   private final CloseGate gate;
 
-  /** Shared by units that write to chunks' files or cut them; alone, a run is gathered. */
-  private final ReadWriteLock turns = new ReentrantReadWriteLock(true);
+  /** Units that write or cut chunk files hold the read lock, and a flush holds the write lock. */
+  private final ReadWriteLock fileLock = new ReentrantReadWriteLock(true);
 
   private final ExecutorService thread = DaemonPool.of("store-gather", 1);
 
@@ -87,8 +87,8 @@ final class PayloadFlusher {
       ChunkFiles files,
       DiskSpace space,
       ReplicaStates states,
-      ExtentCache keptExtents,
-      WriteBuffer kept,
+      ExtentCache extentCache,
+      WriteBuffer buffer,
       ScratchPool scratches,
       CloseGate gate) {
     this.database = opened.database();
@@ -96,70 +96,72 @@ final class PayloadFlusher {
     this.files = files;
     this.space = space;
     this.states = states;
-    this.keptExtents = keptExtents;
-    this.kept = kept;
+    this.extentCache = extentCache;
+    this.buffer = buffer;
     this.scratches = scratches;
     this.gate = gate;
-    commits.beforeTables(() -> thread.execute(this::gatherAll));
+    commits.beforeFlush(() -> thread.execute(this::flush));
   }
 
   /**
-   * To be held by a unit that writes to the files of chunks, or erases anything, until {@link
-   * #committed} has heard of it.
+   * Returns the lock that a unit must hold until {@link #committed} if it writes chunk files or
+   * erases anything.
    */
-  Lock turn() {
-    return turns.readLock();
+  Lock unitLock() {
+    return fileLock.readLock();
   }
 
-  /** Has a unit take along what is kept of the chunks whose files it writes to. */
-  void sendAlong(BulkPayload bulk) {
+  /** Adds the buffered payload of the unit's chunks to its file writes. */
+  void addBuffered(BulkPayload bulk) {
     for (ChunkId each : bulk.chunks()) {
-      BufferedChunk there = kept.of(each);
-      if (there != null) {
-        bulk.takeAlong(each, there.unspilled(committedBytes(each)));
+      BufferedChunk buffered = buffer.of(each);
+      if (buffered != null) {
+        bulk.prepend(each, buffered.unspilled(committedBytes(each)));
       }
     }
   }
 
-  /** The unit is durable, and readers find what it took along. */
+  /** Updates the buffer after a unit is durable and its file writes are visible. */
   void committed(WriteUnit unit, UnitPlan plan, BulkPayload bulk) {
-    bulk.chunks().forEach(kept::drop);
+    bulk.chunks().forEach(buffer::drop);
     for (Change each : unit.changes()) {
       if (each instanceof Change.Seal seal) {
-        BufferedChunk there = kept.of(seal.chunk());
-        if (there != null) {
-          there.cut(seal.at().length());
+        BufferedChunk buffered = buffer.of(seal.chunk());
+        if (buffered != null) {
+          buffered.cut(seal.at().length());
         }
       } else if (each instanceof Change.Drop drop && plan.erases(drop)) {
-        kept.drop(drop.chunk());
+        buffer.drop(drop.chunk());
       }
     }
   }
 
-  /** Sees to it that only files, rows and tables to be written are needed of older segments. */
-  private void gatherAll() {
+  /**
+   * Moves all buffered payload of the older journal segments to files or rows, and then flushes
+   * RocksDB.
+   */
+  private void flush() {
     if (!gate.tryEnter()) {
       return;
     }
     try {
-      // It came when there was room, which others may have taken since.
+      // The payload was accepted when there was space, but other programs may have taken it since.
       space.ensureReserved();
-      // In this order: a unit is kept while it is committed, and commits take turns with the first
-      // line. So whatever lies in a segment below that one is kept up to these ends, or is
-      // elsewhere.
+      // The order matters. A commit buffers its payload under the lock that current() takes, so the
+      // ends that are read afterwards cover everything in the older segments.
       long current = commits.current();
       Map<ChunkId, Long> ends = ends();
-      gather(ends.keySet());
-      makeRows(ends);
+      flushToFiles(ends.keySet());
+      flushToRows(ends);
       if (!stopping) {
-        commits.writeTables(current);
+        commits.flush(current);
       }
     } catch (RocksDBException | IOException | RuntimeException failed) {
       LOG.error("cannot flush the write buffer; the store accepts no more writes", failed);
-      DamageMarker.leave(database.store(), failed);
+      DamageMarker.write(database.store(), failed);
       commits.fail(failed);
     } catch (Error failed) {
-      // Nobody would gather again, and all would wait for it.
+      // No further flush would run, and all commits would wait for one.
       commits.fail(failed);
       throw failed;
     } finally {
@@ -169,40 +171,40 @@ final class PayloadFlusher {
 
   private Map<ChunkId, Long> ends() {
     Map<ChunkId, Long> ends = new LinkedHashMap<>();
-    for (ChunkId each : kept.chunks()) {
-      BufferedChunk there = kept.of(each);
-      if (there != null) {
-        ends.put(each, there.end());
+    for (ChunkId each : buffer.chunks()) {
+      BufferedChunk buffered = buffer.of(each);
+      if (buffered != null) {
+        ends.put(each, buffered.end());
       }
     }
     return ends;
   }
 
-  private void gather(Set<ChunkId> chunks) throws RocksDBException, IOException {
+  private void flushToFiles(Set<ChunkId> chunks) throws RocksDBException, IOException {
     Queue<ChunkId> due = new ArrayDeque<>();
     for (ChunkId each : chunks) {
-      BufferedChunk there = kept.of(each);
-      if (there != null && there.fullBefore(Long.MAX_VALUE) >= BLOCKS_MIN) {
+      BufferedChunk buffered = buffer.of(each);
+      if (buffered != null && buffered.fullBefore(Long.MAX_VALUE) >= BLOCKS_MIN) {
         due.add(each);
       }
     }
     while (!due.isEmpty() && !stopping) {
-      gatherSome(due);
+      flushSome(due);
     }
   }
 
-  /** Takes the first few, and gives back those that have more. */
-  private void gatherSome(Queue<ChunkId> due) throws RocksDBException, IOException {
+  /** Flushes one run of each of the first few chunks, and queues again those that have more. */
+  private void flushSome(Queue<ChunkId> due) throws RocksDBException, IOException {
     Map<ChunkId, Run> runs = new LinkedHashMap<>();
-    turns.writeLock().lock();
+    fileLock.writeLock().lock();
     try (ChunkFileWrites writes = files.begin()) {
       RowBatch batch = database.newBatch();
-      while (!due.isEmpty() && runs.size() < CHUNKS_TOGETHER_MAX) {
+      while (!due.isEmpty() && runs.size() < CHUNKS_PER_SYNC_MAX) {
         ChunkId chunk = due.remove();
-        BufferedChunk there = kept.of(chunk);
-        int blocks = there == null ? 0 : there.fullBefore(committedBytes(chunk));
-        if (there != null && blocks >= BLOCKS_MIN) {
-          Run run = there.run(Math.min(blocks, RUN_BLOCKS_MAX));
+        BufferedChunk buffered = buffer.of(chunk);
+        int blocks = buffered == null ? 0 : buffered.fullBefore(committedBytes(chunk));
+        if (buffered != null && blocks >= BLOCKS_MIN) {
+          Run run = buffered.run(Math.min(blocks, RUN_BLOCKS_MAX));
           if (!hasRoom(run)) {
             due.clear();
             break;
@@ -214,13 +216,13 @@ final class PayloadFlusher {
       if (!runs.isEmpty()) {
         writes.sync();
         commits.commit(batch);
-        runs.forEach((chunk, run) -> Objects.requireNonNull(kept.of(chunk)).moved(run));
+        runs.forEach((chunk, run) -> Objects.requireNonNull(buffer.of(chunk)).moved(run));
       }
     } finally {
-      turns.writeLock().unlock();
+      fileLock.writeLock().unlock();
     }
-    // Some may have been sealed meanwhile, and their extents kept.
-    runs.keySet().forEach(keptExtents::changed);
+    // Some may have been sealed meanwhile, and their extents cached.
+    runs.keySet().forEach(extentCache::changed);
     runs.forEach(
         (chunk, run) -> {
           if (run.blocks().size() == RUN_BLOCKS_MAX) {
@@ -229,39 +231,40 @@ final class PayloadFlusher {
         });
   }
 
-  /** What was not gathered, up to these ends. */
-  private void makeRows(Map<ChunkId, Long> ends) throws RocksDBException {
+  /** Writes the remaining payload to rows, up to these ends. */
+  private void flushToRows(Map<ChunkId, Long> ends) throws RocksDBException {
     for (Map.Entry<ChunkId, Long> each : ends.entrySet()) {
       if (stopping) {
         return;
       }
-      turns.writeLock().lock();
+      fileLock.writeLock().lock();
       try {
-        makeRows(each.getKey(), each.getValue());
-        BufferedChunk there = kept.of(each.getKey());
-        if (there != null && (there.isClosed() || there.isScattered() || kept.isCrowded())) {
-          kept.release(each.getKey());
+        flushToRows(each.getKey(), each.getValue());
+        BufferedChunk buffered = buffer.of(each.getKey());
+        if (buffered != null
+            && (buffered.isClosed() || buffered.isScattered() || buffer.isCrowded())) {
+          buffer.release(each.getKey());
         }
       } finally {
-        turns.writeLock().unlock();
+        fileLock.writeLock().unlock();
       }
     }
   }
 
-  /** What is kept of a chunk up to this byte and is in no row yet; it stays here, too. */
-  private void makeRows(ChunkId chunk, long to) throws RocksDBException {
-    BufferedChunk there = kept.of(chunk);
+  /** Writes a chunk's buffered payload to rows, up to this offset. It stays in the buffer too. */
+  private void flushToRows(ChunkId chunk, long to) throws RocksDBException {
+    BufferedChunk buffered = buffer.of(chunk);
     Scratch scratch = scratches.take();
     try {
-      boolean more = there != null;
-      while (there != null && more) {
+      boolean more = buffered != null;
+      while (buffered != null && more) {
         RowBatch rows = database.newBatch();
         long done =
-            there.spill(to, row -> rows.putPayload(chunk, row.offset(), row.payload(), scratch));
+            buffered.spill(to, row -> rows.putPayload(chunk, row.offset(), row.payload(), scratch));
         more = rows.count() > 0;
         if (more) {
           database.write(rows);
-          there.spilled(done);
+          buffered.spilled(done);
         }
       }
     } finally {
@@ -269,7 +272,7 @@ final class PayloadFlusher {
     }
   }
 
-  /** What no seal will cut; 0 if that cannot be read. */
+  /** Returns the length that no seal can cut, or 0 if it cannot be read. */
   private long committedBytes(ChunkId chunk) {
     try {
       StoredReplica replica = states.replica(chunk);
@@ -284,10 +287,10 @@ final class PayloadFlusher {
     }
   }
 
-  /** On a full disk payload becomes rows: for those there is room, claimed when they came. */
-  private boolean hasRoom(Run found) throws StoreFailed {
+  /** On a full disk the payload becomes rows instead, whose space was claimed when it arrived. */
+  private boolean hasRoom(Run run) throws StoreFailed {
     try {
-      space.claim(0, found.length());
+      space.claim(0, run.length());
       return true;
     } catch (StoreFull full) {
       LOG.debug("the write buffer was not flushed to chunk files: {}", full.getMessage());
@@ -295,17 +298,19 @@ final class PayloadFlusher {
     }
   }
 
-  /** An extent takes the place of the rows, once the batch is committed. */
+  /**
+   * Appends a run to the chunk's file, and adds the changes that replace its rows with an extent.
+   */
   private void move(ChunkId chunk, Run run, ChunkFileWrites writes, RowBatch batch)
       throws IOException {
     Extent extent = files.append(writes, chunk, run);
-    byte[] place = Keys.place(chunk, run.offset());
-    batch.put(ColumnFamily.BULK, place, extent.row(place));
+    byte[] key = Keys.place(chunk, run.offset());
+    batch.put(ColumnFamily.BULK, key, extent.row(key));
     byte[] first = Keys.place(chunk, run.rowsFrom());
     batch.deleteRange(ColumnFamily.PIECES, first, Keys.place(chunk, run.rowsTo()));
   }
 
-  /** To be said before the gate is shut, which waits for what is under way. */
+  /** Must be called before the gate is closed, because closing waits for a running flush. */
   void stop() {
     stopping = true;
     commits.stopWaiting();

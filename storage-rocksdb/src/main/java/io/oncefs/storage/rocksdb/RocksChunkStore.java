@@ -51,7 +51,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
-/** The open store: checks, bounds and order around the database. */
+/** The open store. It validates arguments, orders the steps of a commit, and delegates the rest. */
 final class RocksChunkStore implements ChunkStore {
   private final OpenedDatabase opened;
   private final Database database;
@@ -59,39 +59,39 @@ final class RocksChunkStore implements ChunkStore {
   private final ReplicaStates states;
   private final DiskSpace space;
   private final ChunkFiles files;
-  private final WriteBuffer kept;
+  private final WriteBuffer buffer;
   private final ExtentRows extents;
-  private final ExtentCache keptExtents;
+  private final ExtentCache extentCache;
   private final ChunkReader bytes;
   private final SpaceReclaimer reclaimer;
-  private final PayloadFlusher gatherer;
+  private final PayloadFlusher flusher;
   private final StoreStatistics statistics;
   private final ScratchPool scratches = new ScratchPool();
   private final CloseGate gate = new CloseGate();
 
-  /** What concerns replicas of any chunk waits for the commits of all others. */
+  /** A unit that raises the floor can affect any chunk, so it excludes all other commits. */
   private final ReadWriteLock commitLock = new ReentrantReadWriteLock();
 
   RocksChunkStore(
       OpenedDatabase opened,
       DiskSpace space,
       ChunkFiles files,
-      WriteBuffer kept,
-      DatabaseOptions tuning)
+      WriteBuffer buffer,
+      DatabaseOptions options)
       throws ReadFailed, StoreDamaged {
     this.opened = opened;
     this.files = files;
-    this.kept = kept;
+    this.buffer = buffer;
     this.database = opened.database();
     this.space = space;
     this.rows = new ReplicaRows(database);
     this.states = new ReplicaStates(database, rows, opened.floor());
     this.extents = new ExtentRows(database);
-    this.keptExtents = new ExtentCache(states, extents::all, tuning.keptExtentsBytes());
-    this.bytes = new ChunkReader(database, files, kept, rows, keptExtents, scratches);
+    this.extentCache = new ExtentCache(states, extents::all, options.extentCacheBytes());
+    this.bytes = new ChunkReader(database, files, buffer, rows, extentCache, scratches);
     this.reclaimer = new SpaceReclaimer(database, opened.commits(), space, commitLock.writeLock());
-    this.gatherer =
-        new PayloadFlusher(opened, files, space, states, keptExtents, kept, scratches, gate);
+    this.flusher =
+        new PayloadFlusher(opened, files, space, states, extentCache, buffer, scratches, gate);
     this.statistics = new StoreStatistics(database, opened.commits(), files);
   }
 
@@ -122,17 +122,17 @@ final class RocksChunkStore implements ChunkStore {
 
   @Override
   public void commit(WriteUnit unit) throws StoreFull, StoreFailed {
-    Lock turn = unit.raisesFloor() ? commitLock.writeLock() : commitLock.readLock();
-    opened.commits().awaitTables();
+    Lock lock = unit.raisesFloor() ? commitLock.writeLock() : commitLock.readLock();
+    opened.commits().awaitJournalRoom();
     gate.enter();
-    turn.lock();
+    lock.lock();
     try {
       UnitPlan plan = plan(unit);
       write(unit, plan);
       states.committed(plan);
       reclaimer.committed(plan);
     } finally {
-      turn.unlock();
+      lock.unlock();
       gate.leave();
     }
   }
@@ -147,17 +147,17 @@ final class RocksChunkStore implements ChunkStore {
   }
 
   private void write(WriteUnit unit, UnitPlan plan) throws StoreFull, StoreFailed {
-    BulkPayload bulk = BulkPayload.of(unit, plan, kept);
+    BulkPayload bulk = BulkPayload.of(unit, plan, buffer);
     if (bulk.isEmpty() && !plan.erasesAny()) {
       write(unit, plan, bulk);
       return;
     }
-    Lock turn = gatherer.turn();
-    turn.lock();
+    Lock lock = flusher.unitLock();
+    lock.lock();
     try {
       write(unit, plan, bulk);
     } finally {
-      turn.unlock();
+      lock.unlock();
     }
   }
 
@@ -165,9 +165,9 @@ final class RocksChunkStore implements ChunkStore {
       throws StoreFull, StoreFailed {
     Scratch scratch = scratches.take();
     try {
-      // Room for what goes along was claimed when it came.
+      // The space for buffered payload was claimed when it arrived.
       long bulkBytes = bulk.payloadBytes();
-      gatherer.sendAlong(bulk);
+      flusher.addBuffered(bulk);
       RowBatch batch = database.newBatch();
       UnitEncoder encoder = new UnitEncoder(database, batch, bulk, scratch);
       encoder.encode(unit, plan);
@@ -182,30 +182,29 @@ final class RocksChunkStore implements ChunkStore {
         space.ensureReserved();
       }
       files.write(bulk);
-      opened.commits().commit(batch, encoder.logged(), () -> encoder.keep(kept));
+      opened
+          .commits()
+          .commit(batch, encoder.journalRecord(), () -> encoder.bufferSmallPayload(buffer));
       cutFiles(unit, plan);
-      gatherer.committed(unit, plan, bulk);
+      flusher.committed(unit, plan, bulk);
       statistics.committed(bytes + bulkBytes);
     } catch (StoreFull | StoreFailed nothingWritten) {
       throw nothingWritten;
     } catch (RocksDBException | IOException failed) {
       opened.commits().fail(failed);
-      DamageMarker.leave(database.store(), failed);
+      DamageMarker.write(database.store(), failed);
       throw new StoreFailed("a write failed: " + failed.getMessage(), failed);
     } finally {
       scratches.giveBack(scratch);
     }
   }
 
-  /**
-   * Forgets where erased bytes lay and gives their space back. If the process ends before, the next
-   * one does.
-   */
+  /** Frees the file space of erased bytes. After a crash, the next start does it. */
   private void cutFiles(WriteUnit unit, UnitPlan plan) throws RocksDBException, IOException {
     for (Change each : unit.changes()) {
       ChunkId chunk = Change.chunkOf(each);
       if (chunk != null && plan.erases(each)) {
-        keptExtents.changed(chunk);
+        extentCache.changed(chunk);
         files.cut(chunk, extents.end(chunk));
       }
     }
@@ -239,9 +238,9 @@ final class RocksChunkStore implements ChunkStore {
     try {
       rows.forEach(from, states::known, each -> page.add(each) && page.size() < max);
       return page;
-    } catch (StoreDamaged behindThese) {
+    } catch (StoreDamaged damaged) {
       if (page.isEmpty()) {
-        throw behindThese;
+        throw damaged;
       }
       return page;
     } finally {
@@ -355,7 +354,7 @@ final class RocksChunkStore implements ChunkStore {
     gate.enter();
     try {
       space.ensureReserved();
-      RetiredMarker.leave(database.store(), why);
+      RetiredMarker.write(database.store(), why);
     } finally {
       gate.leave();
     }
@@ -364,7 +363,7 @@ final class RocksChunkStore implements ChunkStore {
   @Override
   public void close() {
     if (gate.tryEnter()) {
-      gatherer.stop();
+      flusher.stop();
       reclaimer.stop();
       gate.leave();
     }

@@ -27,7 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 
-/** Stores in RocksDB databases, by the name of {@code rocksdb}. */
+/** Provides RocksDB stores under the name {@code rocksdb}. */
 public final class RocksStoreProvider implements ChunkStoreProvider {
   @Override
   public String name() {
@@ -73,29 +73,29 @@ public final class RocksStoreProvider implements ChunkStoreProvider {
     String advice =
         "Format another directory, or set its content aside first: "
             + RecoveryHints.setAside(directory);
-    String holds;
+    String content;
     if (Files.exists(directory.resolve(StoreProperties.FILE))) {
-      StoreProperties there = StoreProperties.read(directory);
-      holds = "store " + there.store() + " of cluster " + there.cluster();
+      StoreProperties existing = StoreProperties.read(directory);
+      content = "store " + existing.store() + " of cluster " + existing.cluster();
     } else if (Files.exists(directory.resolve(OpenedDatabase.DATABASE))) {
-      holds = "an incomplete store";
+      content = "an incomplete store";
     } else {
-      holds = entries.get(0).getFileName() + ", which is not part of a store";
+      content = entries.get(0).getFileName() + ", which is not part of a store";
       advice = "Format an empty directory";
     }
-    throw new StoreUnusable(directory + " is not empty, it holds " + holds + ". " + advice, null);
+    throw new StoreUnusable(directory + " is not empty, it holds " + content + ". " + advice, null);
   }
 
   @Override
   public ChunkStore open(Path directory, StoreSettings settings) throws StoreUnusable {
     OpenedDatabase opened = OpenedDatabase.open(directory, settings);
     try {
-      DatabaseOptions tuning = new DatabaseOptions(settings.memoryBytes());
+      DatabaseOptions options = new DatabaseOptions(settings.memoryBytes());
       ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(opened.database()));
-      WriteBuffer kept = new WriteBuffer(tuning.keptPayloadBytes());
-      DiskSpace space = new DiskSpace(opened, files, kept, directory, settings, tuning);
+      WriteBuffer buffer = new WriteBuffer(options.payloadBufferBytes());
+      DiskSpace space = new DiskSpace(opened, files, buffer, directory, settings, options);
       space.enableCompaction();
-      return new RocksChunkStore(opened, space, files, kept, tuning);
+      return new RocksChunkStore(opened, space, files, buffer, options);
     } catch (IOException refused) {
       opened.close();
       throw new StoreUnusable(

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
-/** What the store tells about itself. */
+/** Collects the store's metrics. */
 public final class StoreStatistics {
   private final Database database;
   private final CommitPipeline commits;

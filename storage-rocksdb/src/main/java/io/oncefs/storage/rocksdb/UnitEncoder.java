@@ -33,8 +33,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a unit into one batch of RocksDB, and into what the journal has of it: that, and payload
- * that goes into neither files nor rows yet.
+ * Encodes a write unit as one RocksDB batch and one journal record. The record also contains the
+ * small payload, which goes to the write buffer instead of rows.
  */
 final class UnitEncoder {
   private static final byte[] NOTHING = {};
@@ -61,7 +61,7 @@ final class UnitEncoder {
       encode(each, plan);
     }
     for (Map.Entry<ChunkId, @Nullable StoredReplica> each : plan.outcomes().entrySet()) {
-      settle(each.getKey(), each.getValue());
+      putOutcome(each.getKey(), each.getValue());
     }
   }
 
@@ -82,13 +82,13 @@ final class UnitEncoder {
     }
   }
 
-  private void create(FirstBatch first, Position after, StateRow life) {
+  private void create(FirstBatch first, Position after, StateRow initial) {
     ChunkId chunk = first.chunk().chunk();
     byte[] key = Keys.description(chunk);
     batch.put(ColumnFamily.REPLICAS, key, DescriptionRow.row(key, first.chunk()));
     byte[] state = Keys.state(chunk);
-    batch.put(ColumnFamily.REPLICAS, state, life.row(state));
-    if (life.phase() == Phase.COPYING) {
+    batch.put(ColumnFamily.REPLICAS, state, initial.row(state));
+    if (initial.phase() == Phase.COPYING) {
       batch.delete(ColumnFamily.META, Keys.withoutDescription(chunk.value()));
     }
     byte[] table = Keys.place(chunk, 0);
@@ -104,14 +104,15 @@ final class UnitEncoder {
       return;
     }
     if (erased.contains(change.chunk())) {
-      // In order, between what erases and what does not.
+      // The unit also erases data of this chunk, so the rows must keep their order with the
+      // deletions.
       putPayload(batch, change);
     } else {
       small.add(change);
     }
   }
 
-  /** Adds the rows that say where in their files the parts of the bulk will lie. */
+  /** Adds the extent rows for the payload that goes to chunk files. */
   void place(ChunkFiles files) throws IOException {
     for (ChunkId chunk : bulk.chunks()) {
       long position = files.end(chunk);
@@ -128,7 +129,7 @@ final class UnitEncoder {
     to.putPayload(change.chunk(), change.before().length(), change.batch().payload(), scratch);
   }
 
-  /** Of the whole unit, but for what lies in files. */
+  /** Returns the unit's size without the payload that goes to chunk files. */
   long bytes() {
     long bytes = batch.size();
     for (Change.Append each : small) {
@@ -138,39 +139,40 @@ final class UnitEncoder {
   }
 
   /**
-   * What the journal gets, and a start gives to RocksDB: small payload, too. So a start makes rows
-   * of what this unit takes along, which a running RocksDB never has; here they are deleted again.
+   * Returns the journal record, which recovery replays into RocksDB. Recovery turns small payload
+   * into rows, so the record also deletes the rows of the buffered payload that this unit moves to
+   * a file.
    */
-  Slice logged() {
+  Slice journalRecord() {
     long room = batch.size();
     for (Change.Append each : small) {
       room += RowBatch.bytesFor(each.batch().payload());
     }
-    RowBatch logged = database.newBatch();
-    logged.makeRoom(room);
-    for (Map.Entry<ChunkId, List<PayloadPart>> each : bulk.along().entrySet()) {
+    RowBatch journalRecord = database.newBatch();
+    journalRecord.ensureCapacity(room);
+    for (Map.Entry<ChunkId, List<PayloadPart>> each : bulk.prepended().entrySet()) {
       List<PayloadPart> parts = each.getValue();
       byte[] from = Keys.place(each.getKey(), parts.get(0).offset());
-      logged.deleteRange(
+      journalRecord.deleteRange(
           ColumnFamily.PIECES, from, Keys.place(each.getKey(), parts.get(parts.size() - 1).end()));
     }
-    logged.addAll(batch);
+    journalRecord.addAll(batch);
     for (Change.Append each : small) {
-      putPayload(logged, each);
+      putPayload(journalRecord, each);
     }
-    return logged.bytes();
+    return journalRecord.bytes();
   }
 
-  /** Has small payload kept, or makes it part of the batch. */
-  void keep(WriteBuffer kept) {
+  /** Adds the small payload to the write buffer, or to the batch if the buffer refuses it. */
+  void bufferSmallPayload(WriteBuffer buffer) {
     for (Change.Append each : small) {
-      if (!kept.add(each.chunk(), each.before().length(), each.batch().payload())) {
+      if (!buffer.add(each.chunk(), each.before().length(), each.batch().payload())) {
         putPayload(batch, each);
       }
     }
   }
 
-  /** All batches at or above the position go. */
+  /** Deletes all batches at or above the position. */
   private void erase(ChunkId chunk, Position at) {
     byte[] end = Keys.end(chunk);
     batch.deleteRange(ColumnFamily.BATCHES, Keys.place(chunk, at.lsn()), end);
@@ -179,7 +181,7 @@ final class UnitEncoder {
     batch.put(ColumnFamily.META, Keys.erased(chunk.value()), NOTHING);
   }
 
-  private void settle(ChunkId chunk, @Nullable StoredReplica outcome) {
+  private void putOutcome(ChunkId chunk, @Nullable StoredReplica outcome) {
     if (outcome == null) {
       batch.delete(ColumnFamily.REPLICAS, Keys.description(chunk));
       batch.delete(ColumnFamily.REPLICAS, Keys.state(chunk));

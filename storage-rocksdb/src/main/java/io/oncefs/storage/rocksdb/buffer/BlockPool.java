@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 
-/** Memory in blocks of 16 KiB, from outside Java's heap. Made as it is needed, and kept. */
+/** A pool of off-heap blocks of 16 KiB. It allocates them on demand and never frees them. */
 final class BlockPool {
   static final int BLOCK_BYTES = Pieces.BYTES_MAX;
 
@@ -14,29 +14,32 @@ final class BlockPool {
 
   private final int blocksMax;
   private final Deque<ByteBuffer> free = new ArrayDeque<>();
-  private int made;
+  private int allocated;
 
   BlockPool(long bytesMax) {
     this.blocksMax = (int) (bytesMax / BLOCK_BYTES);
   }
 
-  /** Adds so many blocks, or none if there are not as many: then false. */
+  /**
+   * Adds this many blocks to the collection. If they are not available, adds none and returns
+   * false.
+   */
   synchronized boolean take(int count, Collection<ByteBuffer> to) {
     while (free.size() < count) {
-      int more = Math.min(SLAB_BLOCKS, blocksMax - made);
+      int more = Math.min(SLAB_BLOCKS, blocksMax - allocated);
       if (more <= 0) {
         return false;
       }
       ByteBuffer slab;
       try {
         slab = ByteBuffer.allocateDirect(more * BLOCK_BYTES);
-      } catch (OutOfMemoryError takenByOthers) {
+      } catch (OutOfMemoryError exhausted) {
         return false;
       }
       for (int i = 0; i < more; i++) {
         free.push(slab.slice(i * BLOCK_BYTES, BLOCK_BYTES));
       }
-      made += more;
+      allocated += more;
     }
     for (int i = 0; i < count; i++) {
       to.add(free.pop());
@@ -49,10 +52,10 @@ final class BlockPool {
   }
 
   synchronized long usedBytes() {
-    return (long) (made - free.size()) * BLOCK_BYTES;
+    return (long) (allocated - free.size()) * BLOCK_BYTES;
   }
 
   synchronized boolean isHalfUsed() {
-    return 2 * (made - free.size()) > blocksMax;
+    return 2 * (allocated - free.size()) > blocksMax;
   }
 }

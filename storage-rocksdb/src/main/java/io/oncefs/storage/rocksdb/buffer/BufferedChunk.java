@@ -19,30 +19,33 @@ import java.util.zip.CRC32C;
 public final class BufferedChunk {
   private static final int BLOCK_BYTES = BlockPool.BLOCK_BYTES;
 
-  /** More at a time would hold up readers, and take the memory twice. */
+  /** Bounds one spill, which blocks readers and copies the bytes. */
   private static final long SPILL_BYTES_MAX = 1 << 20;
 
   private final ChunkId chunk;
   private final BlockPool pool;
   private final List<ByteBuffer> blocks = new ArrayList<>();
 
-  /** Of each full block, as {@link Pieces#crc} has it: computed of the bytes that came. */
-  private final List<Integer> checks = new ArrayList<>();
+  /** The {@link Pieces#crc} of each full block, computed from the bytes as they arrived. */
+  private final List<Integer> checksums = new ArrayList<>();
 
-  /** Of the block that is not full. */
+  /** The running checksum of the last, partial block. */
   private final CRC32C crc = new CRC32C();
 
-  /** Where the rows begin that have bytes from {@link #offset} on. The first may begin before. */
+  /**
+   * The start offsets of the rows that have buffered bytes. The first may start before {@link
+   * #offset}.
+   */
   private long[] rows = new long[16];
 
   private int rowCount;
   private long offset;
   private long end;
 
-  /** What comes before this byte is in RocksDB, too. */
+  /** The bytes before this offset are also in RocksDB. */
   private long spilledTo;
 
-  /** Something follows that is not kept: nothing can be added. */
+  /** Whether later payload was not buffered, so that nothing more can be added. */
   private boolean closed;
 
   BufferedChunk(ChunkId chunk, long offset, BlockPool pool) {
@@ -54,14 +57,14 @@ public final class BufferedChunk {
   }
 
   /**
-   * Full blocks, to be gathered.
+   * Full blocks that are to be written to the chunk's file.
    *
-   * @param offset of their first byte in the chunk
-   * @param rowsFrom the first row that has any of their bytes
-   * @param rowsTo the first row that has bytes behind them
+   * @param offset the chunk offset of their first byte
+   * @param rowsFrom the start of the first row that has any of their bytes
+   * @param rowsTo the start of the first row that has bytes after them
    */
   public record Run(
-      long offset, long rowsFrom, long rowsTo, List<ByteBuffer> blocks, List<Integer> checks) {
+      long offset, long rowsFrom, long rowsTo, List<ByteBuffer> blocks, List<Integer> checksums) {
     public int length() {
       return blocks.size() * BLOCK_BYTES;
     }
@@ -71,7 +74,7 @@ public final class BufferedChunk {
     return blocks.isEmpty();
   }
 
-  /** False if it does not follow, or there is no memory for it. */
+  /** Adds payload. Returns false if it is not contiguous, or there is no memory for it. */
   synchronized boolean add(long at, Slice payload) {
     int wanted = (int) ((end - offset + payload.length() + BLOCK_BYTES - 1) / BLOCK_BYTES);
     if (closed || at != end || !pool.take(wanted - blocks.size(), blocks)) {
@@ -94,7 +97,7 @@ public final class BufferedChunk {
       end += count;
       done += count;
       if (filled + count == BLOCK_BYTES) {
-        checks.add((int) crc.getValue());
+        checksums.add((int) crc.getValue());
       }
     }
     return true;
@@ -107,11 +110,7 @@ public final class BufferedChunk {
     rows[rowCount++] = start;
   }
 
-  /**
-   * Copies what it has from a byte on.
-   *
-   * @return how many bytes
-   */
+  /** Copies buffered bytes from an offset, and returns their count. */
   public synchronized int read(long from, byte[] to, int at, int max) {
     if (from < offset || from >= end) {
       return 0;
@@ -131,12 +130,12 @@ public final class BufferedChunk {
     }
   }
 
-  /** How many full blocks end before this byte of the chunk. */
+  /** Returns the number of full blocks that end at or before this offset. */
   public synchronized int fullBefore(long limit) {
-    return (int) Math.min(checks.size(), Math.max(0, limit - offset) / BLOCK_BYTES);
+    return (int) Math.min(checksums.size(), Math.max(0, limit - offset) / BLOCK_BYTES);
   }
 
-  /** The oldest blocks; they stay here until they have {@link #moved}. */
+  /** Returns the oldest blocks. They stay buffered until {@link #moved} is called. */
   public synchronized Run run(int count) {
     long to = offset + (long) count * BLOCK_BYTES;
     return new Run(
@@ -144,39 +143,38 @@ public final class BufferedChunk {
         rows[0],
         to == end ? end : rows[rowOf(to)],
         List.copyOf(blocks.subList(0, count)),
-        List.copyOf(checks.subList(0, count)));
+        List.copyOf(checksums.subList(0, count)));
   }
 
-  /** The last row that begins at this byte or before. */
+  /** Returns the index of the last row that starts at or before this offset. */
   private int rowOf(long place) {
     int found = Arrays.binarySearch(rows, 0, rowCount, place);
     return found >= 0 ? found : -found - 2;
   }
 
-  /** These blocks lie in the chunk's file, and readers find them there. */
+  /** Releases blocks that readers now find in the chunk's file. */
   public synchronized void moved(Run run) {
     long to = run.offset + run.length();
-    int gone = to == end ? rowCount : rowOf(to);
-    System.arraycopy(rows, gone, rows, 0, rowCount - gone);
-    rowCount -= gone;
+    int removed = to == end ? rowCount : rowOf(to);
+    System.arraycopy(rows, removed, rows, 0, rowCount - removed);
+    rowCount -= removed;
     offset = to;
     spilledTo = Math.max(spilledTo, to);
-    checks.subList(0, run.blocks.size()).clear();
+    checksums.subList(0, run.blocks.size()).clear();
     List<ByteBuffer> free = blocks.subList(0, run.blocks.size());
     pool.giveBack(free);
     free.clear();
   }
 
-  /** Where it ends now. */
+  /** Returns the offset after the last buffered byte. */
   public synchronized long end() {
     return end;
   }
 
   /**
-   * Gives some of what RocksDB does not have yet, up to this byte, in the rows it came in.
+   * Passes some of the rows that RocksDB does not have yet to the sink, up to this offset.
    *
-   * @return the byte before which RocksDB will have all, to be told to {@link #spilled} when it
-   *     does
+   * @return the offset to pass to {@link #spilled} once those rows are written
    */
   public synchronized long spill(long to, Consumer<PayloadPart> sink) {
     long done = spilledTo;
@@ -189,16 +187,16 @@ public final class BufferedChunk {
     return done;
   }
 
-  /** How many of its bytes RocksDB does not have. */
+  /** Returns the number of bytes that RocksDB does not have. */
   public synchronized long unspilledBytes() {
     return end - spilledTo;
   }
 
   /**
-   * A copy of what RocksDB does not have: what is committed in one part, the rest in the rows it
-   * came in, because a seal may cut between any of them.
+   * Copies the bytes that RocksDB does not have. The committed ones form one part. The others keep
+   * their row boundaries, because a seal may cut at any of them.
    *
-   * @param committed bytes of the chunk
+   * @param committed the chunk's committed length
    */
   public synchronized List<PayloadPart> unspilled(long committed) {
     List<PayloadPart> parts = new ArrayList<>();
@@ -220,18 +218,18 @@ public final class BufferedChunk {
     return Slice.of(bytes);
   }
 
-  /** RocksDB has all before this byte. */
+  /** Notes that RocksDB has all bytes before this offset. */
   public synchronized void spilled(long to) {
     spilledTo = Math.max(spilledTo, to);
   }
 
-  /** The chunk has lost all from this byte on, and does not grow again. */
+  /** Discards the bytes from this offset on, and accepts no more. */
   public synchronized void cut(long at) {
     if (at < end) {
       end = Math.max(at, offset);
       spilledTo = Math.min(spilledTo, end);
       int full = (int) ((end - offset) / BLOCK_BYTES);
-      checks.subList(Math.min(full, checks.size()), checks.size()).clear();
+      checksums.subList(Math.min(full, checksums.size()), checksums.size()).clear();
       while (rowCount > 0 && rows[rowCount - 1] >= end) {
         rowCount--;
       }
@@ -239,7 +237,7 @@ public final class BufferedChunk {
     closed = true;
   }
 
-  /** Gives its memory back, if RocksDB has all of it. */
+  /** Releases the memory if RocksDB has all the bytes, and returns whether it did. */
   synchronized boolean release() {
     if (spilledTo < end) {
       return false;
@@ -248,18 +246,18 @@ public final class BufferedChunk {
     return true;
   }
 
-  /** Gives its memory back: nobody wants it any more. */
+  /** Releases the memory and discards the bytes. */
   synchronized void drop() {
     pool.giveBack(blocks);
     blocks.clear();
-    checks.clear();
+    checksums.clear();
     rowCount = 0;
     offset = end;
     spilledTo = end;
     closed = true;
   }
 
-  /** Whether it came in so many small rows that they take more memory than the bytes. */
+  /** Whether the row offsets take more memory than the bytes. */
   public synchronized boolean isScattered() {
     return (long) rowCount * Long.BYTES > (long) blocks.size() * BLOCK_BYTES;
   }

@@ -24,52 +24,56 @@ public final class WriteBuffer {
   }
 
   /**
-   * Keeps what begins at this offset of the chunk.
+   * Buffers payload that starts at this offset of the chunk.
    *
-   * @return false if it has to go into rows
+   * @return false if it must go to rows instead
    */
   public boolean add(ChunkId chunk, long offset, Slice payload) {
-    boolean[] kept = new boolean[1];
-    // At once with a release, after which nobody looks at that one any more.
+    boolean[] added = new boolean[1];
+    // Atomic with release(), so that nothing is added to a released buffer.
     chunks.compute(
         chunk,
-        (id, there) -> {
-          BufferedChunk growing = there == null ? new BufferedChunk(id, offset, pool) : there;
-          kept[0] = growing.add(offset, payload);
-          return growing.isEmpty() ? null : growing;
+        (id, existing) -> {
+          BufferedChunk buffered =
+              existing == null ? new BufferedChunk(id, offset, pool) : existing;
+          added[0] = buffered.add(offset, payload);
+          return buffered.isEmpty() ? null : buffered;
         });
-    return kept[0];
+    return added[0];
   }
 
-  /** What it has of a chunk; null if nothing. */
+  /** Returns a chunk's buffer, or null if it has none. */
   public @Nullable BufferedChunk of(ChunkId chunk) {
     return chunks.get(chunk);
   }
 
-  /** Those of which it has anything. */
+  /** Returns the chunks that have buffered payload. */
   public List<ChunkId> chunks() {
     return List.copyOf(chunks.keySet());
   }
 
-  /** Forgets a chunk, if RocksDB has all of what is kept of it. */
+  /** Releases a chunk's buffer if RocksDB has all of its bytes. */
   public void release(ChunkId chunk) {
-    chunks.computeIfPresent(chunk, (id, there) -> there.release() ? null : there);
+    chunks.computeIfPresent(chunk, (id, existing) -> existing.release() ? null : existing);
   }
 
-  /** Forgets a chunk that is not there any more, or whose file and rows have all of it. */
+  /** Discards the buffer of a chunk that was dropped, or whose file and rows have all its bytes. */
   public void drop(ChunkId chunk) {
-    BufferedChunk gone = chunks.remove(chunk);
-    if (gone != null) {
-      gone.drop();
+    BufferedChunk removed = chunks.remove(chunk);
+    if (removed != null) {
+      removed.drop();
     }
   }
 
-  /** Whether those that grow slowly take the memory of others. */
+  /**
+   * Whether more than half of the memory is used, so that slowly growing chunks should give theirs
+   * up.
+   */
   public boolean isCrowded() {
     return pool.isHalfUsed();
   }
 
-  /** What is here will need room in tables or files. */
+  /** Returns the buffered bytes, which will need space in tables or files. */
   public long bytes() {
     return pool.usedBytes();
   }

@@ -30,8 +30,8 @@ import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
 
 /**
- * Owns every native handle of one database and closes them in the reverse order of their making.
- * Whoever uses one must see to it that {@link #close} does not run meanwhile.
+ * Owns all native handles of one database, and closes them in reverse order of creation. Callers
+ * must make sure that {@link #close} does not run while they use one.
  */
 public final class Database implements AutoCloseable {
   private final Path directory;
@@ -40,7 +40,7 @@ public final class Database implements AutoCloseable {
   private final List<ColumnFamilyHandle> families = new ArrayList<>();
   private final Map<ColumnFamily, ColumnFamilyHandle> handles = new EnumMap<>(ColumnFamily.class);
   private final Map<ColumnFamily, Integer> ids = new EnumMap<>(ColumnFamily.class);
-  private final DeferredIndexWrites late;
+  private final DeferredIndexWrites deferred;
   private final Statistics statistics;
   private final ReadOptions reads;
   private final ReadOptions scans;
@@ -49,23 +49,24 @@ public final class Database implements AutoCloseable {
   /**
    * Opens the database.
    *
-   * @param create whether to make it; it must not exist then, and must otherwise
+   * @param create true to create it, and false to open an existing one
    */
-  public Database(Path directory, DatabaseOptions tuning, boolean create) throws RocksDBException {
+  public Database(Path directory, DatabaseOptions options, boolean create) throws RocksDBException {
     this.directory = directory;
     boolean opened = false;
     boolean direct = DirectFile.isPossibleIn(store());
     try {
-      Cache cache = own(new LRUCache(tuning.cacheBytes()));
-      WriteBufferManager buffers = own(new WriteBufferManager(tuning.writeBuffersBytes(), cache));
+      Cache cache = own(new LRUCache(options.cacheBytes()));
+      WriteBufferManager buffers = own(new WriteBufferManager(options.writeBuffersBytes(), cache));
       statistics = own(new Statistics());
       statistics.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
       reads = own(new ReadOptions().setVerifyChecksums(true));
       scans = own(new ReadOptions().setVerifyChecksums(true).setFillCache(false));
       synced = own(new WriteOptions().setSync(true));
-      List<ColumnFamilyDescriptor> wanted = new ArrayList<>();
+      List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
       for (ColumnFamily each : ColumnFamily.values()) {
-        wanted.add(new ColumnFamilyDescriptor(each.storedName(), own(tuning.of(each, cache))));
+        descriptors.add(
+            new ColumnFamilyDescriptor(each.storedName(), own(options.of(each, cache))));
       }
       if (!create) {
         check(directory);
@@ -73,9 +74,9 @@ public final class Database implements AutoCloseable {
       rocks =
           own(
               RocksDB.open(
-                  own(tuning.database(buffers, statistics, create, direct)),
+                  own(options.database(buffers, statistics, create, direct)),
                   directory.toString(),
-                  wanted,
+                  descriptors,
                   families));
       families.forEach(this::own);
       Iterator<ColumnFamilyHandle> inOrder = families.iterator();
@@ -84,7 +85,7 @@ public final class Database implements AutoCloseable {
         handles.put(each, handle);
         ids.put(each, handle.getID());
       }
-      late =
+      deferred =
           new DeferredIndexWrites(
               rocks, own(new WriteOptions().setDisableWAL(true)), () -> new RowBatch(ids));
       opened = true;
@@ -100,7 +101,7 @@ public final class Database implements AutoCloseable {
     return handle;
   }
 
-  /** The directory of the store that this is the database of. */
+  /** Returns the store's directory. */
   public Path store() {
     return Objects.requireNonNull(directory.toAbsolutePath().getParent());
   }
@@ -109,19 +110,22 @@ public final class Database implements AutoCloseable {
     return rocks;
   }
 
-  /** An empty batch for {@link #write}. */
+  /** Returns an empty batch for {@link #write}. */
   public RowBatch newBatch() {
     return new RowBatch(ids);
   }
 
-  /** Makes changes that the journal has; whoever asks for a family from now on finds them. */
+  /**
+   * Applies changes that are already in the journal. Reads that obtain a column family afterwards
+   * see them.
+   */
   public void write(RowBatch rows) throws RocksDBException {
-    late.write(rows);
+    deferred.write(rows);
   }
 
-  /** Has RocksDB put all that was written into tables. */
-  public void writeTables(FlushOptions options) throws RocksDBException {
-    late.catchUp();
+  /** Flushes all memtables to table files. */
+  public void flush(FlushOptions options) throws RocksDBException {
+    deferred.catchUp();
     rocks.flush(options, families);
   }
 
@@ -138,19 +142,20 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * To be asked for anew for each read: rows of it may be {@link DeferredIndexWrites late} until
-   * then. So it waits as a commit does, while RocksDB is behind with its tables.
+   * Returns the family of batch rows after applying the {@link DeferredIndexWrites deferred} ones,
+   * so it must be called for each read. Like a commit, it blocks during a write stall.
    *
-   * @throws RocksDBException that says nothing of damage: whatever RocksDB has, these are whole
+   * @throws RocksDBException if RocksDB refuses writes. That does not mean that these rows are
+   *     damaged.
    */
   public ColumnFamilyHandle batches() throws RocksDBException {
     try {
-      late.catchUp();
+      deferred.catchUp();
     } catch (RocksDBException stopped) {
-      DamageMarker.leave(store(), stopped);
-      RocksDBException behind = new RocksDBException("no rows are taken: " + stopped.getMessage());
-      behind.initCause(stopped);
-      throw behind;
+      DamageMarker.write(store(), stopped);
+      RocksDBException refused = new RocksDBException("no rows are taken: " + stopped.getMessage());
+      refused.initCause(stopped);
+      throw refused;
     }
     return handle(ColumnFamily.BATCHES);
   }
@@ -172,22 +177,21 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Verifies the checksums of everything read. That bytes are checked again by {@code Pieces} is no
-   * reason to do without: a damaged block that is not checked can crash it.
+   * Returns options that verify checksums. {@code Pieces} checks payload again, but an unverified
+   * damaged block can crash RocksDB.
    */
   public ReadOptions reads() {
     return reads;
   }
 
   /**
-   * The same for what is read in long runs: it leaves the cache to what is asked for again and
-   * again, and need not push out a block for each that it reads.
+   * Like {@link #reads}, but does not fill the block cache, so that scans do not evict hot blocks.
    */
   public ReadOptions scans() {
     return scans;
   }
 
-  /** Returns from a write when it is durable. */
+  /** Returns options for a write that is durable when it returns. */
   public WriteOptions synced() {
     return synced;
   }

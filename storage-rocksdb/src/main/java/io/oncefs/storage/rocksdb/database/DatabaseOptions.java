@@ -27,17 +27,19 @@ import org.rocksdb.WriteBufferManager;
  *
  * <p>Compression is off, because payload is often compressed already and rows are compact.
  *
- * @param memoryBytes for payload that is kept, and for the block cache, which write buffers are
- *     counted in
+ * @param memoryBytes the memory for buffered payload and for the block cache, which includes the
+ *     memtables
  */
 public record DatabaseOptions(long memoryBytes) {
   private static final long MIB = 1 << 20;
   private static final long MEMORY_BYTES_MIN = 16 * MIB;
 
-  /** Pieces below this stay in table files, where neighbours are read together. */
+  /** Smaller pieces stay in table files, where neighbours are read together. */
   private static final int BLOB_BYTES_MIN = 8 << 10;
 
-  /** Tables are written in pieces of this size: a commit waits behind one on the same disk. */
+  /**
+   * Tables are written in pieces of this size, because a commit on the same disk may wait for one.
+   */
   private static final long TABLE_PIECE_BYTES = 256 << 10;
 
   private static final long WEEK_SECONDS = 7 * 24 * 3_600;
@@ -50,24 +52,27 @@ public record DatabaseOptions(long memoryBytes) {
     return memoryBytes / 4;
   }
 
-  /** For where the payload of sealed chunks lies; beside RocksDB's memory, in Java's. */
-  public long keptExtentsBytes() {
+  /**
+   * Returns the size of the extent cache, which is on the Java heap in addition to {@link
+   * #memoryBytes}.
+   */
+  public long extentCacheBytes() {
     return Math.min(16 * MIB, memoryBytes / 16);
   }
 
-  /** For payload that is in the journal and in neither rows nor files; outside Java's heap. */
-  public long keptPayloadBytes() {
+  /** Returns the size of the off-heap write buffer. */
+  public long payloadBufferBytes() {
     return Math.min(64 * MIB, memoryBytes / 4);
   }
 
-  /** For everything of RocksDB's. */
+  /** Returns the size of the block cache. */
   long cacheBytes() {
-    return memoryBytes - keptPayloadBytes();
+    return memoryBytes - payloadBufferBytes();
   }
 
-  /** Of one file of the journal: there is memory for the payload of some. */
+  /** Returns the size of a journal segment. The write buffer holds the payload of four. */
   public long journalSegmentBytes() {
-    return keptPayloadBytes() / 4;
+    return payloadBufferBytes() / 4;
   }
 
   DBOptions database(
@@ -84,7 +89,7 @@ public record DatabaseOptions(long memoryBytes) {
         .setMaxOpenFiles(DescriptorBudget.ofProcess().tableFiles())
         .setMaxBackgroundJobs(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())))
         .setBytesPerSync(MIB)
-        // Little is in either, and RocksDB would take 22 MiB of the disk for them beforehand.
+        // Both stay small, and RocksDB would preallocate 22 MiB for them.
         .setMaxTotalWalSize(MIB)
         .setManifestPreallocationSize(MIB)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -113,8 +118,8 @@ public record DatabaseOptions(long memoryBytes) {
   }
 
   /**
-   * Open chunks grow at their ends, so every merge writes again what all of them have: there are
-   * few merges, and reads of these rows, which are rare, look into more tables.
+   * Every compaction rewrites the rows of all open chunks, so compactions are made rare. These rows
+   * are seldom read, so more level-0 tables cost little.
    */
   private ColumnFamilyOptions batches(Cache cache) {
     return family(cache, Math.min(32 * MIB, memoryBytes / 16))
@@ -134,14 +139,14 @@ public record DatabaseOptions(long memoryBytes) {
         .setBlobGarbageCollectionForceThreshold(0.5);
   }
 
-  /** Rows that say where payload lies: a few hundred bytes for each mebibyte. */
+  /** Extent rows are small: a few hundred bytes for each MiB of payload. */
   private ColumnFamilyOptions bulk(Cache cache) {
     return family(cache, Math.min(4 * MIB, memoryBytes / 64));
   }
 
-  /** Tables are not compacted before {@code DiskSpace#enableCompaction}. */
+  /** Compaction stays off until {@code DiskSpace#enableCompaction}. */
   private ColumnFamilyOptions family(Cache cache, long bufferBytes) {
-    return growingAtTheEndOfEachChunk()
+    return withInsertHints()
         .setDisableAutoCompactions(true)
         .setWriteBufferSize(bufferBytes)
         .setMaxWriteBufferNumber(4)
@@ -158,10 +163,10 @@ public record DatabaseOptions(long memoryBytes) {
   }
 
   /**
-   * Each chunk's next row is looked for in memory from its last one on, not from the very first
-   * row. RocksDB's Java has no method for it.
+   * Makes a memtable insert start from the chunk's previous row. RocksDB's Java API has no setter
+   * for this option.
    */
-  private static ColumnFamilyOptions growingAtTheEndOfEachChunk() {
+  private static ColumnFamilyOptions withInsertHints() {
     Properties options = new Properties();
     options.setProperty(
         "memtable_insert_with_hint_prefix_extractor", "rocksdb.FixedPrefix." + Keys.CHUNK_BYTES);
@@ -173,7 +178,7 @@ public record DatabaseOptions(long memoryBytes) {
   private static BlockBasedTableConfig table() {
     return new BlockBasedTableConfig()
         .setBlockSize(16 << 10)
-        // Quick without the processor's help, which this build of RocksDB does not use for crc32c.
+        // XXH3 is fast in software, and this build of RocksDB has no hardware CRC32C.
         .setChecksumType(ChecksumType.kXXH3);
   }
 }

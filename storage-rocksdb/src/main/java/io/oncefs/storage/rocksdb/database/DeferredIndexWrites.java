@@ -21,11 +21,11 @@ public final class DeferredIndexWrites {
   private final WriteOptions unlogged;
   private final Supplier<RowBatch> empty;
 
-  /** Null only once RocksDB has them all, so who finds that takes no lock. */
+  /** Becomes null only after RocksDB has the rows, so a reader that sees null needs no lock. */
   private volatile @Nullable RowBatch waiting;
 
-  /** What a reader met. Who writes next has to hear it: that ends the process. */
-  private @Nullable RocksDBException refusal;
+  /** A failure that a reader hit. The next write must throw it, which stops the process. */
+  private @Nullable RocksDBException failure;
 
   DeferredIndexWrites(RocksDB rocks, WriteOptions unlogged, Supplier<RowBatch> empty) {
     this.rocks = rocks;
@@ -33,50 +33,50 @@ public final class DeferredIndexWrites {
     this.empty = empty;
   }
 
-  /** Takes the next rows; of two calls at once neither is the later one. */
+  /** Accepts rows. Concurrent calls have no defined order. */
   void write(RowBatch rows) throws RocksDBException {
     if (rows.onlyAddsBatches() && rows.size() < BYTES_MAX) {
       add(rows);
     } else {
       catchUp();
-      give(rows);
+      writeNow(rows);
     }
   }
 
   private synchronized void add(RowBatch rows) throws RocksDBException {
-    if (refusal != null) {
-      throw refusal;
+    if (failure != null) {
+      throw failure;
     }
     RowBatch before = waiting;
     RowBatch all = before == null ? empty.get() : before;
     all.addAll(rows);
     waiting = all;
     if (all.count() >= ROWS_MAX || all.size() >= BYTES_MAX) {
-      giveWaiting();
+      writeWaiting();
     }
   }
 
-  /** Returns when RocksDB has all that was taken. What it refuses goes on waiting. */
+  /** Writes all deferred rows. If RocksDB refuses them, they stay deferred. */
   void catchUp() throws RocksDBException {
     if (waiting != null) {
-      giveWaiting();
+      writeWaiting();
     }
   }
 
-  private synchronized void giveWaiting() throws RocksDBException {
+  private synchronized void writeWaiting() throws RocksDBException {
     RowBatch all = waiting;
     if (all != null) {
       try {
-        give(all);
+        writeNow(all);
       } catch (RocksDBException stopped) {
-        refusal = stopped;
+        failure = stopped;
         throw stopped;
       }
       waiting = null;
     }
   }
 
-  private void give(RowBatch rows) throws RocksDBException {
+  private void writeNow(RowBatch rows) throws RocksDBException {
     try (WriteBatch batch = rows.forRocksDb()) {
       rocks.write(unlogged, batch);
     }

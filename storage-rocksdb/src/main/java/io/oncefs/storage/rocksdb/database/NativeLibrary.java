@@ -7,17 +7,16 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /**
- * RocksDB's native code. Where the Java library path does not have it, it is unpacked from the jar
- * to the directory that the environment variable {@code ROCKSDB_SHAREDLIB_DIR} names, or else to
- * the store's own one: under one name there, so that a process that is killed leaves no more than
- * one, which the next start replaces.
+ * Loads RocksDB's native library. If it is not on the Java library path, it is unpacked from the
+ * jar into the directory that {@code ROCKSDB_SHAREDLIB_DIR} names, or else into the store's
+ * directory. It has a fixed name there, so killed processes leave at most one copy.
  */
 public final class NativeLibrary {
   private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
 
   private NativeLibrary() {}
 
-  /** For a process that soon ends by itself, and then removes what it has unpacked. */
+  /** Loads it for a short-lived process, which deletes the unpacked copy when it exits. */
   public static void load() throws StoreUnusable {
     try {
       RocksDB.loadLibrary();
@@ -27,9 +26,9 @@ public final class NativeLibrary {
   }
 
   /**
-   * For a process that runs until it is killed.
+   * Loads it for a server, which may be killed.
    *
-   * @param directory the store's, locked by this process
+   * @param directory the store's directory, which this process has locked
    */
   public static void load(Path directory) throws StoreUnusable {
     if (System.getenv(DIRECTORY_VARIABLE) == null) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Reads the rows of replicas and batches, and says where one is damaged. */
+/** Reads the rows of replicas and batches, and reports which chunk is damaged. */
 public final class ReplicaRows {
   private final Database database;
 
@@ -40,14 +40,15 @@ public final class ReplicaRows {
       rows.status();
       return replica;
     } catch (RocksDBException unreadable) {
-      // A search also meets what is damaged beside these rows, or was before they were written.
+      // An iterator also fails on damage in neighbouring or overwritten rows.
       return byKeys(chunk);
     }
   }
 
   /**
-   * Reads the state twice, since a commit may come in between: whatever changes a description
-   * changes that, too. To release a snapshot would have RocksDB merge the damaged table.
+   * Reads with point lookups. It reads the state twice to detect a concurrent commit, since a
+   * description never changes without the state. A snapshot is avoided, because releasing it would
+   * compact the damaged table.
    */
   private @Nullable StoredReplica byKeys(ChunkId chunk) throws ReadFailed, StoreDamaged {
     try {
@@ -70,9 +71,9 @@ public final class ReplicaRows {
   }
 
   /**
-   * All of them.
+   * Visits all replicas.
    *
-   * @param known states that are newer than their rows
+   * @param known returns the states that are newer than their rows
    */
   public void forEach(
       Function<ChunkId, @Nullable StoredReplica> known, Consumer<StoredReplica> visitor)
@@ -87,33 +88,33 @@ public final class ReplicaRows {
   }
 
   /**
-   * Those from a chunk on, until the visitor says stop. One that cannot be read ends it, and is
-   * named.
+   * Visits the replicas from a chunk on, until the visitor returns false. An unreadable replica
+   * ends the scan with an exception that names it.
    */
   public void forEach(
       ChunkId from,
       Function<ChunkId, @Nullable StoredReplica> known,
       Predicate<StoredReplica> visitor)
       throws ReadFailed, StoreDamaged {
-    Walk walk = new Walk(from, known, visitor);
-    while (walk.goesOn) {
+    Scan scan = new Scan(from, known, visitor);
+    while (scan.more) {
       try {
-        walk.overRows();
+        scan.scanRows();
       } catch (RocksDBException unreadable) {
         ReadErrors.throwUnlessDamage(unreadable);
-        walk.overNextWithBatches();
+        scan.skipDamage();
       }
     }
   }
 
-  /** One way through all replicas. */
-  private final class Walk {
+  /** One scan over the replicas. */
+  private final class Scan {
     private final Function<ChunkId, @Nullable StoredReplica> known;
     private final Predicate<StoredReplica> visitor;
     private ChunkId next;
-    private boolean goesOn = true;
+    private boolean more = true;
 
-    Walk(
+    Scan(
         ChunkId from,
         Function<ChunkId, @Nullable StoredReplica> known,
         Predicate<StoredReplica> visitor) {
@@ -122,33 +123,33 @@ public final class ReplicaRows {
       this.visitor = visitor;
     }
 
-    /** To the end, or to a block of a table that cannot be read. */
-    void overRows() throws RocksDBException, ReadFailed, StoreDamaged {
+    /** Scans to the end, or to an unreadable block. */
+    void scanRows() throws RocksDBException, ReadFailed, StoreDamaged {
       try (RocksIterator rows = rows()) {
         rows.seek(Keys.description(next));
-        while (goesOn && rows.isValid()) {
+        while (more && rows.isValid()) {
           ChunkId chunk = chunkOf(rows.key());
           StoredReplica newer = known.apply(chunk);
           visit(chunk, newer != null ? newer : replica(rows));
-          while (goesOn && rows.isValid() && Keys.chunkOf(rows.key()) == chunk.value()) {
+          while (more && rows.isValid() && Keys.chunkOf(rows.key()) == chunk.value()) {
             rows.next();
           }
         }
-        if (goesOn) {
+        if (more) {
           rows.status();
-          goesOn = false;
+          more = false;
         }
       }
     }
 
     /**
-     * A damaged block hides the rows of many chunks, and does not say of which. Whatever holds
-     * anything has batches, too; what is passed over are fences of chunks that never came.
+     * Finds the next replica through its batch rows, because a damaged block hides an unknown set
+     * of chunks. That skips only bare fences.
      */
-    void overNextWithBatches() throws ReadFailed, StoreDamaged {
+    void skipDamage() throws ReadFailed, StoreDamaged {
       ChunkId hidden = nextWithBatches();
       if (hidden == null) {
-        goesOn = false;
+        more = false;
       } else {
         StoredReplica newer = known.apply(hidden);
         visit(hidden, newer != null ? newer : replica(hidden));
@@ -168,7 +169,7 @@ public final class ReplicaRows {
 
     private void visit(ChunkId chunk, @Nullable StoredReplica replica) {
       next = new ChunkId(chunk.value() + 1);
-      goesOn = replica == null || visitor.test(replica);
+      more = replica == null || visitor.test(replica);
     }
   }
 
@@ -184,7 +185,7 @@ public final class ReplicaRows {
     return new ChunkId(chunk);
   }
 
-  /** Reads the one or two rows from here on; the iterator is left on the last of them. */
+  /** Reads the one or two rows at the iterator, and leaves it on the last of them. */
   private @Nullable StoredReplica replica(RocksIterator rows)
       throws RocksDBException, ReadFailed, StoreDamaged {
     ChunkId chunk = chunkOf(rows.key());
@@ -222,7 +223,10 @@ public final class ReplicaRows {
     }
   }
 
-  /** Where batches may follow it stands after the last one; null if it was dropped meanwhile. */
+  /**
+   * Returns an open or copying replica, whose position is that after its last batch, or null if it
+   * was dropped meanwhile.
+   */
   private @Nullable StoredReplica growing(
       ChunkId chunk, Phase phase, @Nullable ChunkDescription description)
       throws ReadFailed, StoreDamaged {
@@ -263,7 +267,10 @@ public final class ReplicaRows {
     }
   }
 
-  /** Where this batch (LSN 1 or above) begins; null if there is no such batch. */
+  /**
+   * Returns the position before a batch with an LSN of at least 1, or null if there is no such
+   * batch.
+   */
   @Nullable Position positionBefore(ChunkId chunk, long lsn) throws ReadFailed, StoreDamaged {
     byte[] key = Keys.place(chunk, lsn);
     try {

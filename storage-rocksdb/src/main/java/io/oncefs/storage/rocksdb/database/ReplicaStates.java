@@ -21,10 +21,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * The committed state of replicas. Open ones that this process has written are kept in memory; a
- * chunk has one writer, and only that one's commits put them there, so memory is never older than
- * the disk. Sealed ones, and fences in the place of one that was dropped or never came, are read
- * when asked for: there are many.
+ * The committed state of replicas. Unsealed replicas that this process has written are cached. Each
+ * chunk has one writer, whose commits update the cache, so it is never older than the disk. Sealed
+ * replicas and bare fences are too many to cache, and are read on demand.
  */
 public final class ReplicaStates implements UnitPlan.View {
   private final Database database;
@@ -55,7 +54,7 @@ public final class ReplicaStates implements UnitPlan.View {
     return known != null ? known : rows.replica(chunk);
   }
 
-  /** What is kept in memory of this replica. */
+  /** Returns the cached state of a replica, or null. */
   public @Nullable StoredReplica known(ChunkId chunk) {
     return unsealed.get(chunk);
   }
@@ -95,14 +94,14 @@ public final class ReplicaStates implements UnitPlan.View {
     return floor;
   }
 
-  /** How many replicas have a description. */
+  /** Returns the number of replicas that have a description. */
   public long chunks() {
     return chunks.get();
   }
 
-  /** The unit is durable. */
+  /** Applies the outcome of a durable unit. */
   public void committed(UnitPlan plan) {
-    // First: a fence that is forgotten below must not be missed meanwhile.
+    // Raise the floor first, because it replaces the fences that are removed below.
     if (plan.floor() > floor) {
       floor = plan.floor();
     }

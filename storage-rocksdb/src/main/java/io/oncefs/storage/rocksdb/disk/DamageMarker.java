@@ -18,13 +18,13 @@ public final class DamageMarker {
 
   private DamageMarker() {}
 
-  /** Leaves the note durably, if it is damage that failed a write or a merge. */
-  public static void leave(Path store, Exception failed) {
+  /** Writes the marker durably, if the write or compaction failed because of damage. */
+  public static void write(Path store, Exception failed) {
     if (failed instanceof RocksDBException && ReadErrors.isDamage(failed)) {
       try {
-        Path note = store.resolve(FILE);
-        Files.writeString(note, String.valueOf(failed.getMessage()), StandardCharsets.UTF_8);
-        StoreProperties.sync(note);
+        Path marker = store.resolve(FILE);
+        Files.writeString(marker, String.valueOf(failed.getMessage()), StandardCharsets.UTF_8);
+        StoreProperties.sync(marker);
         StoreProperties.sync(store);
       } catch (IOException unwritten) {
         failed.addSuppressed(unwritten);
@@ -33,15 +33,15 @@ public final class DamageMarker {
   }
 
   public static void check(Path store, ClusterId cluster) throws StoreUnusable {
-    Path note = store.resolve(FILE);
-    if (!Files.exists(note)) {
+    Path marker = store.resolve(FILE);
+    if (!Files.exists(marker)) {
       return;
     }
     String found;
     try {
-      found = Files.readString(note, StandardCharsets.UTF_8);
+      found = Files.readString(marker, StandardCharsets.UTF_8);
     } catch (IOException unreadable) {
-      found = "see " + note + ", which cannot be read: " + unreadable.getMessage();
+      found = "see " + marker + ", which cannot be read: " + unreadable.getMessage();
     }
     throw new StoreUnusable(
         "a table file of "

@@ -12,11 +12,11 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files that are written past the page cache. What is written here is seldom read again soon, and
- * to copy it there takes more of the processor than anything else that is done for it.
+ * Opens files for direct I/O. Written payload is seldom read again soon, and copying it into the
+ * page cache would be its largest CPU cost.
  */
 public final class DirectFile {
-  /** Place and length of every write, and the buffer it comes from, are multiples of this. */
+  /** The alignment of every write's position, length and buffer. */
   public static final int BLOCK_BYTES = 4_096;
 
   private static final int HUGE_PAGE_BYTES = 2 << 20;
@@ -25,14 +25,14 @@ public final class DirectFile {
 
   private DirectFile() {}
 
-  /** Fills the buffer with zeros up to a whole block. */
+  /** Pads the buffer with zeros to a whole block. */
   public static ByteBuffer padded(ByteBuffer staging) {
     return staging.put(ZEROS, 0, Math.floorMod(-staging.position(), BLOCK_BYTES));
   }
 
   /**
-   * A buffer to write from. The disk is told of every page it covers, so it is one huge page where
-   * the system has them and glibc was told to ask for them, as the launcher does.
+   * Allocates a write buffer. Each page of it costs an entry in the disk request, so it is aligned
+   * to be one huge page. The launcher tells glibc to use them.
    */
   public static ByteBuffer newStaging() {
     return ByteBuffer.allocateDirect(2 * HUGE_PAGE_BYTES)
@@ -41,8 +41,8 @@ public final class DirectFile {
   }
 
   /**
-   * Opens a file that is there, so that every write returns when it is durable; null where the file
-   * system or the operating system has no such files. The caller then writes and forces.
+   * Opens an existing file for direct, synchronous writes. Returns null if the system does not
+   * support them; the caller must then write and force.
    */
   public static @Nullable FileChannel open(Path file) throws IOException {
     return openOn(System.getProperty("os.name", ""), file);
@@ -56,9 +56,9 @@ public final class DirectFile {
   }
 
   /**
-   * Opens a file that is there.
+   * Opens an existing file for writing.
    *
-   * @param direct whether past the page cache; only where {@link #isPossibleIn} said so
+   * @param direct whether to bypass the page cache, which requires {@link #isPossibleIn}
    */
   public static FileChannel open(Path file, boolean direct) throws IOException {
     return direct
@@ -72,12 +72,12 @@ public final class DirectFile {
     }
     try {
       return FileChannel.open(file, options);
-    } catch (UnsupportedOperationException | FileSystemException noneHere) {
+    } catch (UnsupportedOperationException | FileSystemException unsupported) {
       return null;
     }
   }
 
-  /** Whether files in this directory can be opened so. */
+  /** Whether files in this directory support direct I/O. */
   public static boolean isPossibleIn(Path directory) {
     try {
       Path probe = Files.createTempFile(directory, "direct-", ".probe");
@@ -86,8 +86,8 @@ public final class DirectFile {
       } finally {
         Files.delete(probe);
       }
-    } catch (IOException notHere) {
-      // Whoever writes here next says what is wrong.
+    } catch (IOException failed) {
+      // The next real write reports the problem.
       return false;
     }
   }

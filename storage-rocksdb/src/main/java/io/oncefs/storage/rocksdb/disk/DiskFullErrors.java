@@ -10,7 +10,7 @@ import org.rocksdb.Status;
  */
 public final class DiskFullErrors {
   /** The English texts of ENOSPC, and of EDQUOT in glibc, musl and macOS. */
-  private static final List<String> SAID =
+  private static final List<String> MESSAGES =
       List.of(
           "No space left on device",
           "Disk quota exceeded",
@@ -23,6 +23,6 @@ public final class DiskFullErrors {
     Status status = failed instanceof RocksDBException refused ? refused.getStatus() : null;
     String message = String.valueOf(failed.getMessage());
     return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
-        || SAID.stream().anyMatch(message::endsWith);
+        || MESSAGES.stream().anyMatch(message::endsWith);
   }
 }

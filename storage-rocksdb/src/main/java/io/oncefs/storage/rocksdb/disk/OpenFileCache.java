@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 public final class OpenFileCache implements AutoCloseable {
   private static final int IDLE_MAX = DescriptorBudget.ofProcess().cachedFiles();
 
-  /** The one that was taken longest ago comes first. */
+  /** Ordered from the least to the most recently used. */
   private final Map<ChunkId, Entry> entries = new LinkedHashMap<>(IDLE_MAX, 0.75f, true);
 
-  /** What was opened before a file was forgotten may be that file. */
-  private long forgettings;
+  /** Counts invalidations. A file that was opened before one may be stale, and is not cached. */
+  private long invalidations;
 
-  /** A file that is open as long as somebody has taken it, at least. */
+  /** An open file, which stays open at least until all its users have given it back. */
   public static final class Entry {
     private final FileChannel file;
     private int users = 1;
-    private boolean forgotten;
+    private boolean evicted;
 
     private Entry(FileChannel file) {
       this.file = file;
@@ -39,7 +39,7 @@ public final class OpenFileCache implements AutoCloseable {
     }
   }
 
-  /** The chunk's file, to be given back; null if there is none. */
+  /** Returns the chunk's file, which must be given back, or null if there is none. */
   public @Nullable Entry take(ChunkId chunk, Function<ChunkId, Path> paths) throws IOException {
     long seen;
     synchronized (this) {
@@ -48,26 +48,26 @@ public final class OpenFileCache implements AutoCloseable {
         entry.users++;
         return entry;
       }
-      seen = forgettings;
+      seen = invalidations;
     }
-    // Nobody else waits while the file is looked for.
+    // Open it outside the lock, so that other readers do not wait.
     FileChannel file;
     try {
       file = FileChannel.open(paths.apply(chunk), StandardOpenOption.READ);
     } catch (NoSuchFileException none) {
       return null;
     }
-    return keep(chunk, new Entry(file), seen);
+    return add(chunk, new Entry(file), seen);
   }
 
-  private synchronized Entry keep(ChunkId chunk, Entry opened, long seen) throws IOException {
-    if (forgettings != seen) {
-      opened.forgotten = true;
+  private synchronized Entry add(ChunkId chunk, Entry opened, long seen) throws IOException {
+    if (invalidations != seen) {
+      opened.evicted = true;
       return opened;
     }
     Entry replaced = entries.put(chunk, opened);
     if (replaced != null) {
-      letGo(replaced);
+      evict(replaced);
     }
     closeIdle();
     return opened;
@@ -75,17 +75,17 @@ public final class OpenFileCache implements AutoCloseable {
 
   public synchronized void giveBack(Entry entry) throws IOException {
     entry.users--;
-    if (entry.forgotten && entry.users == 0) {
+    if (entry.evicted && entry.users == 0) {
       entry.file.close();
     }
   }
 
-  /** The next one to take this chunk's file opens it anew. */
-  public synchronized void forget(ChunkId chunk) throws IOException {
-    forgettings++;
+  /** Makes the next {@link #take} open the chunk's file again. */
+  public synchronized void invalidate(ChunkId chunk) throws IOException {
+    invalidations++;
     Entry entry = entries.remove(chunk);
     if (entry != null) {
-      letGo(entry);
+      evict(entry);
     }
   }
 
@@ -94,12 +94,12 @@ public final class OpenFileCache implements AutoCloseable {
     while (entries.size() > IDLE_MAX && eldest.hasNext()) {
       Entry entry = eldest.next();
       eldest.remove();
-      letGo(entry);
+      evict(entry);
     }
   }
 
-  private static void letGo(Entry entry) throws IOException {
-    entry.forgotten = true;
+  private static void evict(Entry entry) throws IOException {
+    entry.evicted = true;
     if (entry.users == 0) {
       entry.file.close();
     }
@@ -108,9 +108,9 @@ public final class OpenFileCache implements AutoCloseable {
   @Override
   public synchronized void close() {
     try {
-      forgettings++;
+      invalidations++;
       for (Entry each : entries.values()) {
-        letGo(each);
+        evict(each);
       }
       entries.clear();
     } catch (IOException failed) {

@@ -7,24 +7,23 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Has the kernel read parts of files into its page cache and copies none of it: they are sent to
- * {@code /dev/null}. So whoever sends them elsewhere next, on a thread that many wait for, does not
- * wait for the disk.
+ * Loads file ranges into the page cache without copying them, by sending them to {@code /dev/null}.
+ * A network thread that sends them afterwards then does not block on the disk.
  */
 public final class PageCache implements AutoCloseable {
-  private FileChannel nowhere;
+  private FileChannel devNull;
 
   public PageCache() throws IOException {
-    this.nowhere = open();
+    this.devNull = open();
   }
 
   private static FileChannel open() throws IOException {
     return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
   }
 
-  /** Returns false if the file ends before. */
+  /** Returns false if the file ends before the range does. */
   public boolean load(FileChannel file, long position, int length) throws IOException {
-    FileChannel to = nowhere();
+    FileChannel to = devNull();
     long end = position + length;
     long at = position;
     while (at < end) {
@@ -37,18 +36,18 @@ public final class PageCache implements AutoCloseable {
     return true;
   }
 
-  /** A thread that is interrupted while it sends closes it. */
-  private synchronized FileChannel nowhere() throws IOException {
-    if (!nowhere.isOpen()) {
-      nowhere = open();
+  /** Reopens the channel if necessary, because an interrupt during a transfer closes it. */
+  private synchronized FileChannel devNull() throws IOException {
+    if (!devNull.isOpen()) {
+      devNull = open();
     }
-    return nowhere;
+    return devNull;
   }
 
   @Override
   public synchronized void close() {
     try {
-      nowhere.close();
+      devNull.close();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

@@ -21,7 +21,7 @@ public final class ReadErrors {
   private static final List<String> DAMAGED =
       List.of("Input/output error", "I/O error", "Structure needs cleaning", "Bad message");
 
-  /** What RocksDB says of the same; its code is that of any read and write that fails. */
+  /** RocksDB's message for the same errors. Its status code is that of any I/O error. */
   private static final String BLOCK_FAILED = "While pread";
 
   private static final String NOT_OPENED = "While open a file for random read";
@@ -29,34 +29,34 @@ public final class ReadErrors {
   private ReadErrors() {}
 
   /**
-   * Damage within one chunk, to be thrown.
+   * Creates the exception for damage within one chunk.
    *
-   * @param because something that could not be read, or that broke a rule
-   * @throws ReadFailed instead, if that is no damage
+   * @param cause the read error or format violation
+   * @throws ReadFailed if the cause is not damage
    */
-  public static StoreDamaged damage(ChunkId chunk, long offset, String what, Exception because)
+  public static StoreDamaged damage(ChunkId chunk, long offset, String what, Exception cause)
       throws ReadFailed {
-    throwUnlessDamage(because);
-    return new StoreDamaged(chunk, offset, what, because);
+    throwUnlessDamage(cause);
+    return new StoreDamaged(chunk, offset, what, cause);
   }
 
-  /** The same where it is not known what chunks it touches. */
-  public static StoreDamaged damage(String what, Exception because) throws ReadFailed {
-    throwUnlessDamage(because);
-    return new StoreDamaged(what, because);
+  /** Creates the exception for damage that cannot be attributed to a chunk. */
+  public static StoreDamaged damage(String what, Exception cause) throws ReadFailed {
+    throwUnlessDamage(cause);
+    return new StoreDamaged(what, cause);
   }
 
-  public static void throwUnlessDamage(Exception because) throws ReadFailed {
-    if (!isDamage(because)) {
-      throw new ReadFailed("temporary read failure: " + because.getMessage(), because);
+  public static void throwUnlessDamage(Exception cause) throws ReadFailed {
+    if (!isDamage(cause)) {
+      throw new ReadFailed("temporary read failure: " + cause.getMessage(), cause);
     }
   }
 
-  public static boolean isDamage(Exception because) {
-    if (because instanceof RocksDBException refused) {
+  public static boolean isDamage(Exception cause) {
+    if (cause instanceof RocksDBException refused) {
       return isDamage(refused.getStatus(), String.valueOf(refused.getMessage()));
     }
-    return because instanceof CorruptRow || saysDamaged(String.valueOf(because.getMessage()));
+    return cause instanceof CorruptRow || saysDamaged(String.valueOf(cause.getMessage()));
   }
 
   private static boolean saysDamaged(String message) {
@@ -67,7 +67,7 @@ public final class ReadErrors {
     if (status == null) {
       return message.startsWith(BLOCK_FAILED);
     }
-    // That a file is missing has a code of its own, which RocksDB's Java does not know.
+    // A missing file has its own subcode, which RocksDB's Java API reports as Undefined.
     boolean lost =
         message.startsWith(NOT_OPENED)
             && (status.getSubCode() == Status.SubCode.Undefined || saysDamaged(message));

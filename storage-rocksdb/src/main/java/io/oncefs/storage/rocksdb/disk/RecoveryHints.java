@@ -18,14 +18,14 @@ public final class RecoveryHints {
     return "`" + formatCommand(cluster, directory) + "`";
   }
 
-  /** For a store that does not open because of this. */
+  /** Returns the advice for a store that fails to open with this exception. */
   public static String after(Exception failed, Object cluster, Path directory) {
     return DiskFullErrors.isCauseOf(failed)
         ? "Make room on that disk, or within the quota of this user, and start again"
         : "If the disk is sound: " + quarantine(cluster, directory);
   }
 
-  /** For a store that cannot be trusted any more. */
+  /** Returns the advice for a store that can no longer be trusted. */
   public static String quarantine(Object cluster, Path directory) {
     return "Set it aside and format an empty one; its chunks are re-replicated from other servers:"
         + " `"
@@ -35,7 +35,7 @@ public final class RecoveryHints {
         + "`";
   }
 
-  /** For a store that is in the way of a new one. */
+  /** Returns the command that moves an old store out of the way of a new one. */
   public static String setAside(Path directory) {
     return "`" + moveCommand(directory, ".old") + "`";
   }

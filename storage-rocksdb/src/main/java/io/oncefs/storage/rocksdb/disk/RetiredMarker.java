@@ -17,38 +17,38 @@ public final class RetiredMarker {
 
   private RetiredMarker() {}
 
-  /** Leaves the note durably. It counts by being there, whatever is in it. */
-  public static void leave(Path store, String why) throws StoreFailed {
-    Path note = store.resolve(FILE);
+  /** Writes the marker durably. Only its existence matters; the text is for people. */
+  public static void write(Path store, String reason) throws StoreFailed {
+    Path marker = store.resolve(FILE);
     try {
-      Files.writeString(note, why, StandardCharsets.UTF_8);
-      StoreProperties.sync(note);
+      Files.writeString(marker, reason, StandardCharsets.UTF_8);
+      StoreProperties.sync(marker);
       StoreProperties.sync(store);
     } catch (IOException unwritten) {
-      throw new StoreFailed(note + " cannot be written", unwritten);
+      throw new StoreFailed(marker + " cannot be written", unwritten);
     }
   }
 
   public static void check(Path store, StoreProperties properties) throws StoreUnusable {
-    Path note = store.resolve(FILE);
-    if (!Files.exists(note)) {
+    Path marker = store.resolve(FILE);
+    if (!Files.exists(marker)) {
       return;
     }
-    String why;
+    String reason;
     try {
-      why = Files.readString(note, StandardCharsets.UTF_8);
+      reason = Files.readString(marker, StandardCharsets.UTF_8);
     } catch (IOException unreadable) {
-      why = "see " + note + ", which cannot be read: " + unreadable.getMessage();
+      reason = "see " + marker + ", which cannot be read: " + unreadable.getMessage();
     }
     throw new StoreUnusable(
         store
             + " holds a copy of store "
             + properties.store()
             + ", which the masters refused ("
-            + why
+            + reason
             + "). It may lack acknowledged data, so it will not start."
             + " If the other directory is the copy, stop that server, remove "
-            + note
+            + marker
             + " and start this one. Otherwise: "
             + RecoveryHints.quarantine(properties.cluster(), store),
         null);

@@ -16,8 +16,8 @@ public final class StagingBufferPool {
   }
 
   public ByteBuffer take() {
-    ByteBuffer kept = idle.pollFirst();
-    return kept != null ? kept : DirectFile.newStaging();
+    ByteBuffer pooled = idle.pollFirst();
+    return pooled != null ? pooled : DirectFile.newStaging();
   }
 
   public void giveBack(ByteBuffer staging) {

@@ -16,26 +16,26 @@ import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 
 /**
- * The file {@code store.properties}: what a person, and the next start, can tell about a store
- * without opening it. It is written last, so a directory that has it was formatted to the end.
+ * The file {@code store.properties}, which identifies a store without opening its database. It is
+ * written last, so a directory that has it is completely formatted.
  */
 public record StoreProperties(ClusterId cluster, StoreId store) {
   public static final String FILE = "store.properties";
 
-  /** Of everything below the directory; raised when an older release could not read it. */
+  /** The format of the whole directory. It is raised when an older release could not read it. */
   public static final int FORMAT = 4;
 
-  /** Writes it durably. */
+  /** Writes the file durably. */
   public void write(Path directory) throws IOException {
     String text =
         "# A chunk store of OnceFS. Made by `oncefs format chunkserver`; do not edit.\n"
             + ("format=" + FORMAT + "\n")
             + ("cluster=" + cluster + "\n")
             + ("store=" + store + "\n");
-    Path draft = directory.resolve(FILE + ".tmp");
+    Path temporary = directory.resolve(FILE + ".tmp");
     try (FileChannel file =
         FileChannel.open(
-            draft,
+            temporary,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
@@ -45,14 +45,14 @@ public record StoreProperties(ClusterId cluster, StoreId store) {
       }
       file.force(true);
     }
-    Files.move(draft, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+    Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
     sync(directory);
   }
 
-  /** Makes the names in a directory durable. */
+  /** Syncs a directory, which makes its entries durable. */
   public static void sync(Path directory) throws IOException {
-    try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-      names.force(true);
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 

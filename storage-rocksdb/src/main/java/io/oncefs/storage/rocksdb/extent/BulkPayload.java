@@ -20,22 +20,25 @@ import java.util.TreeMap;
  * {@link WriteBuffer} goes with it, because a file is in chunk order.
  */
 public final class BulkPayload {
-  /** Of one chunk in one unit. Below, the journal is faster: a file that grows costs more syncs. */
+  /**
+   * The least payload of one chunk in one unit. Below it the journal is faster, because growing a
+   * file costs more syncs.
+   */
   public static final long BYTES_MIN = 256 << 10;
 
   /**
-   * Kept payload that one unit takes along, of all its chunks. More would hold up its votes: a
-   * chunk goes on in the journal then, until the {@code PayloadFlusher} has been there.
+   * Limits the buffered payload that one unit moves to files, because that delays its votes. A
+   * chunk with more continues in the journal until {@code PayloadFlusher} has run.
    */
-  static final long ALONG_BYTES_MAX = 4 << 20;
+  static final long PREPENDED_BYTES_MAX = 4 << 20;
 
   private final Map<ChunkId, List<PayloadPart>> parts = new TreeMap<>();
-  private final Map<ChunkId, List<PayloadPart>> along = new TreeMap<>();
+  private final Map<ChunkId, List<PayloadPart>> prepended = new TreeMap<>();
 
   private BulkPayload() {}
 
-  /** Chooses for a unit that may be committed. */
-  public static BulkPayload of(WriteUnit unit, UnitPlan plan, WriteBuffer kept) {
+  /** Selects the bulk payload of a valid unit. */
+  public static BulkPayload of(WriteUnit unit, UnitPlan plan, WriteBuffer buffer) {
     BulkPayload bulk = new BulkPayload();
     if (unit.payloadBytes() >= BYTES_MIN) {
       unit.changes().forEach(bulk::add);
@@ -45,7 +48,7 @@ public final class BulkPayload {
           bulk.parts.remove(Change.chunkOf(each));
         }
       }
-      bulk.boundWhatGoesAlong(kept);
+      bulk.limitPrepended(buffer);
     }
     return bulk;
   }
@@ -58,11 +61,11 @@ public final class BulkPayload {
     }
   }
 
-  private void boundWhatGoesAlong(WriteBuffer kept) {
-    long room = ALONG_BYTES_MAX;
+  private void limitPrepended(WriteBuffer buffer) {
+    long room = PREPENDED_BYTES_MAX;
     for (ChunkId each : List.copyOf(chunks())) {
-      BufferedChunk there = kept.of(each);
-      long bytes = there == null ? 0 : there.unspilledBytes();
+      BufferedChunk buffered = buffer.of(each);
+      long bytes = buffered == null ? 0 : buffered.unspilledBytes();
       if (bytes > room) {
         parts.remove(each);
       } else {
@@ -71,32 +74,32 @@ public final class BulkPayload {
     }
   }
 
-  /** Whether all of the unit goes through the journal. */
+  /** Whether the whole unit goes through the journal. */
   public boolean isEmpty() {
     return parts.isEmpty();
   }
 
-  /** Those whose payload goes to their files, ascending. */
+  /** Returns the chunks whose payload goes to their files, in ascending order. */
   public Set<ChunkId> chunks() {
     return parts.keySet();
   }
 
-  /** Of one of {@link #chunks}, in order of offset. */
+  /** Returns the parts of one of the {@link #chunks}, in order of offset. */
   public List<PayloadPart> partsOf(ChunkId chunk) {
     return Objects.requireNonNull(parts.get(chunk));
   }
 
-  /** Adds what comes before the unit in one of its {@link #chunks}. */
-  public void takeAlong(ChunkId chunk, List<PayloadPart> earlier) {
+  /** Prepends buffered payload to one of the {@link #chunks}. */
+  public void prepend(ChunkId chunk, List<PayloadPart> earlier) {
     if (!earlier.isEmpty()) {
       partsOf(chunk).addAll(0, earlier);
-      along.put(chunk, earlier);
+      prepended.put(chunk, earlier);
     }
   }
 
-  /** What was {@link #takeAlong taken along}: of each chunk parts that follow each other. */
-  public Map<ChunkId, List<PayloadPart>> along() {
-    return along;
+  /** Returns the contiguous parts of each chunk that {@link #prepend} has added. */
+  public Map<ChunkId, List<PayloadPart>> prepended() {
+    return prepended;
   }
 
   public long payloadBytes() {

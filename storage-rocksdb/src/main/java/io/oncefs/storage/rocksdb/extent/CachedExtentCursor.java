@@ -3,7 +3,7 @@ package io.oncefs.storage.rocksdb.extent;
 /** Iterates over cached extents. */
 final class CachedExtentCursor implements ExtentCursor {
   private final ChunkExtents extents;
-  private int number = -1;
+  private int index = -1;
 
   CachedExtentCursor(ChunkExtents extents) {
     this.extents = extents;
@@ -11,32 +11,32 @@ final class CachedExtentCursor implements ExtentCursor {
 
   @Override
   public void seek(long offset) {
-    number = extents.floor(offset);
+    index = extents.floor(offset);
   }
 
   @Override
   public void next() {
-    number++;
+    index++;
   }
 
   @Override
   public boolean isValid() {
-    return number >= 0 && number < extents.count();
+    return index >= 0 && index < extents.count();
   }
 
   @Override
   public long start() {
-    return extents.start(number);
+    return extents.start(index);
   }
 
   @Override
   public Extent extent() {
-    return extents.get(number);
+    return extents.get(index);
   }
 
-  /** Unknown here: it is to be looked for in the rows. */
+  /** The cache cannot tell, so the caller must check the rows. */
   @Override
-  public boolean isStill() {
+  public boolean isCurrent() {
     return false;
   }
 }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** All extents of one chunk, by ascending offset; not changed any more once it is filled. */
+/** All extents of one chunk, in order of offset. It does not change once it is filled. */
 public final class ChunkExtents {
-  /** Of a chunk with more, each read looks for its own. */
+  /** A chunk with more extents is not cached. */
   static final int COUNT_MAX = 4_096;
 
   private static final int WEIGHT = 128;
@@ -17,13 +17,13 @@ public final class ChunkExtents {
   private boolean complete = true;
 
   /**
-   * Adds the next one; returns whether more are wanted.
+   * Adds the next extent, and returns whether there is room for more.
    *
-   * @param start above that of all others
+   * @param start its offset in the chunk, which is above all earlier ones
    */
   boolean add(long start, Extent extent) {
     if (extents.size() == COUNT_MAX) {
-      giveUp();
+      markIncomplete();
       return false;
     }
     if (extents.size() == starts.length) {
@@ -35,20 +35,20 @@ public final class ChunkExtents {
     return true;
   }
 
-  /** It will not hold all of them. */
-  void giveUp() {
+  /** Discards all extents and marks the list as incomplete. */
+  void markIncomplete() {
     extents.clear();
     starts = new long[0];
     weight = WEIGHT;
     complete = false;
   }
 
-  /** Whether it holds all there are; if not, it holds none. */
-  boolean areComplete() {
+  /** Whether it holds all extents of the chunk. Otherwise it holds none. */
+  boolean isComplete() {
     return complete;
   }
 
-  /** Of memory, in bytes. */
+  /** Estimates the memory used, in bytes. */
   int weight() {
     return weight + starts.length * Long.BYTES;
   }
@@ -57,17 +57,17 @@ public final class ChunkExtents {
     return extents.size();
   }
 
-  /** The number of the last one that begins at or before this offset; -1 if none does. */
+  /** Returns the index of the last extent that starts at or before this offset, or -1. */
   int floor(long offset) {
     int found = Arrays.binarySearch(starts, 0, extents.size(), offset);
     return found >= 0 ? found : -found - 2;
   }
 
-  long start(int number) {
-    return starts[number];
+  long start(int index) {
+    return starts[index];
   }
 
-  Extent get(int number) {
-    return extents.get(number);
+  Extent get(int index) {
+    return extents.get(index);
   }
 }

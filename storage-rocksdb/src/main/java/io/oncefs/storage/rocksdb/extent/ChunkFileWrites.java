@@ -31,10 +31,10 @@ public final class ChunkFileWrites implements AutoCloseable {
   }
 
   /**
-   * Writes from the next whole block of the file on.
+   * Appends at the next block boundary of the file.
    *
-   * @param payloads each from 0 to its limit
-   * @return by how many bytes the file grew
+   * @param payloads each is written from 0 to its limit
+   * @return how many bytes the file grew
    */
   long append(Path path, List<ByteBuffer> payloads) throws IOException {
     if (!Files.exists(path)) {
@@ -69,7 +69,7 @@ public final class ChunkFileWrites implements AutoCloseable {
     return written;
   }
 
-  /** Returns when all is durable. */
+  /** Makes all writes durable. */
   public void sync() throws IOException {
     for (FileChannel each : written) {
       each.force(false);

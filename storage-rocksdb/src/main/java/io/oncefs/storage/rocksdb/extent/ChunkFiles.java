@@ -47,16 +47,16 @@ public final class ChunkFiles implements AutoCloseable {
     this.direct = direct;
   }
 
-  /** Gives back the space of what earlier processes wrote and no row names. */
+  /** Opens the store's chunk files, and frees the space that no extent row refers to. */
   public static ChunkFiles in(Path store, ExtentRows rows) throws IOException {
     ChunkFiles files = new ChunkFiles(store.resolve(DIRECTORY), DirectFile.isPossibleIn(store));
     if (!Files.exists(files.directory)) {
       Files.createDirectory(files.directory);
       StoreProperties.sync(store);
     }
-    // One by one: there may be millions.
-    try (DirectoryStream<Path> left = Files.newDirectoryStream(files.directory)) {
-      for (Path each : left) {
+    // Stream the entries, because there may be millions.
+    try (DirectoryStream<Path> leftover = Files.newDirectoryStream(files.directory)) {
+      for (Path each : leftover) {
         files.cutToRows(each, rows);
       }
     } catch (DirectoryIteratorException unreadable) {
@@ -65,13 +65,13 @@ public final class ChunkFiles implements AutoCloseable {
     return files;
   }
 
-  private void cutToRows(Path left, ExtentRows rows) throws IOException {
-    bytes.addAndGet(Files.size(left));
-    ChunkId chunk = chunkOf(left);
+  private void cutToRows(Path leftover, ExtentRows rows) throws IOException {
+    bytes.addAndGet(Files.size(leftover));
+    ChunkId chunk = chunkOf(leftover);
     try {
       cut(chunk, rows.end(chunk));
     } catch (RocksDBException unreadable) {
-      throw new IOException("the rows of " + left + " cannot be read", unreadable);
+      throw new IOException("the rows of " + leftover + " cannot be read", unreadable);
     }
   }
 
@@ -92,17 +92,17 @@ public final class ChunkFiles implements AutoCloseable {
     throw new IOException(file + " is not a chunk file");
   }
 
-  /** What all files hold. */
+  /** Returns the size of all files. */
   public long bytes() {
     return bytes.get();
   }
 
-  /** Where the next unit begins in the chunk's file. */
+  /** Returns the position in the chunk's file at which the next write begins. */
   public long end(ChunkId chunk) throws IOException {
     try {
       return wholeBlocks(Files.size(path(chunk)));
     } catch (NoSuchFileException none) {
-      // Only this: a file that cannot be looked at is not an empty one.
+      // Only a missing file counts as empty. Other errors must propagate.
       return 0;
     }
   }
@@ -111,7 +111,7 @@ public final class ChunkFiles implements AutoCloseable {
     return (count + DirectFile.BLOCK_BYTES - 1) / DirectFile.BLOCK_BYTES * DirectFile.BLOCK_BYTES;
   }
 
-  /** Writes the parts of each chunk back to back from its file's {@link #end} on, durably. */
+  /** Writes each chunk's parts contiguously from its file's {@link #end}, and syncs them. */
   public void write(BulkPayload bulk) throws IOException {
     if (bulk.chunks().isEmpty()) {
       return;
@@ -126,23 +126,23 @@ public final class ChunkFiles implements AutoCloseable {
     }
   }
 
-  /** To write to files of several chunks. */
+  /** Starts a group of writes that are synced together. */
   public ChunkFileWrites begin() {
     return new ChunkFileWrites(directory, direct, stagings);
   }
 
-  /** Appends payload of the chunk to its file, which is not durable yet. */
+  /** Appends a run to the chunk's file, without syncing it. */
   public Extent append(ChunkFileWrites writes, ChunkId chunk, BufferedChunk.Run run)
       throws IOException {
-    Extent extent = Extent.ofPieces(end(chunk), run.checks());
+    Extent extent = Extent.ofPieces(end(chunk), run.checksums());
     bytes.addAndGet(writes.append(path(chunk), run.blocks()));
     return extent;
   }
 
   /**
-   * Fills what remains of the buffer with bytes of a chunk's file.
+   * Fills the buffer from the chunk's file.
    *
-   * @return false if there are not as many, or no such file
+   * @return false if the file is too short or missing
    */
   boolean read(ChunkId chunk, long position, ByteBuffer to) throws IOException {
     OpenFileCache.Entry entry = take(chunk);
@@ -156,7 +156,7 @@ public final class ChunkFiles implements AutoCloseable {
     }
   }
 
-  /** The same with a file that is open. */
+  /** Fills the buffer from an open file. Returns false if the file is too short. */
   static boolean fill(FileChannel file, long position, ByteBuffer to) throws IOException {
     long at = position;
     while (to.hasRemaining()) {
@@ -169,7 +169,7 @@ public final class ChunkFiles implements AutoCloseable {
     return true;
   }
 
-  /** The chunk's file, to be given back; null if there is none. */
+  /** Returns the chunk's file, which must be given back, or null if there is none. */
   OpenFileCache.@Nullable Entry take(ChunkId chunk) throws IOException {
     return open.take(chunk, this::path);
   }
@@ -182,21 +182,21 @@ public final class ChunkFiles implements AutoCloseable {
     return pageCache;
   }
 
-  /** Gives back the space behind this position of the chunk's file, or the file if it is 0. */
+  /** Truncates the chunk's file after this position, or deletes it if the position is 0. */
   public void cut(ChunkId chunk, long position) throws IOException {
     Path path = path(chunk);
     long keep = wholeBlocks(position);
-    long there = Files.exists(path) ? Files.size(path) : 0;
+    long size = Files.exists(path) ? Files.size(path) : 0;
     if (keep == 0) {
-      // In this order: a read in between must not leave the file that is going open for later ones.
+      // Delete first, so that a concurrent read cannot put the file back into the cache.
       Files.deleteIfExists(path);
-      open.forget(chunk);
-      bytes.addAndGet(-there);
-    } else if (there > keep) {
+      open.invalidate(chunk);
+      bytes.addAndGet(-size);
+    } else if (size > keep) {
       try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
         file.truncate(keep);
       }
-      bytes.addAndGet(keep - there);
+      bytes.addAndGet(keep - size);
     }
   }
 

@@ -24,44 +24,46 @@ public final class ChunkReader {
 
   private final Database database;
   private final ChunkFiles files;
-  private final WriteBuffer kept;
+  private final WriteBuffer buffer;
   private final ReplicaRows rows;
-  private final ExtentCache keptExtents;
+  private final ExtentCache extentCache;
   private final ScratchPool scratches;
 
-  /** Chunks whose bytes were last found in the family "bulk": a guess where to look first. */
+  /**
+   * The chunks whose bytes were last found in their file. It is only a hint where to look first.
+   */
   private final Set<ChunkId> inBulk = ConcurrentHashMap.newKeySet();
 
   public ChunkReader(
       Database database,
       ChunkFiles files,
-      WriteBuffer kept,
+      WriteBuffer buffer,
       ReplicaRows rows,
-      ExtentCache keptExtents,
+      ExtentCache extentCache,
       ScratchPool scratches) {
     this.database = database;
     this.files = files;
-    this.kept = kept;
+    this.buffer = buffer;
     this.rows = rows;
-    this.keptExtents = keptExtents;
+    this.extentCache = extentCache;
     this.scratches = scratches;
   }
 
   /**
-   * At most so many bytes from an offset on.
+   * Reads at most {@code max} bytes from an offset.
    *
-   * @param limit of the chunk's bytes, those up to here are asked for: one that reaches so far and
-   *     has none of them is damaged
+   * @param limit the end of the readable range. A replica that reaches it but has no bytes at the
+   *     offset is damaged.
    */
   public Slice read(ChunkId chunk, long offset, long limit, int max)
       throws ReadFailed, StoreDamaged {
     int wanted = (int) Math.min(max, limit - offset);
     try {
-      Slice bytes = look(chunk, offset, wanted, inBulk.contains(chunk), keptExtents);
+      Slice bytes = tryRead(chunk, offset, wanted, inBulk.contains(chunk), extentCache);
       if (bytes.length() == 0 && reaches(chunk, limit)) {
-        // Once more: it may have been dropped, and have come back since; or been gathered between
-        // the look at the extents and the one at the pieces, which is why these come first now.
-        bytes = look(chunk, offset, wanted, false, null);
+        // Retry, because the replica may have been dropped and copied again. Its rows may also have
+        // moved to the file between the two lookups, so look at the rows first now.
+        bytes = tryRead(chunk, offset, wanted, false, null);
         if (bytes.length() == 0 && reaches(chunk, limit)) {
           throw new StoreDamaged(chunk, offset, "bytes are missing", null);
         }
@@ -72,16 +74,17 @@ public final class ChunkReader {
     }
   }
 
-  /** Nothing if the replica does not reach that far (any more), or bytes of it are lost. */
-  private Slice look(
+  /** Returns an empty slice if the replica is too short or its bytes are missing. */
+  private Slice tryRead(
       ChunkId chunk, long offset, int wanted, boolean bulkFirst, @Nullable ExtentCache known)
       throws ReadFailed, StoreDamaged, RocksDBException {
     Scratch scratch = scratches.take();
     try (PieceReader reader =
-        new PieceReader(database, files, kept, known, chunk, offset, wanted, bulkFirst, scratch)) {
+        new PieceReader(
+            database, files, buffer, known, chunk, offset, wanted, bulkFirst, scratch)) {
       Slice bytes = reader.read();
       if (reader.endedInBulk() != bulkFirst) {
-        lookFirst(chunk, reader.endedInBulk());
+        updateHint(chunk, reader.endedInBulk());
       }
       return bytes;
     } finally {
@@ -89,7 +92,7 @@ public final class ChunkReader {
     }
   }
 
-  private void lookFirst(ChunkId chunk, boolean bulk) {
+  private void updateHint(ChunkId chunk, boolean bulk) {
     if (!bulk) {
       inBulk.remove(chunk);
     } else {
@@ -101,12 +104,15 @@ public final class ChunkReader {
   }
 
   private boolean reaches(ChunkId chunk, long limit) throws ReadFailed, StoreDamaged {
-    // As the rows say: what is kept in memory of a replica goes after them.
+    // Read the rows, because the cached state is updated after them.
     StoredReplica replica = rows.replica(chunk);
     return replica != null && replica.prepared().length() >= limit;
   }
 
-  /** Where at most so many bytes lie in one file; null if that takes a search. */
+  /**
+   * Returns a file region with at most {@code max} bytes, or null if they are not known to be in
+   * the chunk's file.
+   */
   public @Nullable FileRun lend(ChunkId chunk, long offset, long limit, int max) {
     if (offset >= limit || !inBulk.contains(chunk)) {
       return null;
@@ -114,7 +120,7 @@ public final class ChunkReader {
     int wanted = (int) Math.min(max, limit - offset);
     Scratch scratch = scratches.take();
     try {
-      ChunkExtents known = keptExtents.of(chunk);
+      ChunkExtents known = extentCache.of(chunk);
       if (known != null) {
         return ZeroCopyReader.lend(
             files, new CachedExtentCursor(known), chunk, offset, wanted, scratch);
@@ -124,7 +130,7 @@ public final class ChunkReader {
         return ZeroCopyReader.lend(files, rowsOfChunk, chunk, offset, wanted, scratch);
       }
     } catch (RocksDBException | IOException unreadable) {
-      // Who reads them the other way finds out what is wrong.
+      // The ordinary read path reports the error.
       return null;
     } finally {
       scratches.giveBack(scratch);

@@ -11,7 +11,7 @@ final class CrcCombiner {
   /** Lengths are below 2 to the power of this. */
   private static final int POWERS = 31;
 
-  /** What 2 to the power of {@code i} zero bytes make of each bit. */
+  /** {@code ZEROS[i]} is the matrix that appends 2 to the power of {@code i} zero bytes. */
   private static final int[][] ZEROS = new int[POWERS][];
 
   static {
@@ -20,26 +20,26 @@ final class CrcCombiner {
     for (int i = 1; i < Integer.SIZE; i++) {
       bit[i] = 1 << (i - 1);
     }
-    int[] eightBits = twice(twice(twice(bit)));
+    int[] eightBits = squared(squared(squared(bit)));
     for (int i = 0; i < POWERS; i++) {
-      ZEROS[i] = i == 0 ? eightBits : twice(ZEROS[i - 1]);
+      ZEROS[i] = i == 0 ? eightBits : squared(ZEROS[i - 1]);
     }
   }
 
   private CrcCombiner() {}
 
-  /** Of both parts together. */
+  /** Returns the CRC of both parts together. */
   static int joined(int first, int second, int secondLength) {
-    return before(first, secondLength) ^ second;
+    return shift(first, secondLength) ^ second;
   }
 
-  /** Of the second part, when that of both together is known. */
+  /** Returns the CRC of the second part, given that of both together. */
   static int second(int first, int joined, int secondLength) {
-    return before(first, secondLength) ^ joined;
+    return shift(first, secondLength) ^ joined;
   }
 
-  /** What a part has to do with the crc of all if so many bytes follow it. */
-  private static int before(int crc, int length) {
+  /** Returns a part's contribution to the combined CRC if this many bytes follow it. */
+  private static int shift(int crc, int length) {
     int moved = crc;
     for (int i = 0; length >> i != 0; i++) {
       if ((length >> i & 1) != 0) {
@@ -49,7 +49,7 @@ final class CrcCombiner {
     return moved;
   }
 
-  private static int[] twice(int[] matrix) {
+  private static int[] squared(int[] matrix) {
     int[] square = new int[Integer.SIZE];
     for (int i = 0; i < Integer.SIZE; i++) {
       square[i] = times(matrix, matrix[i]);

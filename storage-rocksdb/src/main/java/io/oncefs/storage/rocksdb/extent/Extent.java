@@ -10,14 +10,13 @@ import io.oncefs.storage.rocksdb.format.Scratch;
 import java.util.List;
 
 /**
- * Where payload lies, of one batch of a large unit or of many small ones ({@code PayloadFlusher}):
- * a run of bytes in the chunk's file.
+ * A contiguous range of a chunk's file. It holds one batch of a large unit, or many small batches that {@code PayloadFlusher} wrote together.
  *
  * <pre>
  * extent   = %x01 position length *check crc
  * position = number             of its first byte in the file
  * length   = number             bytes, at least one
- * check    = 4 octets           of each 16384 bytes of it, and of what is left: {@link Pieces#crc}
+ * check    = 4 octets           of each piece of up to 16384 bytes: {@link Pieces#crc}
  * </pre>
  *
  * <p>Example: 20,000 bytes of a batch that begin at byte 4,096 of the file.
@@ -34,31 +33,34 @@ public final class Extent {
 
   private final long position;
   private final int length;
-  private final int[] checks;
+  private final int[] checksums;
 
-  private Extent(long position, int length, int[] checks) {
+  private Extent(long position, int length, int[] checksums) {
     this.position = position;
     this.length = length;
-    this.checks = checks;
+    this.checksums = checksums;
   }
 
-  /** Of a payload that begins at this offset of the chunk and will lie there in its file. */
+  /**
+   * Creates the extent of payload that starts at this chunk offset and is written at this file
+   * position.
+   */
   public static Extent of(
       ChunkId chunk, long offset, Slice payload, long position, Scratch scratch) {
-    int[] checks = new int[pieces(payload.length())];
-    for (int i = 0; i < checks.length; i++) {
+    int[] checksums = new int[pieces(payload.length())];
+    for (int i = 0; i < checksums.length; i++) {
       int from = i * Pieces.BYTES_MAX;
       int count = Math.min(Pieces.BYTES_MAX, payload.length() - from);
-      checks[i] =
+      checksums[i] =
           Pieces.crc(
               chunk, offset + from, payload.array(), payload.arrayOffset() + from, count, scratch);
     }
-    return new Extent(position, payload.length(), checks);
+    return new Extent(position, payload.length(), checksums);
   }
 
-  /** Of full pieces with these checks, which will lie at this position of the chunk's file. */
-  static Extent ofPieces(long position, List<Integer> checks) {
-    int[] each = checks.stream().mapToInt(Integer::intValue).toArray();
+  /** Creates the extent of full pieces with these checksums, written at this file position. */
+  static Extent ofPieces(long position, List<Integer> checksums) {
+    int[] each = checksums.stream().mapToInt(Integer::intValue).toArray();
     return new Extent(position, each.length * Pieces.BYTES_MAX, each);
   }
 
@@ -68,10 +70,10 @@ public final class Extent {
 
   public byte[] row(byte[] key) {
     RowWriter row = new RowWriter(VERSION).number(position).number(length);
-    for (int each : checks) {
+    for (int each : checksums) {
       row.fixed32(each);
     }
-    return row.sealedFor(key);
+    return row.finish(key);
   }
 
   public static Extent read(byte[] key, byte[] bytes) throws CorruptRow {
@@ -80,15 +82,15 @@ public final class Extent {
     int length = row.int31();
     RowReader.check(position >= 0 && length > 0, "an extent of impossible place or length");
     RowReader.check(pieces(length) <= bytes.length / Integer.BYTES, "checksums are missing");
-    int[] checks = new int[pieces(length)];
-    for (int i = 0; i < checks.length; i++) {
-      checks[i] = row.fixed32();
+    int[] checksums = new int[pieces(length)];
+    for (int i = 0; i < checksums.length; i++) {
+      checksums[i] = row.fixed32();
     }
     row.done();
-    return new Extent(position, length, checks);
+    return new Extent(position, length, checksums);
   }
 
-  /** Of its first byte, in the chunk's file. */
+  /** Returns the position of its first byte in the chunk's file. */
   public long position() {
     return position;
   }
@@ -97,18 +99,18 @@ public final class Extent {
     return length;
   }
 
-  /** Where it ends in the chunk's file. */
+  /** Returns the position after its last byte in the chunk's file. */
   public long end() {
     return position + length;
   }
 
-  /** Of memory, about, in bytes. */
+  /** Estimates the memory used, in bytes. */
   int weight() {
-    return 64 + checks.length * Integer.BYTES;
+    return 64 + checksums.length * Integer.BYTES;
   }
 
-  /** What the crc of its piece with this number has to be. */
-  public int check(int piece) {
-    return checks[piece];
+  /** Returns the expected checksum of a piece. */
+  public int checksum(int piece) {
+    return checksums[piece];
   }
 }

@@ -26,14 +26,17 @@ public final class ExtentCache {
   private final Rows rows;
   private final Cache<ChunkId, ChunkExtents> chunks;
 
-  /** Chunks that were asked for and are not here; some of those asked for last. */
+  /** Some of the chunks that missed the cache most recently. */
   private final Set<ChunkId> missed = ConcurrentHashMap.newKeySet();
 
-  /** Guarded by this: extents looked up before a change are not kept after it. */
+  /**
+   * Counts invalidations, so that extents loaded before one are not cached after it. Guarded by
+   * this.
+   */
   private long changes;
 
   /**
-   * @param bytes of memory, at most
+   * @param bytes the memory limit
    */
   public ExtentCache(ReplicaStates states, Rows rows, long bytes) {
     this.states = states;
@@ -46,10 +49,13 @@ public final class ExtentCache {
             .build();
   }
 
-  /** All extents of the chunk; null if it may still grow, is new here, or has too many. */
+  /**
+   * Returns all extents of the chunk, or null if it is not sealed, is read for the first time, or
+   * has too many.
+   */
   @Nullable ChunkExtents of(ChunkId chunk) throws ReadFailed, StoreDamaged, RocksDBException {
-    ChunkExtents kept = chunks.getIfPresent(chunk);
-    if (kept == null) {
+    ChunkExtents cached = chunks.getIfPresent(chunk);
+    if (cached == null) {
       long seen = changes();
       StoredReplica replica = states.replica(chunk);
       if (replica == null || replica.phase() != Phase.SEALED) {
@@ -59,10 +65,10 @@ public final class ExtentCache {
         noteMiss(chunk);
         return null;
       }
-      kept = rows.all(chunk);
-      keep(chunk, kept, seen);
+      cached = rows.all(chunk);
+      put(chunk, cached, seen);
     }
-    return kept.areComplete() ? kept : null;
+    return cached.isComplete() ? cached : null;
   }
 
   private void noteMiss(ChunkId chunk) {
@@ -76,19 +82,19 @@ public final class ExtentCache {
     return changes;
   }
 
-  private synchronized void keep(ChunkId chunk, ChunkExtents extents, long seen) {
+  private synchronized void put(ChunkId chunk, ChunkExtents extents, long seen) {
     if (changes == seen) {
       chunks.put(chunk, extents);
     }
   }
 
-  /** The chunk has other rows now, durably. */
+  /** Invalidates a chunk whose rows have changed durably. */
   public synchronized void changed(ChunkId chunk) {
     changes++;
     chunks.invalidate(chunk);
   }
 
-  /** Where extents are looked up. */
+  /** Loads the extents of a chunk. */
   public interface Rows {
     ChunkExtents all(ChunkId chunk) throws RocksDBException;
   }

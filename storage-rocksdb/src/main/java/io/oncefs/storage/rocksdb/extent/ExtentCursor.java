@@ -3,20 +3,20 @@ package io.oncefs.storage.rocksdb.extent;
 import io.oncefs.chunk.store.StoreDamaged;
 import org.rocksdb.RocksDBException;
 
-/** Goes over the extents of one chunk. */
+/** Iterates over the extents of one chunk. */
 interface ExtentCursor {
-  /** To the last one that begins at or before this offset. */
+  /** Moves to the last extent that starts at or before this offset. */
   void seek(long offset) throws RocksDBException;
 
   void next() throws RocksDBException;
 
   boolean isValid();
 
-  /** The offset of its first byte in the chunk. */
+  /** Returns the chunk offset of the current extent's first byte. */
   long start();
 
   Extent extent() throws StoreDamaged;
 
-  /** Whether it is still one of the chunk's. */
-  boolean isStill() throws RocksDBException;
+  /** Whether the current extent is known to still belong to the chunk. */
+  boolean isCurrent() throws RocksDBException;
 }

@@ -14,11 +14,11 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads bytes of one chunk that lie in its file; verified. A file may be cut or go meanwhile, with
- * its rows: then there is nothing more to read.
+ * Reads and verifies bytes from one chunk's file. If the file is cut or deleted meanwhile, together
+ * with its rows, the read ends early.
  */
 final class ExtentReader implements AutoCloseable {
-  private static final String WHAT = "its bytes do not match their checksum";
+  private static final String MISMATCH = "its bytes do not match their checksum";
 
   private final Database database;
   private final ChunkFiles files;
@@ -26,47 +26,47 @@ final class ExtentReader implements AutoCloseable {
   private final Scratch scratch;
   private final ReadOptions options;
 
-  private @Nullable ChunkExtents kept;
+  private @Nullable ChunkExtents cached;
   private @Nullable StoredExtentCursor rows;
 
   /**
-   * @param kept the chunk's extents, if they are in memory
+   * @param cached the chunk's extents, if they are in memory
    */
   ExtentReader(
       Database database,
       ChunkFiles files,
       ChunkId chunk,
-      @Nullable ChunkExtents kept,
+      @Nullable ChunkExtents cached,
       Scratch scratch,
       ReadOptions options) {
     this.database = database;
     this.files = files;
     this.chunk = chunk;
-    this.kept = kept;
+    this.cached = cached;
     this.scratch = scratch;
     this.options = options;
   }
 
   /**
-   * Copies from an offset of the chunk on, as far as extents follow each other.
+   * Copies bytes from a chunk offset, as far as the extents are contiguous.
    *
-   * @return how many bytes; 0 if none has the first one
+   * @return the number of bytes, or 0 if no extent has the first one
    */
   int read(long offset, byte[] out, int at, int wanted)
       throws ReadFailed, StoreDamaged, RocksDBException {
-    ChunkExtents inMemory = kept;
+    ChunkExtents inMemory = cached;
     if (inMemory != null) {
       Run run = new Run(new CachedExtentCursor(inMemory), offset, out, at);
       if (run.copy(wanted)) {
         return run.filled;
       }
-      // Erased meanwhile, or damaged: the rows know.
-      kept = null;
+      // The bytes were erased meanwhile or are damaged. The rows tell which.
+      cached = null;
     }
     StoredExtentCursor cursor = rows();
     Run run = new Run(cursor, offset, out, at);
-    if (!run.copy(wanted) && cursor.isStill()) {
-      throw new StoreDamaged(chunk, offset + run.filled, WHAT, null);
+    if (!run.copy(wanted) && cursor.isCurrent()) {
+      throw new StoreDamaged(chunk, offset + run.filled, MISMATCH, null);
     }
     return run.filled;
   }
@@ -80,7 +80,7 @@ final class ExtentReader implements AutoCloseable {
     return opened;
   }
 
-  /** What one call reads, from extents that follow each other. */
+  /** One read across contiguous extents. */
   private final class Run {
     private final ExtentCursor extents;
     private final long offset;
@@ -95,7 +95,7 @@ final class ExtentReader implements AutoCloseable {
       this.at = at;
     }
 
-    /** Returns whether all it read is what the extents say; if not, the cursor is where not. */
+    /** Returns false if bytes are missing or damaged, and leaves the cursor on their extent. */
     boolean copy(int wanted) throws ReadFailed, StoreDamaged, RocksDBException {
       extents.seek(offset);
       while (extents.isValid()) {
@@ -119,7 +119,7 @@ final class ExtentReader implements AutoCloseable {
     }
   }
 
-  /** Whole pieces go straight to where they belong; what is wanted only in part, by a detour. */
+  /** Reads whole pieces straight into the result, and partial ones through the scratch buffer. */
   private boolean fetch(Extent extent, long start, int from, byte[] out, int at, int count)
       throws ReadFailed, StoreDamaged {
     int done = 0;
@@ -147,14 +147,14 @@ final class ExtentReader implements AutoCloseable {
     return true;
   }
 
-  /** Bytes of the pieces from here on of which all is wanted. */
+  /** Returns how many of the wanted bytes from {@code begin} on form whole pieces. */
   private static int wholePieces(Extent extent, int begin, int wanted) {
     return begin + wanted == extent.length()
         ? wanted
         : wanted / Pieces.BYTES_MAX * Pieces.BYTES_MAX;
   }
 
-  /** Reads pieces that follow each other; whether they are what was written. */
+  /** Reads consecutive pieces, and returns whether they match their checksums. */
   private boolean fetch(Extent extent, long start, int begin, ByteBuffer to)
       throws ReadFailed, StoreDamaged {
     int at = to.position();
@@ -164,13 +164,13 @@ final class ExtentReader implements AutoCloseable {
         return false;
       }
     } catch (IOException unreadable) {
-      throw ReadErrors.damage(chunk, start + begin, WHAT, unreadable);
+      throw ReadErrors.damage(chunk, start + begin, MISMATCH, unreadable);
     }
     for (int done = 0; done < count; done += Pieces.BYTES_MAX) {
       int length = Math.min(Pieces.BYTES_MAX, count - done);
       to.limit(at + done + length).position(at + done);
       int crc = Pieces.crc(chunk, start + begin + done, to, scratch);
-      if (crc != extent.check((begin + done) / Pieces.BYTES_MAX)) {
+      if (crc != extent.checksum((begin + done) / Pieces.BYTES_MAX)) {
         return false;
       }
     }

@@ -9,9 +9,9 @@ import java.util.Arrays;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** The rows of the family "bulk", as they are now. */
+/** Reads the current extent rows. */
 public final class ExtentRows {
-  /** Behind the end of any file. */
+  /** A position beyond the end of any file. */
   static final long UNKNOWN = Long.MAX_VALUE / 2;
 
   private final Database database;
@@ -21,15 +21,15 @@ public final class ExtentRows {
   }
 
   /**
-   * Where the last extent of the chunk ends in its file; 0 if it has none, {@link #UNKNOWN} if its
-   * row is damaged: whoever reads there will say so.
+   * Returns the file position after the chunk's last extent, or 0 if it has none. Returns {@link
+   * #UNKNOWN} if the row is damaged, which a later read reports.
    */
   public long end(ChunkId chunk) throws RocksDBException {
     try (RocksIterator rows = database.rocks().newIterator(database.bulk(), database.reads())) {
       rows.seekForPrev(Keys.end(chunk));
       rows.status();
-      boolean here = rows.isValid() && Keys.chunkOf(rows.key()) == chunk.value();
-      return here ? Extent.read(rows.key(), rows.value()).end() : 0;
+      boolean found = rows.isValid() && Keys.chunkOf(rows.key()) == chunk.value();
+      return found ? Extent.read(rows.key(), rows.value()).end() : 0;
     } catch (CorruptRow damaged) {
       return UNKNOWN;
     } catch (RocksDBException unreadable) {
@@ -40,7 +40,7 @@ public final class ExtentRows {
     }
   }
 
-  /** All there are now. Where a row is damaged, they are not complete. */
+  /** Returns all extents of the chunk. The result is incomplete if a row is damaged. */
   public ChunkExtents all(ChunkId chunk) throws RocksDBException {
     ChunkExtents all = new ChunkExtents();
     try (RocksIterator rows = database.rocks().newIterator(database.bulk(), database.reads())) {
@@ -53,19 +53,19 @@ public final class ExtentRows {
       }
       rows.status();
     } catch (CorruptRow damaged) {
-      all.giveUp();
+      all.markIncomplete();
     } catch (RocksDBException unreadable) {
-      // Maybe of another row, even of another chunk: who looks for one row sees whether it is that.
+      // The damage may be in another row, or another chunk. A lookup of one row will tell.
       if (!ReadErrors.isDamage(unreadable)) {
         throw unreadable;
       }
-      all.giveUp();
+      all.markIncomplete();
     }
     return all;
   }
 
-  /** Whether this is still the row of that key. */
-  boolean isStill(byte[] key, byte[] row) throws RocksDBException {
+  /** Whether the key still has this value. */
+  boolean isCurrent(byte[] key, byte[] row) throws RocksDBException {
     return Arrays.equals(row, database.rocks().get(database.bulk(), database.reads(), key));
   }
 }

@@ -16,19 +16,19 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * One read: walks the pieces of a range and copies each once, verified. Bytes are kept in memory,
- * or lie in pieces or in the chunk's file; where is seen only by looking.
+ * One read of a range. It verifies each piece and copies it once. The bytes may be in the write
+ * buffer, in rows or in the chunk's file, and only a lookup tells where.
  */
 final class PieceReader implements AutoCloseable {
-  /** A read of so much is a scan. */
+  /** A read of at least this size counts as a scan. */
   private static final int SCAN_BYTES_MIN = 256 << 10;
 
-  /** Pieces that are stepped over on the way to the first one. */
+  /** Limits the pieces that a seek steps over. */
   private static final int STEPS_MAX = 4;
 
   private final Database database;
   private final ChunkFiles files;
-  private final WriteBuffer kept;
+  private final WriteBuffer buffer;
   private final @Nullable ExtentCache extents;
   private final ChunkId chunk;
   private final Scratch scratch;
@@ -38,17 +38,17 @@ final class PieceReader implements AutoCloseable {
   private int filled;
   private boolean inBulk;
 
-  private @Nullable RocksIterator small;
-  private @Nullable ExtentReader bulk;
+  private @Nullable RocksIterator pieceRows;
+  private @Nullable ExtentReader extentReader;
 
   /**
-   * @param extents null to look at the rows themselves
+   * @param extents the extent cache, or null to read the rows
    * @param inBulk whether to look in the chunk's file first
    */
   PieceReader(
       Database database,
       ChunkFiles files,
-      WriteBuffer kept,
+      WriteBuffer buffer,
       @Nullable ExtentCache extents,
       ChunkId chunk,
       long offset,
@@ -58,7 +58,7 @@ final class PieceReader implements AutoCloseable {
     this.inBulk = inBulk;
     this.database = database;
     this.files = files;
-    this.kept = kept;
+    this.buffer = buffer;
     this.extents = extents;
     this.chunk = chunk;
     this.offset = offset;
@@ -67,12 +67,12 @@ final class PieceReader implements AutoCloseable {
     this.out = new byte[wanted + Pieces.CRC_BYTES];
   }
 
-  /** The bytes up to the end of the range, or to the first gap. */
+  /** Returns the bytes up to the end of the range, or up to the first gap. */
   Slice read() throws ReadFailed, StoreDamaged, RocksDBException {
     boolean found = true;
     while (filled < wanted && found) {
-      // First: whatever is not there any more is in one of the other places by then.
-      found = takeKept() || takeRun();
+      // Try the buffer first: bytes leave it only after they are in the file or the rows.
+      found = takeBuffered() || takeRun();
       if (!found) {
         inBulk = !inBulk;
         found = takeRun();
@@ -81,14 +81,14 @@ final class PieceReader implements AutoCloseable {
     return Slice.of(out, 0, filled);
   }
 
-  /** Whether the last bytes it looked for were to be found in the chunk's file. */
+  /** Whether the last lookup was in the chunk's file. */
   boolean endedInBulk() {
     return inBulk;
   }
 
-  private boolean takeKept() {
-    BufferedChunk there = kept.of(chunk);
-    int count = there == null ? 0 : there.read(offset + filled, out, filled, wanted - filled);
+  private boolean takeBuffered() {
+    BufferedChunk buffered = buffer.of(chunk);
+    int count = buffered == null ? 0 : buffered.read(offset + filled, out, filled, wanted - filled);
     filled += count;
     return count > 0;
   }
@@ -98,12 +98,12 @@ final class PieceReader implements AutoCloseable {
   }
 
   private boolean takeExtents() throws ReadFailed, StoreDamaged, RocksDBException {
-    ExtentReader opened = bulk;
+    ExtentReader opened = extentReader;
     if (opened == null) {
-      // A scan looks at the rows themselves: whoever checks a chunk reads so.
+      // A scan bypasses the cache, so that verifying a chunk also verifies its rows.
       ChunkExtents known = isScan() || extents == null ? null : extents.of(chunk);
       opened = new ExtentReader(database, files, chunk, known, scratch, options());
-      bulk = opened;
+      extentReader = opened;
     }
     int count = opened.read(offset + filled, out, filled, wanted - filled);
     filled += count;
@@ -111,10 +111,10 @@ final class PieceReader implements AutoCloseable {
   }
 
   private RocksIterator pieces() {
-    RocksIterator opened = small;
+    RocksIterator opened = pieceRows;
     if (opened == null) {
       opened = database.rocks().newIterator(database.pieces(), options());
-      small = opened;
+      pieceRows = opened;
     }
     return opened;
   }
@@ -127,11 +127,11 @@ final class PieceReader implements AutoCloseable {
     return wanted >= SCAN_BYTES_MIN;
   }
 
-  /** Takes the pieces that follow each other; returns whether there was any. */
+  /** Copies contiguous pieces, and returns whether there were any. */
   private boolean takePieces(RocksIterator pieces) throws StoreDamaged, RocksDBException {
     int before = filled;
     seek(pieces);
-    while (isHere(pieces) && take(pieces) && filled < wanted) {
+    while (isInChunk(pieces) && take(pieces) && filled < wanted) {
       pieces.next();
     }
     pieces.status();
@@ -139,15 +139,15 @@ final class PieceReader implements AutoCloseable {
   }
 
   /**
-   * To the piece that holds the next byte, if one does. Forwards, from where such a piece may
-   * begin: RocksDB's search for the last one that begins before the byte steps back over the key in
-   * every table, and the step to the next piece then turns all of them round. Where pieces are so
-   * small that many would be stepped over, that search is the shorter way.
+   * Moves to the piece that holds the next byte, if there is one. It seeks forwards from the
+   * earliest possible start, because a backward seek makes RocksDB reverse its iterator in every
+   * table. If the pieces are so small that many would be stepped over, it seeks backwards after
+   * all.
    */
   private void seek(RocksIterator pieces) {
     long next = offset + filled;
     pieces.seek(Keys.place(chunk, Math.max(0, next - Pieces.BYTES_MAX + 1)));
-    for (int steps = 0; isHere(pieces) && endOf(pieces) <= next; steps++) {
+    for (int steps = 0; isInChunk(pieces) && endOf(pieces) <= next; steps++) {
       if (steps == STEPS_MAX) {
         pieces.seekForPrev(Keys.place(chunk, next));
         return;
@@ -160,13 +160,13 @@ final class PieceReader implements AutoCloseable {
     return Keys.numberOf(scratch.place) + pieces.value(scratch.piece, 0, 0) - Pieces.CRC_BYTES;
   }
 
-  private boolean isHere(RocksIterator pieces) {
+  private boolean isInChunk(RocksIterator pieces) {
     return pieces.isValid()
         && pieces.key(scratch.place) == Keys.PLACE_BYTES
         && Keys.chunkOf(scratch.place) == chunk.value();
   }
 
-  /** Takes from the piece the iterator is on, if it holds the next byte. */
+  /** Copies from the current piece, if that holds the next byte. */
   private boolean take(RocksIterator pieces) throws StoreDamaged {
     long start = Keys.numberOf(scratch.place);
     if (start > offset + filled) {
@@ -174,7 +174,7 @@ final class PieceReader implements AutoCloseable {
     }
     int room = out.length - filled;
     if (start == offset + filled) {
-      // Straight into the result, if all of it fits.
+      // Copy straight into the result if the whole piece fits.
       int stored = pieces.value(out, filled, room);
       if (stored <= room) {
         verify(out, filled, stored);
@@ -204,11 +204,11 @@ final class PieceReader implements AutoCloseable {
 
   @Override
   public void close() {
-    if (small != null) {
-      small.close();
+    if (pieceRows != null) {
+      pieceRows.close();
     }
-    if (bulk != null) {
-      bulk.close();
+    if (extentReader != null) {
+      extentReader.close();
     }
   }
 }

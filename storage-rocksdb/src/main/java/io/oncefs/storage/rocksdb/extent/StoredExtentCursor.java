@@ -28,16 +28,16 @@ final class StoredExtentCursor implements ExtentCursor, AutoCloseable {
   @Override
   public void seek(long offset) throws RocksDBException {
     iterator.seekForPrev(Keys.place(chunk, offset));
-    look();
+    load();
   }
 
   @Override
   public void next() throws RocksDBException {
     iterator.next();
-    look();
+    load();
   }
 
-  private void look() throws RocksDBException {
+  private void load() throws RocksDBException {
     iterator.status();
     key = iterator.isValid() ? iterator.key() : NONE;
     if (isValid()) {
@@ -65,8 +65,8 @@ final class StoredExtentCursor implements ExtentCursor, AutoCloseable {
   }
 
   @Override
-  public boolean isStill() throws RocksDBException {
-    return rows.isStill(key, row);
+  public boolean isCurrent() throws RocksDBException {
+    return rows.isCurrent(key, row);
   }
 
   @Override

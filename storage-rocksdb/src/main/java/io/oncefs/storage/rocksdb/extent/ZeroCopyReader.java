@@ -31,9 +31,9 @@ final class ZeroCopyReader {
   }
 
   /**
-   * Null if the first byte lies elsewhere, or anything is seen not to be as it should.
+   * Returns the range, or null if its first byte is not in the file or any damage is seen.
    *
-   * @param extents of the chunk
+   * @param extents the chunk's extents
    */
   static @Nullable FileRun lend(
       ChunkFiles files,
@@ -48,26 +48,26 @@ final class ZeroCopyReader {
     if (file == null) {
       return null;
     }
-    ZeroCopyReader lender = new ZeroCopyReader(file, chunk, scratch);
+    ZeroCopyReader reader = new ZeroCopyReader(file, chunk, scratch);
     boolean lent = false;
     try {
       lent =
-          lender.find(extents, offset, wanted)
-              && lender.length > 0
-              && files.pageCache().load(file.file(), lender.position, lender.length);
+          reader.find(extents, offset, wanted)
+              && reader.length > 0
+              && files.pageCache().load(file.file(), reader.position, reader.length);
     } finally {
       if (!lent) {
         files.giveBack(file);
       }
     }
-    return lent ? lender.run(files) : null;
+    return lent ? reader.run(files) : null;
   }
 
   private FileRun run(ChunkFiles files) {
     return new PinnedFileRun(files, file, position, length, crc32c);
   }
 
-  /** Goes on as long as one extent follows the other, in the chunk and in its file. */
+  /** Extends the range while the extents are contiguous in both the chunk and its file. */
   private boolean find(ExtentCursor extents, long offset, int wanted)
       throws RocksDBException, StoreDamaged, IOException {
     while (length < wanted && extents.isValid()) {
@@ -89,12 +89,12 @@ final class ZeroCopyReader {
     return true;
   }
 
-  /** Adds bytes of an extent; false if a piece that had to be read is not what was written. */
+  /** Adds bytes of an extent. Returns false if a piece that had to be read fails its checksum. */
   private boolean add(Extent extent, long start, int from, int count) throws IOException {
     int end = from + count;
     for (int at = from / Pieces.BYTES_MAX * Pieces.BYTES_MAX; at < end; at += Pieces.BYTES_MAX) {
       int piece = Math.min(Pieces.BYTES_MAX, extent.length() - at);
-      int check = extent.check(at / Pieces.BYTES_MAX);
+      int check = extent.checksum(at / Pieces.BYTES_MAX);
       if (at >= from && at + piece <= end) {
         int key = Pieces.keyCrc(chunk, start + at, scratch);
         add(CrcCombiner.second(key, check, piece), piece);

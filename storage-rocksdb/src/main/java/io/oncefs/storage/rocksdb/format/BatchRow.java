@@ -6,7 +6,7 @@ import io.oncefs.protocol.IdempotencyRecord;
 import java.util.List;
 
 /**
- * One batch without its bytes.
+ * The row of one batch: its position and records, without the payload.
  *
  * <pre>
  * batch     = %x01 position length digest committed records crc
@@ -42,7 +42,7 @@ public record BatchRow(
     row.number(after.length() - before.length()).fixed64(after.digest().value());
     row.number(committed);
     RecordsCodec.write(row, records);
-    return row.sealedFor(key);
+    return row.finish(key);
   }
 
   public static BatchRow read(byte[] key, byte[] bytes) throws CorruptRow {
@@ -53,7 +53,7 @@ public record BatchRow(
     return new BatchRow(head.before, head.after, head.committed, records);
   }
 
-  /** Everything but the records. */
+  /** Reads everything but the records. */
   public static Head head(byte[] key, byte[] bytes) throws CorruptRow {
     return head(key, new RowReader(key, bytes, VERSION));
   }
@@ -68,6 +68,6 @@ public record BatchRow(
     return new Head(before, after, row.number());
   }
 
-  /** The part of a batch that says where it lies. */
+  /** The positions of a batch. */
   public record Head(Position before, Position after, long committed) {}
 }

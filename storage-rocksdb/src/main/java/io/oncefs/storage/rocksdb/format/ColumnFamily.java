@@ -16,7 +16,7 @@ public enum ColumnFamily {
     this.stored = stored;
   }
 
-  /** What RocksDB calls it. */
+  /** Returns the family's name in RocksDB. */
   public byte[] storedName() {
     return stored.getBytes(StandardCharsets.UTF_8);
   }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a chunk is.
+ * Encodes a chunk's description.
  *
  * <pre>
  * description = %x01 file start capacity locations (%x00 / %x01 chunk position locations) crc
@@ -42,7 +42,7 @@ public final class DescriptionRow {
       PositionCodec.write(row, predecessor.sealedAt());
       write(row, predecessor.valid());
     }
-    return row.sealedFor(key);
+    return row.finish(key);
   }
 
   public static ChunkDescription read(byte[] key, byte[] bytes) throws CorruptRow {

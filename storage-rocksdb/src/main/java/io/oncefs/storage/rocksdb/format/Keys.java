@@ -4,23 +4,23 @@ import io.oncefs.common.ChunkId;
 import java.nio.ByteBuffer;
 
 /**
- * Where everything lies. All numbers in keys are big-endian and unsigned, so that keys sort as
+ * Builds and parses the keys of all column families. All numbers in keys are big-endian and unsigned, so that keys sort as
  * their numbers do.
  *
  * <pre>
- * family "default"                      one of each store
+ * family "default"                      one set for each store
  *   %x01                -> identity     {@link MetaRows}
  *   %x02                -> generation
  *   %x03                -> floor
  *   %x04 chunk          -> (nothing)    a replica without a description, forgotten below the floor
  *   %x05 chunk          -> (nothing)    cut or dropped, its space not reclaimed yet
- *   %x06                -> journal      number of the segment this start began with: {@code Journal}
+ *   %x06                -> journal      the last segment known to exist: {@code Journal}
  *
- * family "replicas"                     two rows of each replica
- *   chunk %x01          -> description  {@link DescriptionRow}; absent for a fence of the unknown
+ * family "replicas"                     two rows for each replica
+ *   chunk %x01          -> description  {@link DescriptionRow}; absent for a bare fence
  *   chunk %x02          -> state        {@link StateRow}
  *
- * family "batches"                      one row of each LSN
+ * family "batches"                      one row for each LSN
  *   chunk lsn           -> LSN 0: writer table {@link WriterTableRow}, else {@link BatchRow}
  *
  * family "bytes"                        payload, in pieces that never span two batches
@@ -34,9 +34,7 @@ import java.nio.ByteBuffer;
  * offset = 4 octets, of the first byte in the chunk
  * </pre>
  *
- * <p>So what lies at or above a position is one range of "batches", "bytes" and "bulk" each, and a
- * cut is three range deletions: no extent has bytes on both sides of a position that a replica may
- * be cut at.
+ * <p>Everything at or above a position is one range in each of "batches", "bytes" and "bulk", so a cut is three range deletions. No extent spans a position at which a replica may be cut.
  *
  * <p>Example: the second batch of chunk 258, which begins at byte 5, has its row at {@code
  * 0000000000000102 00000002} of "batches" and its bytes at {@code 0000000000000102 00000005}.
@@ -48,10 +46,10 @@ public final class Keys {
   public static final byte[] FLOOR = {3};
   public static final byte[] JOURNAL = {6};
 
-  /** All keys but those of "default" begin with so many bytes that say which chunk. */
+  /** The length of the chunk id with which all keys outside "default" begin. */
   public static final int CHUNK_BYTES = 8;
 
-  /** Bytes of a key of "batches" or "bytes". */
+  /** The length of a key of "batches", "bytes" or "bulk". */
   public static final int PLACE_BYTES = 12;
 
   private static final byte WITHOUT_DESCRIPTION = 4;
@@ -65,7 +63,7 @@ public final class Keys {
     return marked(WITHOUT_DESCRIPTION, chunk);
   }
 
-  /** The chunk of such a key, or 0 if it is another kind of key. */
+  /** Returns the chunk of a {@link #withoutDescription} key, or 0 for any other key. */
   public static long chunkWithoutDescription(byte[] key) {
     return chunkMarked(WITHOUT_DESCRIPTION, key);
   }
@@ -74,7 +72,7 @@ public final class Keys {
     return marked(ERASED, chunk);
   }
 
-  /** The chunk of such a key, or 0 if it is another kind of key. */
+  /** Returns the chunk of an {@link #erased} key, or 0 for any other key. */
   public static long chunkErased(byte[] key) {
     return chunkMarked(ERASED, key);
   }
@@ -103,7 +101,7 @@ public final class Keys {
     return key.length == 9 && key[8] == STATE;
   }
 
-  /** A key of "batches" or "bytes"; {@code number} is an LSN or an offset. */
+  /** Returns a key of "batches", "bytes" or "bulk". {@code number} is an LSN or an offset. */
   public static byte[] place(ChunkId chunk, long number) {
     return ByteBuffer.allocate(PLACE_BYTES)
         .putLong(chunk.value())
@@ -111,17 +109,17 @@ public final class Keys {
         .array();
   }
 
-  /** Above every key of the chunk that {@link #place} makes. */
+  /** Returns a key above every {@link #place} key of the chunk. */
   public static byte[] end(ChunkId chunk) {
     return ByteBuffer.allocate(8).putLong(chunk.value() + 1).array();
   }
 
-  /** The chunk that any key of the families but "default" begins with. */
+  /** Returns the chunk of any key outside "default". */
   public static long chunkOf(byte[] key) {
     return ByteBuffer.wrap(key).getLong();
   }
 
-  /** The LSN or offset of a key that {@link #place} made. */
+  /** Returns the LSN or offset of a {@link #place} key. */
   public static long numberOf(byte[] key) {
     return ByteBuffer.wrap(key).getInt(8) & 0xFFFFFFFFL;
   }

@@ -5,7 +5,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
 
 /**
- * The rows a store has one of.
+ * Encodes the rows that exist once in a store.
  *
  * <pre>
  * identity   = %x01 store cluster crc     16 octets each
@@ -19,13 +19,13 @@ public final class MetaRows {
 
   private MetaRows() {}
 
-  /** Which store of which cluster. */
+  /** The ids of a store and its cluster. */
   public record Identity(StoreId store, ClusterId cluster) {
     public byte[] row() {
       RowWriter row = new RowWriter(VERSION);
       write(row, store.id());
       write(row, cluster.id());
-      return row.sealedFor(Keys.IDENTITY);
+      return row.finish(Keys.IDENTITY);
     }
 
     public static Identity read(byte[] bytes) throws CorruptRow {
@@ -45,7 +45,7 @@ public final class MetaRows {
   }
 
   public static byte[] number(byte[] key, long value) {
-    return new RowWriter(VERSION).number(value).sealedFor(key);
+    return new RowWriter(VERSION).number(value).finish(key);
   }
 
   public static long number(byte[] key, byte[] bytes) throws CorruptRow {

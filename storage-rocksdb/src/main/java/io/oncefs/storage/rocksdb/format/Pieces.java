@@ -5,16 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Payload as it is stored: cut into pieces, so that a small read of a large record need not fetch
- * and check megabytes. 16 KiB: a random read of 4 KiB takes a quarter of the time it takes with 64
- * KiB, and a long one no more.
+ * Checksums payload in pieces, so that a small read of a large record need not fetch and verify megabytes. With pieces of 16 KiB, a random 4 KiB read takes a quarter of the time that it takes with 64 KiB, and a long read is no slower.
  *
  * <pre>
  * piece = 1*16384octet crc     crc: 4 octets, crc32c of the key and the bytes
  * </pre>
  *
- * <p>RocksDB keeps checksums of its own; this one holds from the caller's array to the caller's
- * array, and for the right place.
+ * <p>RocksDB has its own checksums. This one is end to end, and also detects a piece under the wrong key.
  */
 public final class Pieces {
   public static final int BYTES_MAX = 16 << 10;
@@ -23,20 +20,20 @@ public final class Pieces {
 
   private Pieces() {}
 
-  /** Of a piece that begins at this offset of the chunk. Leaves its key in the scratch. */
+  /** Returns the checksum of a piece at this chunk offset, and leaves its key in the scratch. */
   public static int crc(
       ChunkId chunk, long offset, byte[] bytes, int at, int count, Scratch scratch) {
     return crc(chunk, offset, ByteBuffer.wrap(bytes, at, count), scratch);
   }
 
-  /** Of the piece that is what remains of the buffer, which remains nothing then. */
+  /** Returns the checksum of the piece in the buffer's remaining bytes, and consumes them. */
   public static int crc(ChunkId chunk, long offset, ByteBuffer bytes, Scratch scratch) {
     beginWithKey(chunk, offset, scratch);
     scratch.crc.update(bytes);
     return (int) scratch.crc.getValue();
   }
 
-  /** Of the key alone, with which the crc of each piece begins. */
+  /** Returns the checksum of the key alone, with which a piece's checksum begins. */
   public static int keyCrc(ChunkId chunk, long offset, Scratch scratch) {
     beginWithKey(chunk, offset, scratch);
     return (int) scratch.crc.getValue();

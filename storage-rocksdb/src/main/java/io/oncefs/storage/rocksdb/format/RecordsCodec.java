@@ -100,7 +100,7 @@ final class RecordsCodec {
         crc32c);
   }
 
-  /** A writer met in this batch, and its sequence so far. */
+  /** A writer that has occurred in this batch, with its latest sequence. */
   private static final class Seen {
     private final WriterId writer;
     private final int index;

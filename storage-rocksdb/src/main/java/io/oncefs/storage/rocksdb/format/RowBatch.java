@@ -9,9 +9,7 @@ import java.util.Objects;
 import org.rocksdb.WriteBatch;
 
 /**
- * Changes of rows that RocksDB makes all or none of, in the form of its own log ({@code
- * write_batch.cc}). The {@code Journal} has them so, too. They are put together here because each
- * call of RocksDB costs more than a row.
+ * Builds an atomic batch of row changes in RocksDB's format ({@code write_batch.cc}), which the journal stores too. It is built in Java because a native call costs more than encoding a row.
  *
  * <pre>
  * batch  = sequence count *record       8 and 4 octets, little-endian
@@ -30,7 +28,7 @@ public final class RowBatch {
   private static final byte DELETE_RANGE = 14;
   private static final int FIRST_BYTES = 256;
 
-  /** Of one record, beside its strings, at most: kind, family and two lengths. */
+  /** The most bytes of a record besides its strings: the kind, the family and two lengths. */
   private static final int FRAME_BYTES_MAX = 1 + 5 + 5 + 5;
 
   private final Map<ColumnFamily, Integer> ids;
@@ -38,9 +36,9 @@ public final class RowBatch {
   private boolean onlyAddsBatches = true;
 
   /**
-   * An empty one.
+   * Creates an empty batch.
    *
-   * @param ids by which the database knows its families
+   * @param ids the database's ids of the column families
    */
   public RowBatch(Map<ColumnFamily, Integer> ids) {
     this.ids = ids;
@@ -71,7 +69,7 @@ public final class RowBatch {
     }
   }
 
-  /** What {@link #putPayload} adds at most. */
+  /** Returns the most bytes that {@link #putPayload} adds. */
   public static long bytesFor(Slice payload) {
     long pieces = 1L + payload.length() / Pieces.BYTES_MAX;
     return payload.length() + pieces * (FRAME_BYTES_MAX + Keys.PLACE_BYTES + Pieces.CRC_BYTES);
@@ -88,23 +86,23 @@ public final class RowBatch {
     string(to);
   }
 
-  /** Adds all that another one has. */
+  /** Appends all records of another batch. */
   public void addAll(RowBatch other) {
     int length = other.size() - RECORDS_AT;
-    makeRoom(length);
+    ensureCapacity(length);
     bytes.put(other.bytes.slice(RECORDS_AT, length)).putInt(COUNT_AT, count() + other.count());
     onlyAddsBatches &= other.onlyAddsBatches;
   }
 
-  /** Sees to it that so many more bytes fit; who knows them beforehand saves copies. */
-  public void makeRoom(long more) {
+  /** Makes sure that this many more bytes fit. Calling it in advance saves copies. */
+  public void ensureCapacity(long more) {
     if (more > bytes.remaining()) {
       bytes = buffer(Math.max(2L * bytes.capacity(), size() + more)).put(bytes.flip());
     }
   }
 
   private void begin(byte kind, ColumnFamily family, int stringBytes) {
-    makeRoom((long) FRAME_BYTES_MAX + stringBytes);
+    ensureCapacity((long) FRAME_BYTES_MAX + stringBytes);
     bytes.putInt(COUNT_AT, count() + 1).put(kind);
     number(Objects.requireNonNull(ids.get(family)));
     onlyAddsBatches &= kind == PUT && family == ColumnFamily.BATCHES;
@@ -124,12 +122,12 @@ public final class RowBatch {
     bytes.put((byte) rest);
   }
 
-  /** Of its records. */
+  /** Returns the number of records. */
   public int count() {
     return bytes.getInt(COUNT_AT);
   }
 
-  /** In bytes. */
+  /** Returns the size in bytes. */
   public int size() {
     return bytes.position();
   }
@@ -139,12 +137,12 @@ public final class RowBatch {
     return onlyAddsBatches;
   }
 
-  /** As it is now; not a copy. */
+  /** Returns the encoded batch without copying it. */
   public Slice bytes() {
     return Slice.of(bytes.array(), bytes.arrayOffset(), size());
   }
 
-  /** A copy that RocksDB takes; to be closed. */
+  /** Returns a copy for RocksDB, which the caller must close. */
   public WriteBatch forRocksDb() {
     return new WriteBatch(bytes().toBytes());
   }

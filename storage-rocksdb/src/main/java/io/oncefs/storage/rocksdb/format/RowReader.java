@@ -3,7 +3,7 @@ package io.oncefs.storage.rocksdb.format;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Reads what {@link RowWriter} wrote, and trusts none of it. */
+/** Reads and validates a row that {@link RowWriter} wrote. */
 public final class RowReader {
   private static final int CRC_BYTES = 4;
 
@@ -12,9 +12,9 @@ public final class RowReader {
   private int at;
 
   /**
-   * Checks key, checksum and version.
+   * Checks the key, the checksum and the version.
    *
-   * @param version the newest known; a row of a later one cannot be read
+   * @param version the only version that is accepted
    */
   public RowReader(byte[] key, byte[] row, int version) throws CorruptRow {
     this.bytes = row;
@@ -69,7 +69,10 @@ public final class RowReader {
     return (coded >>> 1) ^ -(coded & 1);
   }
 
-  /** A count of things that take at least one byte each, so that it cannot exceed what is left. */
+  /**
+   * Reads a count of items that take at least one byte each, so it cannot exceed the remaining
+   * bytes.
+   */
   int count() throws CorruptRow {
     long value = number();
     check(value >= 0 && value <= end - at, "a count of " + value);
@@ -92,9 +95,9 @@ public final class RowReader {
     check(at == end, (end - at) + " bytes too many");
   }
 
-  public static void check(boolean holds, String otherwise) throws CorruptRow {
-    if (!holds) {
-      throw new CorruptRow(otherwise);
+  public static void check(boolean condition, String message) throws CorruptRow {
+    if (!condition) {
+      throw new CorruptRow(message);
     }
   }
 

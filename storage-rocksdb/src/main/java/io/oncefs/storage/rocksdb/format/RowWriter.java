@@ -26,13 +26,13 @@ public final class RowWriter {
   }
 
   RowWriter octet(int value) {
-    room(1);
+    ensureCapacity(1);
     bytes[size++] = (byte) value;
     return this;
   }
 
   public RowWriter fixed32(int value) {
-    room(4);
+    ensureCapacity(4);
     for (int shift = 24; shift >= 0; shift -= 8) {
       bytes[size++] = (byte) (value >>> shift);
     }
@@ -43,9 +43,9 @@ public final class RowWriter {
     return fixed32((int) (value >>> 32)).fixed32((int) value);
   }
 
-  /** Any 64 bits; small numbers are short. */
+  /** Writes a varint of up to 64 bits. */
   public RowWriter number(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       bytes[size++] = (byte) (rest | 0x80);
@@ -61,14 +61,14 @@ public final class RowWriter {
 
   RowWriter text(byte[] utf8) {
     number(utf8.length);
-    room(utf8.length);
+    ensureCapacity(utf8.length);
     System.arraycopy(utf8, 0, bytes, size, utf8.length);
     size += utf8.length;
     return this;
   }
 
-  /** The row as it is stored under this key. */
-  public byte[] sealedFor(byte[] key) {
+  /** Appends the checksum for this key, and returns the finished row. */
+  public byte[] finish(byte[] key) {
     CRC32C crc = new CRC32C();
     crc.update(key, 0, key.length);
     crc.update(bytes, 0, size);
@@ -76,7 +76,7 @@ public final class RowWriter {
     return Arrays.copyOf(bytes, size);
   }
 
-  private void room(int more) {
+  private void ensureCapacity(int more) {
     if (size + more > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, size + more));
     }

@@ -3,11 +3,11 @@ package io.oncefs.storage.rocksdb.format;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Buffers one thread works in while it encodes a unit or reads bytes. */
+/** The buffers that one thread uses while it encodes a unit or reads bytes. */
 public final class Scratch {
   final ByteBuffer key = ByteBuffer.allocate(Keys.PLACE_BYTES);
 
-  /** Direct: files are read into it. */
+  /** A direct buffer, because files are read into it. */
   public final ByteBuffer value = ByteBuffer.allocateDirect(Pieces.STORED_BYTES_MAX);
 
   public final byte[] piece = new byte[Pieces.STORED_BYTES_MAX];

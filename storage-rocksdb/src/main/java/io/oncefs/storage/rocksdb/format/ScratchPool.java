@@ -3,22 +3,22 @@ package io.oncefs.storage.rocksdb.format;
 import java.util.concurrent.LinkedBlockingDeque;
 
 /**
- * Keeps a few {@link Scratch}es for whoever comes next. The one that was used last is taken first:
- * it is in a processor's cache, and only as many grow as are needed at once.
+ * Pools a few {@link Scratch} objects. The most recently used one is taken first, because it is
+ * likely to be in the CPU cache.
  */
 public final class ScratchPool {
-  private static final int KEPT_MAX = 32;
+  private static final int POOLED_MAX = 32;
 
-  private final LinkedBlockingDeque<Scratch> idle = new LinkedBlockingDeque<>(KEPT_MAX);
+  private final LinkedBlockingDeque<Scratch> idle = new LinkedBlockingDeque<>(POOLED_MAX);
 
   public Scratch take() {
-    Scratch kept = idle.pollFirst();
-    return kept != null ? kept : new Scratch();
+    Scratch pooled = idle.pollFirst();
+    return pooled != null ? pooled : new Scratch();
   }
 
-  /** More than are kept are left to the collector. */
+  /** Returns a scratch to the pool, or discards it if the pool is full. */
   public void giveBack(Scratch scratch) {
-    boolean kept = idle.offerFirst(scratch);
-    assert kept || idle.remainingCapacity() == 0;
+    boolean pooled = idle.offerFirst(scratch);
+    assert pooled || idle.remainingCapacity() == 0;
   }
 }

@@ -5,8 +5,7 @@ import io.oncefs.chunk.store.StoredReplica.Phase;
 import io.oncefs.common.Position;
 
 /**
- * The life of a replica. An open one's position, and that of a copy being made, is that after its
- * last batch, so its row is written once and an append touches "batches" and "bytes" only.
+ * The state row of a replica. An open or copying replica takes its position from its last batch, so an append does not change this row.
  *
  * <pre>
  * state = %x01 phase [position committed] crc
@@ -15,7 +14,7 @@ import io.oncefs.common.Position;
  * committed = number
  * </pre>
  *
- * @param prepared of one that grows: {@link Position#ZERO}, look at its last batch
+ * @param prepared {@link Position#ZERO} for an open or copying replica
  */
 public record StateRow(Phase phase, Position prepared, long committed) {
   private static final int VERSION = 1;
@@ -39,7 +38,7 @@ public record StateRow(Phase phase, Position prepared, long committed) {
       PositionCodec.write(row, prepared);
       row.number(committed);
     }
-    return row.sealedFor(key);
+    return row.finish(key);
   }
 
   public static StateRow read(byte[] key, byte[] bytes) throws CorruptRow {

@@ -39,7 +39,7 @@ public record WriterTableRow(WriterTable table, Position after) {
     for (WriterRow each : table.rows()) {
       write(row, each);
     }
-    return row.sealedFor(key);
+    return row.finish(key);
   }
 
   private static void write(RowWriter row, WriterRow entry) {
@@ -75,7 +75,7 @@ public record WriterTableRow(WriterTable table, Position after) {
     }
   }
 
-  /** The position after batch 0, without reading the table itself. */
+  /** Reads the position after batch 0, without decoding the table. */
   public static Position after(byte[] key, byte[] bytes) throws CorruptRow {
     return PositionCodec.read(new RowReader(key, bytes, VERSION));
   }

@@ -26,10 +26,10 @@ import org.rocksdb.WriteOptions;
  * could not be told from damage.
  */
 public final class CommitPipeline implements AutoCloseable {
-  /** Full segments from which on tables are wanted: {@code WriteBuffer} has memory for one more. */
+  /** A flush starts when this many segments are full. The write buffer has memory for one more. */
   private static final int SEGMENTS_FULL = 3;
 
-  /** Live segments from which on units wait for them. */
+  /** With more live segments than this, commits wait for the flush. */
   private static final int SEGMENTS_MAX = 12;
 
   private static final long POLL_MILLIS = 5;
@@ -40,14 +40,14 @@ public final class CommitPipeline implements AutoCloseable {
   private final Journal journal;
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
-  /** Tables with everything in segments below this one are being written; 0 if none are. */
+  /** The flush in progress covers the segments below this one. It is 0 if there is none. */
   private long flushingBelow;
 
-  /** Has tables written in its own time; null if they are at once. */
-  private @Nullable Runnable beforeTables;
+  /** Prepares and starts a flush asynchronously. If it is null, flushes start directly. */
+  private @Nullable Runnable beforeFlush;
 
-  /** It was asked to. */
-  private boolean awaitingTables;
+  /** Whether {@link #beforeFlush} was run and has not started its flush yet. */
+  private boolean flushRequested;
 
   private boolean closing;
 
@@ -59,18 +59,18 @@ public final class CommitPipeline implements AutoCloseable {
   }
 
   /**
-   * Gives somebody the time to see to what is in the journal and not in RocksDB, before that part
-   * of the journal is let go. Must call {@link #writeTables} then, on another thread.
+   * Sets a hook that saves the payload that is only in the journal, before its segments are
+   * recycled. It must then call {@link #flush} on another thread.
    */
-  public synchronized void beforeTables(Runnable run) {
-    beforeTables = run;
+  public synchronized void beforeFlush(Runnable hook) {
+    beforeFlush = hook;
   }
 
-  /** Returns once there is room in the journal: so much may be in no table yet, and no more. */
-  public synchronized void awaitTables() throws StoreFailed {
+  /** Blocks while too many journal segments wait for a flush. */
+  public synchronized void awaitJournalRoom() throws StoreFailed {
     try {
       while (journal.liveSegments() > SEGMENTS_MAX && failure == null && !closing) {
-        tendTables();
+        maybeFlush();
         throwIfStopped();
         wait(POLL_MILLIS);
       }
@@ -82,14 +82,14 @@ public final class CommitPipeline implements AutoCloseable {
     }
   }
 
-  /** Only a write shows that RocksDB could not write a table, and will write none. */
+  /** RocksDB reports a failed background flush only to a write. */
   private void throwIfStopped() throws RocksDBException {
-    try (WriteBatch nothing = new WriteBatch()) {
-      database.rocks().write(unlogged, nothing);
+    try (WriteBatch empty = new WriteBatch()) {
+      database.rocks().write(unlogged, empty);
     }
   }
 
-  /** Nobody has to wait any more: the next start writes what is in no table. */
+  /** Releases the waiting commits. The next start replays what was not flushed. */
   public synchronized void stopWaiting() {
     closing = true;
     notifyAll();
@@ -101,102 +101,104 @@ public final class CommitPipeline implements AutoCloseable {
     commit(batch, batch.bytes(), () -> {});
   }
 
-  /** Keeps what is in the journal and not in the batch, or adds it to the batch. */
-  public interface Rest {
-    void keep();
+  /**
+   * Stores the payload that is in the journal record but not in the batch, by buffering it or
+   * adding it to the batch.
+   */
+  public interface RemainingPayload {
+    void store();
   }
 
   /**
    * Makes a batch durable and visible.
    *
-   * @param logged what the next start gives to RocksDB, if it has to: the batch, and perhaps more
-   * @param rest has that kept, before anything else is committed
-   * @throws StoreFailed because of an earlier failure; nothing was written
+   * @param record what recovery replays: the batch, and possibly more payload
+   * @param rest stores that payload before the next commit
+   * @throws StoreFailed after an earlier failure; nothing was written
    */
-  public synchronized void commit(RowBatch batch, Slice logged, Rest rest)
+  public synchronized void commit(RowBatch batch, Slice record, RemainingPayload rest)
       throws StoreFailed, RocksDBException, IOException {
     if (failure != null) {
       throw new StoreFailed("an earlier write failed; restart the server to recover", failure);
     }
     try {
       long segment = journal.current();
-      journal.append(logged);
+      journal.append(record);
       if (journal.current() > segment) {
-        noteEnd();
+        recordLastSegment();
       }
-      rest.keep();
+      rest.store();
       database.write(batch);
-      tendTables();
+      maybeFlush();
     } catch (RocksDBException | IOException | RuntimeException | Error failed) {
-      // Whatever it was: the next one, who waits for this lock, must not write behind it.
+      // Whatever the failure was, the next commit must not write after this one.
       failure = failed;
       throw failed;
     }
   }
 
-  /** Something that batches rest on could not be written. */
-  public synchronized void fail(Throwable because) {
+  /** Refuses further commits, because something that they depend on could not be written. */
+  public synchronized void fail(Throwable cause) {
     if (failure == null) {
-      failure = because;
+      failure = cause;
     }
   }
 
-  /** Lets go of what is in tables by now, and has more written if it is time. */
-  private void tendTables() throws RocksDBException, IOException {
+  /** Recycles the flushed segments, and starts the next flush if it is due. */
+  private void maybeFlush() throws RocksDBException, IOException {
     if (flushingBelow > 0 && !isAnyUnflushed()) {
       journal.retireBelow(flushingBelow);
       flushingBelow = 0;
     }
     if (flushingBelow == 0 && journal.liveSegments() > SEGMENTS_FULL) {
-      if (beforeTables == null) {
-        writeTables(journal.current());
-      } else if (!awaitingTables) {
-        awaitingTables = true;
-        beforeTables.run();
+      if (beforeFlush == null) {
+        flush(journal.current());
+      } else if (!flushRequested) {
+        flushRequested = true;
+        beforeFlush.run();
       }
     }
   }
 
-  /** The segment of the journal that is written to. */
+  /** Returns the number of the journal segment that is being written. */
   public synchronized long current() {
     return journal.current();
   }
 
   /**
-   * Has RocksDB write all it holds in memory to tables, and does not wait for it.
+   * Starts to flush the memtables, without waiting.
    *
-   * @param below it has everything that segments below this one have, but for what lies in files
+   * @param below RocksDB or the chunk files have everything in the segments below this one
    */
-  public synchronized void writeTables(long below) throws RocksDBException {
-    awaitingTables = false;
+  public synchronized void flush(long below) throws RocksDBException {
+    flushRequested = false;
     try (FlushOptions options =
         new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
-      database.writeTables(options);
+      database.flush(options);
     }
     flushingBelow = below;
   }
 
   /**
-   * Has a start miss the segment that was just begun, should it be gone: the one before it ends
-   * like any last one. In RocksDB's own log, durably, before anything in that segment is
-   * acknowledged.
+   * Records the new segment in RocksDB's own log, before anything in it is acknowledged. Otherwise
+   * recovery could not tell that it is missing, because its predecessor ends like a last segment.
    */
-  private void noteEnd() throws RocksDBException {
+  private void recordLastSegment() throws RocksDBException {
     byte[] number = MetaRows.number(Keys.JOURNAL, journal.current());
     database.rocks().put(database.meta(), database.synced(), Keys.JOURNAL, number);
   }
 
-  /** Segments of the journal that hold what is in no table yet; at once, whatever is written. */
+  /** Returns the number of segments that are not flushed yet. It never blocks. */
   public int journalSegments() {
     return journal.liveSegments();
   }
 
-  /** What the journal takes before it goes on in another file, which may have to be made. */
+  /** Returns the space left in the current segment. The next one may need a new file. */
   public long journalRoomBytes() {
     return journal.roomBytes();
   }
 
-  /** What the journal takes of the disk, whether it is in use or not. */
+  /** Returns the disk space of the journal, including free segments. */
   public long journalBytes() {
     return journal.bytes();
   }
@@ -210,7 +212,7 @@ public final class CommitPipeline implements AutoCloseable {
     return false;
   }
 
-  /** What is in no table yet is found in the journal by the next start. */
+  /** Closes without flushing. The next start replays the journal. */
   @Override
   public synchronized void close() throws IOException {
     unlogged.close();

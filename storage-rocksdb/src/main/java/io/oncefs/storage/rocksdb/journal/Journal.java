@@ -17,14 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
- * What makes a batch durable before RocksDB has it in a table, in place of RocksDB's own log: that
- * one grows with every write, so that each sync also waits for the file system's journal; cannot
- * reuse its files without giving up the recovery that refuses damage; and computes its checksums
- * without the processor's help.
+ * The store's write-ahead log. It replaces RocksDB's own, for three reasons. That log grows with
+ * every write, so each sync also waits for the file system's journal. It cannot reuse files without
+ * giving up the recovery mode that rejects damage. And it computes checksums in software.
  *
- * <p>Live segments have consecutive numbers; the last one is written to. Whoever has seen the
- * content of the older ones safe in tables calls {@link #retireBelow}, and their files are
- * overwritten next. One thread at a time.
+ * <p>Live segments have consecutive numbers, and the last one is written to. After a flush, {@link
+ * #retireBelow} frees the older ones, and their files are overwritten. Not thread-safe.
  */
 public final class Journal implements AutoCloseable {
   public static final String SUFFIX = ".journal";
@@ -38,14 +36,16 @@ public final class Journal implements AutoCloseable {
   private final Deque<Segment> live = new ArrayDeque<>();
   private final Deque<Segment> free = new ArrayDeque<>();
 
-  /** Of a size that is not wanted again. A head that names them as needed is still the last one. */
-  private final List<Segment> unwanted = new ArrayList<>();
+  /**
+   * Segments of an unusual size, to be deleted once a new header no longer names them as needed.
+   */
+  private final List<Segment> obsolete = new ArrayList<>();
 
   private final ByteBuffer staging = DirectFile.newStaging();
   private final AtomicLong bytes = new AtomicLong();
   private volatile int liveCount;
   private volatile long roomBytes;
-  private long names;
+  private long lastFileNumber;
   private long lastNumber;
   private long nextSequence;
 
@@ -57,10 +57,10 @@ public final class Journal implements AutoCloseable {
   }
 
   /**
-   * Begins anew: nothing that the recovery found is needed any more.
+   * Starts a new journal after recovery, and reuses the old files.
    *
-   * @param segmentBytes of a file, unless one record needs more
-   * @param secrets nobody who has records written can guess them
+   * @param segmentBytes the size of a segment, unless one record needs more
+   * @param secrets a source of numbers that clients cannot guess
    */
   public static Journal after(
       JournalRecovery recovery, Path directory, Id128 store, long segmentBytes, Entropy secrets)
@@ -69,89 +69,89 @@ public final class Journal implements AutoCloseable {
     journal.lastNumber = recovery.lastNumber();
     journal.nextSequence = recovery.nextSequence();
     for (Segment each : recovery.segments()) {
-      journal.names = Math.max(journal.names, nameOf(each.path()));
+      journal.lastFileNumber = Math.max(journal.lastFileNumber, fileNumber(each.path()));
       journal.bytes.addAndGet(each.size());
-      journal.setAside(each);
+      journal.recycle(each);
     }
-    // A killed process may have made a file, and not synced its name.
+    // A killed process may have created a file without syncing the directory.
     StoreProperties.sync(directory);
-    journal.next(0);
+    journal.startSegment(0);
     return journal;
   }
 
   /** Makes a batch durable. */
   void append(Slice content) throws IOException {
     if (!live.getLast().hasRoomFor(content.length())) {
-      next(content.length());
+      startSegment(content.length());
     }
     live.getLast().append(nextSequence, content, staging);
     nextSequence++;
     roomBytes = live.getLast().roomBytes();
   }
 
-  /** What was left of its segment behind the last batch; for any thread. */
+  /** Returns the space left in the current segment. Any thread may call it. */
   long roomBytes() {
     return roomBytes;
   }
 
-  /** The number of the segment that is written to. */
+  /** Returns the number of the current segment. */
   public long current() {
     return lastNumber;
   }
 
-  /** Segments whose content is still needed; for any thread. */
+  /** Returns the number of segments that are still needed. Any thread may call it. */
   int liveSegments() {
     return liveCount;
   }
 
-  /** What its files take of the disk; for any thread. */
+  /** Returns the size of all files. Any thread may call it. */
   long bytes() {
     return bytes.get();
   }
 
-  /** Everything in segments below this number is safe elsewhere. */
+  /** Frees the segments below this number, whose content is durable elsewhere. */
   void retireBelow(long number) throws IOException {
-    while (live.getFirst().head().number() < number) {
-      setAside(live.removeFirst());
+    while (live.getFirst().header().number() < number) {
+      recycle(live.removeFirst());
     }
     liveCount = live.size();
   }
 
-  private void setAside(Segment segment) {
+  private void recycle(Segment segment) {
     if (segment.size() == segmentBytes) {
       free.addLast(segment);
     } else {
-      unwanted.add(segment);
+      obsolete.add(segment);
     }
   }
 
-  private void next(int content) throws IOException {
+  private void startSegment(int content) throws IOException {
     long size = Math.max(segmentBytes, Segment.RECORDS_AT + Segment.recordBytes(content));
     Segment segment = size == segmentBytes ? free.pollFirst() : null;
     if (segment == null) {
-      segment = Segment.create(directory.resolve(++names + SUFFIX), size, staging);
+      segment = Segment.create(directory.resolve(++lastFileNumber + SUFFIX), size, staging);
       bytes.addAndGet(size);
       StoreProperties.sync(directory);
     }
     lastNumber++;
-    long oldest = live.isEmpty() ? lastNumber : live.getFirst().head().number();
-    segment.begin(new Segment.Head(store, lastNumber, secrets.nextLong(), nextSequence, oldest));
+    long oldest = live.isEmpty() ? lastNumber : live.getFirst().header().number();
+    segment.begin(new Segment.Header(store, lastNumber, secrets.nextLong(), nextSequence, oldest));
     live.addLast(segment);
     liveCount = live.size();
-    for (Segment each : unwanted) {
+    for (Segment each : obsolete) {
       each.close();
       Files.delete(each.path());
       bytes.addAndGet(-each.size());
     }
-    unwanted.clear();
+    obsolete.clear();
   }
 
-  /** Whether a segment may be called so. */
+  /** Whether the file has the name of a segment. */
   static boolean isName(Path file) {
     return NAME.matcher(String.valueOf(file.getFileName())).matches();
   }
 
-  private static long nameOf(Path file) {
+  private static long fileNumber(Path file) {
     String name = String.valueOf(file.getFileName());
     return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()));
   }
@@ -164,7 +164,7 @@ public final class Journal implements AutoCloseable {
     for (Segment each : free) {
       each.close();
     }
-    for (Segment each : unwanted) {
+    for (Segment each : obsolete) {
       each.close();
     }
   }

@@ -17,13 +17,12 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * What a start finds in the {@link Journal}.
+ * Replays the {@link Journal} when a store opens.
  *
- * <p>A process that ends leaves at most its last record torn, and nothing behind it. A record that
- * is broken with an intact one of the same life behind it, or a life of which something is missing
- * though a later one began, is damage and refused: to go on would be to forget what was
- * acknowledged. (That the very last record is broken looks the same either way; the committed
- * length that others know tells.)
+ * <p>A crash leaves at most the last record torn, and nothing after it. A broken record before an
+ * intact one is damage, and so is a gap before a later segment. The store is then refused, because
+ * it would forget acknowledged data. Damage to the very last record looks like a torn write; the
+ * committed length of the other replicas reveals it.
  */
 public final class JournalRecovery {
   private final List<Segment> segments;
@@ -32,27 +31,27 @@ public final class JournalRecovery {
 
   private JournalRecovery(List<Segment> segments) {
     this.segments = segments;
-    this.lastNumber = segments.stream().mapToLong(each -> each.head().number()).max().orElse(0);
+    this.lastNumber = segments.stream().mapToLong(each -> each.header().number()).max().orElse(0);
   }
 
-  /** Takes one batch, in order; ones that were taken by an earlier start may come again. */
+  /** Receives the batches in order. Batches that an earlier recovery has applied may come again. */
   public interface Replay {
     void batch(byte[] content) throws RocksDBException;
   }
 
-  /** Has the batches of a segment safe elsewhere when it returns; after each segment. */
-  public interface Safe {
+  /** Called after each segment. It must make the segment's batches durable elsewhere. */
+  public interface Flush {
     void endOfSegment() throws RocksDBException;
   }
 
   /**
-   * Opens every segment in the directory, which is made if it is missing, and replays.
+   * Opens all segments in the directory, which is created if it is missing, and replays them.
    *
-   * @param noted a segment that was begun: it, or a later one, must be there
-   * @param letGo whether the file of each segment goes as soon as that is safe
+   * @param noted a segment that is known to have been started, so that it or a later one must exist
+   * @param deleteReplayed whether to delete each segment as soon as it is flushed
    */
   public static JournalRecovery run(
-      Path directory, Id128 store, long noted, Replay replay, Safe safe, boolean letGo)
+      Path directory, Id128 store, long noted, Replay replay, Flush flush, boolean deleteReplayed)
       throws IOException, CorruptRow, RocksDBException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
@@ -68,7 +67,7 @@ public final class JournalRecovery {
       }
       JournalRecovery recovery = new JournalRecovery(segments);
       RowReader.check(recovery.lastNumber >= noted, directory + " lacks its end");
-      recovery.replay(store, replay, safe, letGo);
+      recovery.replay(store, replay, flush, deleteReplayed);
       done = true;
       return recovery;
     } finally {
@@ -80,12 +79,12 @@ public final class JournalRecovery {
     }
   }
 
-  /** Of all batches of a segment that a replay would hand on, at most. */
+  /** Returns the most bytes that a replay would pass on for one segment. */
   public static long segmentContentBytesMax(Path directory, Id128 store)
       throws IOException, CorruptRow, RocksDBException {
     AtomicLong bytes = new AtomicLong();
     AtomicLong max = new AtomicLong();
-    Safe counted = () -> max.accumulateAndGet(bytes.getAndSet(0), Math::max);
+    Flush counted = () -> max.accumulateAndGet(bytes.getAndSet(0), Math::max);
     Replay count = content -> bytes.addAndGet(content.length);
     for (Segment each : run(directory, store, 0, count, counted, false).segments) {
       each.close();
@@ -93,29 +92,29 @@ public final class JournalRecovery {
     return max.get();
   }
 
-  private void replay(Id128 store, Replay replay, Safe safe, boolean letGo)
+  private void replay(Id128 store, Replay replay, Flush flush, boolean deleteReplayed)
       throws IOException, CorruptRow, RocksDBException {
-    checkHeads(store);
+    checkHeaders(store);
     if (lastNumber == 0) {
       return;
     }
     Map<Long, Segment> byNumber = new TreeMap<>();
-    segments.forEach(each -> byNumber.put(each.head().number(), each));
+    segments.forEach(each -> byNumber.put(each.header().number(), each));
     Segment last = lastOf(byNumber);
     boolean first = true;
-    for (long number = last.head().oldest(); number <= lastNumber; number++) {
+    for (long number = last.header().oldest(); number <= lastNumber; number++) {
       Segment segment = byNumber.get(number);
       RowReader.check(segment != null, "the journal is missing segment " + number);
       if (segment != null) {
         if (first) {
-          nextSequence = segment.head().first();
+          nextSequence = segment.header().first();
           first = false;
         }
         checkFollows(segment);
         replay(segment, replay);
-        safe.endOfSegment();
-        if (letGo && segment != last) {
-          // The next start would not miss what is missing at the end of this one.
+        flush.endOfSegment();
+        if (deleteReplayed && segment != last) {
+          // Once this segment is deleted, a later recovery could not detect a gap at its end.
           checkFollows(byNumber.get(number + 1));
           last.needOnlyFrom(number + 1);
           segment.close();
@@ -128,7 +127,7 @@ public final class JournalRecovery {
 
   private void checkFollows(@Nullable Segment next) throws CorruptRow {
     RowReader.check(
-        next != null && next.head().first() == nextSequence,
+        next != null && next.header().first() == nextSequence,
         "the journal is missing the records before "
             + (next == null ? "sequence " + nextSequence : next.path()));
   }
@@ -141,12 +140,15 @@ public final class JournalRecovery {
     return last;
   }
 
-  /** A life that has records has a head. */
-  private void checkHeads(Id128 store) throws IOException, CorruptRow {
+  /**
+   * Checks that each header belongs to this store, and that no segment has records newer than all
+   * headers.
+   */
+  private void checkHeaders(Id128 store) throws IOException, CorruptRow {
     for (Segment each : segments) {
       RowReader.check(
-          each.head().number() == 0 || each.head().store().equals(store),
-          each.path() + " is of store " + each.head().store());
+          each.header().number() == 0 || each.header().store().equals(store),
+          each.path() + " is of store " + each.header().store());
       RowReader.check(
           each.firstNumber() <= lastNumber, "the head of " + each.path() + " is broken");
     }
@@ -155,21 +157,21 @@ public final class JournalRecovery {
   private void replay(Segment segment, Replay replay)
       throws IOException, CorruptRow, RocksDBException {
     long at = Segment.RECORDS_AT;
-    Segment.Found record = segment.recordAt(at);
+    Segment.Entry record = segment.recordAt(at);
     while (record != null && record.sequence() == nextSequence) {
       replay.batch(record.content());
       nextSequence++;
       at = record.next();
       record = segment.recordAt(at);
     }
-    for (long behind = at; behind < segment.size(); behind += Segment.BLOCK_BYTES) {
+    for (long later = at; later < segment.size(); later += Segment.BLOCK_BYTES) {
       RowReader.check(
-          segment.recordAt(behind) == null,
-          segment.path() + " is broken at byte " + at + ", before an intact record at " + behind);
+          segment.recordAt(later) == null,
+          segment.path() + " is broken at byte " + at + ", before an intact record at " + later);
     }
   }
 
-  /** All files that are left, whatever they hold. */
+  /** Returns all remaining segment files, whatever they hold. */
   List<Segment> segments() {
     return segments;
   }
@@ -178,7 +180,7 @@ public final class JournalRecovery {
     return lastNumber;
   }
 
-  /** Follows the last one that was found. */
+  /** Returns the sequence number after the last replayed record. */
   long nextSequence() {
     return nextSequence;
   }

@@ -13,76 +13,74 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the {@link Journal}. It is filled with zeros once and then overwritten in one life
- * after the other: a sync that changes neither size nor place of a file costs a fraction of one
- * that does.
+ * One file of the {@link Journal}. It is filled with zeros once and then reused, because a sync that allocates no blocks is much cheaper.
  *
  * <pre>
- * segment = head head *record        each padded to a multiple of 4096 octets
- * head    = magic store number secret first oldest crc
+ * segment = header header *record     each padded to a multiple of 4096 octets
+ * header  = magic store number secret first oldest crc
  * record  = number secret sequence length crc content
  * store: 16 octets; magic, number, secret, first, oldest, sequence: 8; length, crc: 4
- * crc: crc32c of all of the head, of all of the record but itself
+ * crc: crc32c of all of the header, of all of the record but itself
  * </pre>
  *
- * <p>{@code number} is the life: it is never used again, so no record of an earlier life is taken
- * for one of this. Nor is what lies within one, though that may be chosen by a client to look like
- * a record: it would have to hold the {@code secret}, drawn at random when the life begins. Heads
- * take turns, so that one that is torn leaves the one before. Records begin at whole blocks: none
- * shares a block of the disk with one that was acknowledged.
+ * <p>Each use of the file gets a new {@code number}, so records of an earlier use are never
+ * replayed. It also gets a random {@code secret}, so a client cannot craft payload that looks like
+ * a record. The two headers are written alternately, so a torn one leaves the previous one. Records
+ * start at block boundaries, so none shares a disk block with an acknowledged record.
  */
 public final class Segment implements AutoCloseable {
   public static final int BLOCK_BYTES = DirectFile.BLOCK_BYTES;
   static final int RECORDS_AT = 2 * BLOCK_BYTES;
-  static final int RECORD_HEAD_BYTES = 32;
+  static final int RECORD_HEADER_BYTES = 32;
 
   private static final long MAGIC = 0x4F4E43454A4E4C32L;
-  private static final int HEAD_BYTES = 60;
+  private static final int HEADER_BYTES = 60;
   private static final int ZEROS_BYTES = 1 << 20;
 
   private final Path path;
   private final FileChannel file;
 
   /**
-   * For records: one system call that returns when they are durable takes less than two. Null where
-   * the file system has no such files.
+   * A direct, synchronous channel for records, which saves a system call. It is null if the file
+   * system has none.
    */
   private final @Nullable FileChannel direct;
 
   private final long size;
-  private Head head;
+  private Header header;
   private int slot;
   private long end = RECORDS_AT;
 
   /**
-   * What a life begins with.
+   * The header of one use of the file.
    *
-   * @param store that it belongs to
-   * @param secret that its records are told by
-   * @param first sequence of its first record
-   * @param oldest life whose records are needed, as of when this was written
+   * @param store the store that it belongs to
+   * @param secret the random number that its records carry
+   * @param first the sequence number of its first record
+   * @param oldest the oldest segment number that was needed when the header was written
    */
-  record Head(Id128 store, long number, long secret, long first, long oldest) {
-    static final Head NONE = new Head(new Id128(0, 0), 0, 0, 0, 0);
+  record Header(Id128 store, long number, long secret, long first, long oldest) {
+    static final Header NONE = new Header(new Id128(0, 0), 0, 0, 0, 0);
 
-    private boolean isAfter(Head other) {
+    private boolean isAfter(Header other) {
       return number > other.number || (number == other.number && oldest > other.oldest);
     }
   }
 
-  private Segment(Path path, FileChannel file, long size, Head head, int slot) throws IOException {
+  private Segment(Path path, FileChannel file, long size, Header header, int slot)
+      throws IOException {
     this.path = path;
     this.file = file;
     this.direct = DirectFile.open(path);
     this.size = size;
-    this.head = head;
+    this.header = header;
     this.slot = slot;
   }
 
   /**
-   * Makes the file, all zeros, durably but for its name; leaves none if there is no room.
+   * Creates a file of zeros and syncs it, but not its directory. If that fails, no file is left.
    *
-   * @param staging to work in
+   * @param staging a work buffer
    */
   public static Segment create(Path path, long size, ByteBuffer staging) throws IOException {
     FileChannel file =
@@ -90,7 +88,7 @@ public final class Segment implements AutoCloseable {
             path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       fillWithZeros(file, size, staging);
-      return new Segment(path, file, size, Head.NONE, 0);
+      return new Segment(path, file, size, Header.NONE, 0);
     } catch (IOException failed) {
       file.close();
       Files.delete(path);
@@ -109,72 +107,73 @@ public final class Segment implements AutoCloseable {
   }
 
   /**
-   * Opens one that is there, in the life it was in. What a killed process left of it in the page
-   * cache is synced before anything rests on it.
+   * Opens an existing file. It syncs the file first, because a killed process may have left writes
+   * in the page cache.
    */
   static Segment open(Path path) throws IOException {
     FileChannel file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     file.force(false);
-    Head first = readHead(file, 0);
-    Head second = readHead(file, BLOCK_BYTES);
+    Header first = readHeader(file, 0);
+    Header second = readHeader(file, BLOCK_BYTES);
     return second.isAfter(first)
         ? new Segment(path, file, file.size(), second, 1)
         : new Segment(path, file, file.size(), first, 0);
   }
 
-  private static Head readHead(FileChannel file, long at) throws IOException {
-    ByteBuffer bytes = read(file, at, HEAD_BYTES);
-    if (bytes.remaining() < HEAD_BYTES || bytes.getLong(0) != MAGIC) {
-      return Head.NONE;
+  private static Header readHeader(FileChannel file, long at) throws IOException {
+    ByteBuffer bytes = read(file, at, HEADER_BYTES);
+    if (bytes.remaining() < HEADER_BYTES || bytes.getLong(0) != MAGIC) {
+      return Header.NONE;
     }
     CRC32C crc = new CRC32C();
-    crc.update(bytes.duplicate().limit(HEAD_BYTES - 4));
-    return (int) crc.getValue() == bytes.getInt(HEAD_BYTES - 4)
-        ? new Head(
+    crc.update(bytes.duplicate().limit(HEADER_BYTES - 4));
+    return (int) crc.getValue() == bytes.getInt(HEADER_BYTES - 4)
+        ? new Header(
             new Id128(bytes.getLong(8), bytes.getLong(16)),
             bytes.getLong(24),
             bytes.getLong(32),
             bytes.getLong(40),
             bytes.getLong(48))
-        : Head.NONE;
+        : Header.NONE;
   }
 
-  /** Begins another life, durably. */
-  void begin(Head life) throws IOException {
-    write(life);
+  /** Starts a new use of the file by writing its header durably. */
+  void begin(Header next) throws IOException {
+    write(next);
     end = RECORDS_AT;
   }
 
   /**
-   * Records of lives before that one are not needed any more: says so, durably, in both heads. If
-   * one broke later, the other must not name what is gone by then.
+   * Records durably that earlier segments are no longer needed. It writes both headers, so that a
+   * damaged one cannot expose an older one that names a deleted segment.
    */
   void needOnlyFrom(long oldest) throws IOException {
-    Head same = new Head(head.store(), head.number(), head.secret(), head.first(), oldest);
+    Header same =
+        new Header(header.store(), header.number(), header.secret(), header.first(), oldest);
     write(same);
     write(same);
   }
 
-  private void write(Head life) throws IOException {
+  private void write(Header next) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(BLOCK_BYTES);
-    bytes.putLong(MAGIC).putLong(life.store().high()).putLong(life.store().low());
-    bytes.putLong(life.number()).putLong(life.secret());
-    bytes.putLong(life.first()).putLong(life.oldest());
+    bytes.putLong(MAGIC).putLong(next.store().high()).putLong(next.store().low());
+    bytes.putLong(next.number()).putLong(next.secret());
+    bytes.putLong(next.first()).putLong(next.oldest());
     CRC32C crc = new CRC32C();
-    crc.update(bytes.array(), 0, HEAD_BYTES - 4);
+    crc.update(bytes.array(), 0, HEADER_BYTES - 4);
     bytes.putInt((int) crc.getValue()).clear();
     slot = 1 - slot;
-    writeAll(file, bytes, headAt());
+    writeAll(file, bytes, headerPosition());
     file.force(false);
-    head = life;
+    header = next;
   }
 
-  Head head() {
-    return head;
+  Header header() {
+    return header;
   }
 
-  /** Where the head of this life lies. */
-  long headAt() {
+  /** Returns the position of the current header. */
+  long headerPosition() {
     return (long) slot * BLOCK_BYTES;
   }
 
@@ -186,9 +185,9 @@ public final class Segment implements AutoCloseable {
     return path;
   }
 
-  /** What a record of so many bytes takes, with head and padding. */
+  /** Returns the space that a record takes, including its header and padding. */
   static long recordBytes(int content) {
-    long bytes = RECORD_HEAD_BYTES + (long) content;
+    long bytes = RECORD_HEADER_BYTES + (long) content;
     return (bytes + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
   }
 
@@ -201,13 +200,13 @@ public final class Segment implements AutoCloseable {
   }
 
   /**
-   * Adds a record, which must fit, durably.
+   * Appends a record durably. It must fit.
    *
-   * @param staging of {@link DirectFile#newStaging}
+   * @param staging a buffer from {@link DirectFile#newStaging}
    */
   void append(long sequence, Slice content, ByteBuffer staging) throws IOException {
     ByteBuffer out = staging.clear();
-    out.putLong(head.number()).putLong(head.secret());
+    out.putLong(header.number()).putLong(header.secret());
     out.putLong(sequence).putInt(content.length());
     CRC32C crc = new CRC32C();
     crc.update(out.duplicate().flip());
@@ -233,46 +232,49 @@ public final class Segment implements AutoCloseable {
   }
 
   /**
-   * The life that the first record is of, if it is intact; 0 for none. Nothing but records was ever
-   * written there.
+   * Returns the segment number in the first record, or 0 if that is not intact. Only record headers
+   * are ever written there.
    */
   long firstNumber() throws IOException {
-    ByteBuffer start = read(file, RECORDS_AT, RECORD_HEAD_BYTES);
-    return found(start, RECORDS_AT) == null ? 0 : start.getLong(0);
+    ByteBuffer start = read(file, RECORDS_AT, RECORD_HEADER_BYTES);
+    return readEntry(start, RECORDS_AT) == null ? 0 : start.getLong(0);
   }
 
-  /** The record at this place, if it is an intact one of this life; else null. */
-  @Nullable Found recordAt(long at) throws IOException {
-    ByteBuffer start = read(file, at, RECORD_HEAD_BYTES);
+  /**
+   * Returns the record at this position if it is intact and carries the current number and secret,
+   * or else null.
+   */
+  @Nullable Entry recordAt(long at) throws IOException {
+    ByteBuffer start = read(file, at, RECORD_HEADER_BYTES);
     boolean ours =
-        start.remaining() == RECORD_HEAD_BYTES
-            && start.getLong(0) == head.number()
-            && start.getLong(8) == head.secret();
-    return ours ? found(start, at) : null;
+        start.remaining() == RECORD_HEADER_BYTES
+            && start.getLong(0) == header.number()
+            && start.getLong(8) == header.secret();
+    return ours ? readEntry(start, at) : null;
   }
 
-  private @Nullable Found found(ByteBuffer start, long at) throws IOException {
-    int length = start.remaining() < RECORD_HEAD_BYTES ? -1 : start.getInt(24);
-    if (length < 0 || length > size - at - RECORD_HEAD_BYTES) {
+  private @Nullable Entry readEntry(ByteBuffer start, long at) throws IOException {
+    int length = start.remaining() < RECORD_HEADER_BYTES ? -1 : start.getInt(24);
+    if (length < 0 || length > size - at - RECORD_HEADER_BYTES) {
       return null;
     }
     byte[] content = new byte[length];
-    read(file, at + RECORD_HEAD_BYTES, length).get(content);
+    read(file, at + RECORD_HEADER_BYTES, length).get(content);
     CRC32C crc = new CRC32C();
-    crc.update(start.duplicate().limit(RECORD_HEAD_BYTES - 4));
+    crc.update(start.duplicate().limit(RECORD_HEADER_BYTES - 4));
     crc.update(content, 0, content.length);
     return (int) crc.getValue() == start.getInt(28)
-        ? new Found(start.getLong(16), content, at + recordBytes(length))
+        ? new Entry(start.getLong(16), content, at + recordBytes(length))
         : null;
   }
 
   /** An intact record. */
-  static final class Found {
+  static final class Entry {
     private final long sequence;
     private final byte[] content;
     private final long next;
 
-    private Found(long sequence, byte[] content, long next) {
+    private Entry(long sequence, byte[] content, long next) {
       this.sequence = sequence;
       this.content = content;
       this.next = next;
@@ -286,7 +288,7 @@ public final class Segment implements AutoCloseable {
       return content;
     }
 
-    /** Where the next one would begin. */
+    /** Returns the position of the next record. */
     long next() {
       return next;
     }

@@ -13,12 +13,11 @@ import java.util.SplittableRandom;
 import org.rocksdb.RocksDBException;
 
 /**
- * A file that is there to be given up. Space that is only counted as reserved can be taken by any
- * other program; then a fence, which must be stored, would fail half way. What this file holds is
- * free for tables the moment it is wanted.
+ * A file that reserves disk space. Space that is only counted as reserved can be taken by another
+ * program, and a fence would then fail. Shrinking this file frees space immediately.
  *
- * <p>That other program goes on, and soon has what was given up as well. So it is given up only for
- * what has to be written, and half of it by a start alone: the next one finds room.
+ * <p>Such a program soon takes the freed space too. So the ballast shrinks only as far as a write
+ * needs, and half of it is kept for the next start.
  */
 final class Ballast {
   static final String FILE = "ballast";
@@ -31,7 +30,7 @@ final class Ballast {
   private final long size;
   private volatile long bytes;
 
-  /** What is there of it in this directory; {@link #grow} makes the rest. */
+  /** Opens the existing ballast, if there is one. {@link #grow} extends it to its size. */
   Ballast(Path directory, long size) throws IOException {
     this.file = directory.resolve(FILE);
     this.disk = Files.getFileStore(directory);
@@ -39,7 +38,7 @@ final class Ballast {
     this.bytes = Files.exists(file) ? Files.size(file) : 0;
   }
 
-  /** What it takes of the disk now. */
+  /** Returns its current size. */
   long bytes() {
     return bytes;
   }
@@ -49,8 +48,8 @@ final class Ballast {
   }
 
   /**
-   * Makes some more of it, so little that nobody who waits for it notices. If there is no room for
-   * that after all, it stays as it was.
+   * Extends the file by a step that is too small to delay callers. If the disk is full, it stays as
+   * it was.
    */
   synchronized void grow() throws IOException {
     long before = bytes;
@@ -70,23 +69,26 @@ final class Ballast {
     }
   }
 
-  /** Gives up what is missing to half its size of free space, and keeps the other half. */
+  /** Shrinks by up to half, until the disk has half the ballast's size free. */
   void makeRoom() throws IOException {
     makeRoom(size / 2, size / 2);
   }
 
-  /** Gives up what is missing to so many free bytes, for a start. */
+  /** Shrinks until the disk has this many bytes free for a start. */
   void makeRoomToStart(long wanted) throws IOException {
     makeRoom(wanted, 0);
   }
 
-  /** What may find no room. */
+  /** An operation that may find the disk full. */
   interface Attempt<T> {
     T run() throws IOException, RocksDBException, CorruptRow;
   }
 
-  /** Tries once more without the ballast if there was no room after all, as quotas have it. */
-  <T> T giveUpFor(Attempt<T> attempt) throws IOException, RocksDBException, CorruptRow {
+  /**
+   * Runs the operation, and retries it without the ballast if the disk was full. That can happen
+   * with quotas, which the free space does not show.
+   */
+  <T> T retryWithout(Attempt<T> attempt) throws IOException, RocksDBException, CorruptRow {
     try {
       return attempt.run();
     } catch (IOException | RocksDBException failed) {

@@ -18,61 +18,60 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.RocksDBException;
 
 /**
- * Sees to it that a write finds room before it begins, because one that runs out of it half way
- * stops the process. What is in the journal needs its size twice: there, and in a table before that
- * part of the journal is free again.
+ * Makes sure that there is space for a write before it begins, because running out halfway stops
+ * the process. Data in the journal needs its size twice: there, and in a table before the segment
+ * is recycled.
  */
 public final class DiskSpace {
 
-  /** Of an exact count every so many bytes written: in between it is added up. */
+  /** The usage is measured after this many written bytes, and estimated in between. */
   private static final long RECOUNT_BYTES = 4 << 20;
 
-  /** Of the reserve, so much is kept as a file at most. */
+  /** Limits the part of the reserve that is held as ballast. */
   private static final long BALLAST_BYTES_MAX = 128 << 20;
 
-  /** With so much free, a few small units are written before the disk is asked again. */
+  /** With this much free space, a few small units are written without checking the disk. */
   private static final long PLENTY_BYTES = 1 << 30;
 
-  static final int UNASKED_UNITS_MAX = 32;
-  private static final long UNASKED_UNIT_BYTES_MAX = 64 << 10;
+  static final int UNCHECKED_UNITS_MAX = 32;
+  private static final long UNCHECKED_UNIT_BYTES_MAX = 64 << 10;
 
   private final Database database;
   private final CommitPipeline commits;
   private final ChunkFiles files;
-  private final WriteBuffer kept;
+  private final WriteBuffer buffer;
   private final Ballast ballast;
   private final FileStore disk;
   private final StoreSettings settings;
   private final long unflushedBytesMax;
   private final AtomicLong countedBytes = new AtomicLong();
   private final AtomicLong sinceCountBytes = new AtomicLong(RECOUNT_BYTES);
-  private final AtomicInteger unaskedUnitsLeft = new AtomicInteger();
+  private final AtomicInteger uncheckedUnitsLeft = new AtomicInteger();
   private volatile boolean compacting;
 
-  /** For the store in this directory. */
   public DiskSpace(
       OpenedDatabase opened,
       ChunkFiles files,
-      WriteBuffer kept,
+      WriteBuffer buffer,
       Path directory,
       StoreSettings settings,
-      DatabaseOptions tuning)
+      DatabaseOptions options)
       throws IOException {
     this.database = opened.database();
     this.commits = opened.commits();
     this.files = files;
-    this.kept = kept;
+    this.buffer = buffer;
     this.ballast = new Ballast(directory, Math.min(settings.reserveBytes() / 4, BALLAST_BYTES_MAX));
-    this.unflushedBytesMax = 2 * tuning.writeBuffersBytes() + tuning.keptPayloadBytes();
+    this.unflushedBytesMax = 2 * options.writeBuffersBytes() + options.payloadBufferBytes();
     this.disk = Files.getFileStore(directory);
     this.settings = settings;
   }
 
-  /** Claims room for a unit: for what goes into the journal, and for what goes into files. */
+  /** Claims space for a unit's journal record and for its writes to chunk files. */
   public void claim(long loggedBytes, long bulkBytes) throws StoreFull, StoreFailed {
     long needed = 2 * loggedBytes + bulkBytes;
     boolean fits =
-        (bulkBytes == 0 && letsPassUnasked(loggedBytes)) || needed <= askDisk() - unflushedBytesMax;
+        (bulkBytes == 0 && maySkipCheck(loggedBytes)) || needed <= checkDisk() - unflushedBytesMax;
     if (!fits || needed > capacityFree()) {
       claimExactly(needed);
     }
@@ -80,19 +79,19 @@ public final class DiskSpace {
   }
 
   /**
-   * To ask the disk is a system call for each append. Should others have filled it since, such a
-   * unit is like one that came just before they did: it overwrites blocks that are there.
+   * Checking the disk costs a system call for each append. Skipping it is safe even if the disk has
+   * filled meanwhile, because the unit only overwrites existing journal blocks.
    */
-  private boolean letsPassUnasked(long loggedBytes) {
-    return loggedBytes <= UNASKED_UNIT_BYTES_MAX
-        && commits.journalRoomBytes() >= 4 * UNASKED_UNIT_BYTES_MAX
-        && unaskedUnitsLeft.getAndDecrement() > 0;
+  private boolean maySkipCheck(long loggedBytes) {
+    return loggedBytes <= UNCHECKED_UNIT_BYTES_MAX
+        && commits.journalRoomBytes() >= 4 * UNCHECKED_UNIT_BYTES_MAX
+        && uncheckedUnitsLeft.getAndDecrement() > 0;
   }
 
   /**
-   * Sees to it that what must be stored can be, even if others have filled the disk: a fence goes
-   * into a file of the journal that is there already, and the tables that will be written sooner or
-   * later into what the ballast gives up. To be called only before something is written.
+   * Prepares for a write that must succeed even on a full disk. A fence goes into an existing
+   * journal file, and the ballast frees the space for the tables that follow. Call it only before a
+   * write.
    */
   public void ensureReserved() throws StoreFailed {
     try {
@@ -103,10 +102,10 @@ public final class DiskSpace {
   }
 
   /**
-   * Whether tables may be merged to bring space back, which takes some first: of the reserve, that
-   * is. Appends leave it alone; others may have taken it.
+   * Whether there is space for a compaction, which temporarily uses part of the reserve. Appends
+   * never use the reserve, but other programs may.
    */
-  boolean hasRoomToMerge() throws StoreFailed {
+  boolean hasRoomToCompact() throws StoreFailed {
     try {
       return disk.getUsableSpace() >= settings.reserveBytes() / 2;
     } catch (IOException unreadable) {
@@ -114,7 +113,7 @@ public final class DiskSpace {
     }
   }
 
-  /** Makes more of the ballast, if the disk has room again. */
+  /** Extends the ballast if the disk has enough space again. */
   private void growBallast() throws StoreFailed {
     try {
       if (ballast.missingBytes() > 0
@@ -126,7 +125,7 @@ public final class DiskSpace {
     }
   }
 
-  /** Near the end it is worth the time to count. */
+  /** Measures the usage exactly, which is worth its cost on a nearly full disk. */
   private void claimExactly(long needed) throws StoreFull, StoreFailed {
     recount();
     long free = Math.min(diskFree(), capacityFree());
@@ -143,12 +142,12 @@ public final class DiskSpace {
   }
 
   /**
-   * Has RocksDB compact tables by itself from now on, if there is room: for a while that takes as
-   * much as is in them, which a start on a full disk has not got.
+   * Enables automatic compaction once there is space for it. It temporarily doubles the size of its
+   * tables, which a start on a full disk cannot afford.
    */
   public void enableCompaction() throws StoreFailed {
     try {
-      if (!compacting && hasRoomToMerge()) {
+      if (!compacting && hasRoomToCompact()) {
         database.rocks().enableAutoCompaction(database.families());
         compacting = true;
       }
@@ -174,14 +173,16 @@ public final class DiskSpace {
   }
 
   private long diskFree() throws StoreFailed {
-    return askDisk() - unflushed();
+    return checkDisk() - unflushed();
   }
 
-  /** What appends may take of it; with plenty, the next few need not ask. */
-  private long askDisk() throws StoreFailed {
+  /**
+   * Returns the disk space that appends may use. If there is plenty, the next few skip this check.
+   */
+  private long checkDisk() throws StoreFailed {
     try {
       long usable = disk.getUsableSpace() + ballast.bytes() - settings.reserveBytes();
-      unaskedUnitsLeft.set(usable - unflushedBytesMax >= PLENTY_BYTES ? UNASKED_UNITS_MAX : 0);
+      uncheckedUnitsLeft.set(usable - unflushedBytesMax >= PLENTY_BYTES ? UNCHECKED_UNITS_MAX : 0);
       return usable;
     } catch (IOException unreadable) {
       throw new StoreFailed("the free space of the disk cannot be read", unreadable);
@@ -202,9 +203,9 @@ public final class DiskSpace {
         - sinceCountBytes.get();
   }
 
-  /** What is in the journal and in memory and will need room in tables or files. */
+  /** Returns the bytes in memory that will need space in tables or files. */
   private long unflushed() throws StoreFailed {
-    return sum("rocksdb.size-all-mem-tables") + kept.bytes();
+    return sum("rocksdb.size-all-mem-tables") + buffer.bytes();
   }
 
   private void recount() throws StoreFailed {

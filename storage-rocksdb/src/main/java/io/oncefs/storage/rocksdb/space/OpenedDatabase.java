@@ -29,9 +29,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A directory that was found in order: locked, its database open, its generation raised. */
+/**
+ * A store directory that is validated and locked, with its database recovered and its generation
+ * raised.
+ */
 public final class OpenedDatabase implements AutoCloseable {
-  /** Below the store's directory. */
+  /** The database's directory within the store's. */
   public static final String DATABASE = "db";
 
   public static final String JOURNAL = "journal";
@@ -66,13 +69,13 @@ public final class OpenedDatabase implements AutoCloseable {
     DamageMarker.check(directory, properties.cluster());
     DirectoryLock lock = lock(directory);
     try {
-      // Not before: whoever had it open may just have left the note.
+      // Check this under the lock, because the previous process may just have written the marker.
       RetiredMarker.check(directory, properties);
       NativeLibrary.load(directory);
-      DatabaseOptions tuning = new DatabaseOptions(settings.memoryBytes());
+      DatabaseOptions options = new DatabaseOptions(settings.memoryBytes());
       Ballast ballast = new Ballast(directory, 0);
-      RecoverySpace.make(directory, properties.store().id(), ballast);
-      return ballast.giveUpFor(() -> opened(directory, properties, lock, tuning));
+      RecoverySpace.ensure(directory, properties.store().id(), ballast);
+      return ballast.retryWithout(() -> opened(directory, properties, lock, options));
     } catch (StoreUnusable refused) {
       release(lock, refused);
       throw refused;
@@ -110,12 +113,12 @@ public final class OpenedDatabase implements AutoCloseable {
   }
 
   private static OpenedDatabase opened(
-      Path directory, StoreProperties properties, DirectoryLock lock, DatabaseOptions tuning)
+      Path directory, StoreProperties properties, DirectoryLock lock, DatabaseOptions options)
       throws IOException, RocksDBException, CorruptRow {
-    Database database = new Database(directory.resolve(DATABASE), tuning, false);
+    Database database = new Database(directory.resolve(DATABASE), options, false);
     boolean done = false;
     try {
-      OpenedDatabase opened = started(directory, properties, lock, database, tuning);
+      OpenedDatabase opened = start(directory, properties, lock, database, options);
       done = true;
       return opened;
     } finally {
@@ -125,22 +128,22 @@ public final class OpenedDatabase implements AutoCloseable {
     }
   }
 
-  private static OpenedDatabase started(
+  private static OpenedDatabase start(
       Path directory,
       StoreProperties properties,
       DirectoryLock lock,
       Database database,
-      DatabaseOptions tuning)
+      DatabaseOptions options)
       throws IOException, RocksDBException, CorruptRow {
     MetaRows.Identity expected = new MetaRows.Identity(properties.store(), properties.cluster());
     byte[] row = database.rocks().get(database.meta(), database.reads(), Keys.IDENTITY);
     RowReader.check(row != null, "the database does not say which store it is");
     MetaRows.Identity found = MetaRows.Identity.read(row == null ? new byte[0] : row);
     if (!found.equals(expected)) {
-      throw mixed(directory, expected, found);
+      throw mixedStores(directory, expected, found);
     }
     long generation = number(database, Keys.GENERATION) + 1;
-    Journal journal = recovered(directory, found, database, tuning);
+    Journal journal = recover(directory, found, database, options);
     try (WriteBatch start = new WriteBatch()) {
       start.put(database.meta(), Keys.GENERATION, MetaRows.number(Keys.GENERATION, generation));
       start.put(database.meta(), Keys.JOURNAL, MetaRows.number(Keys.JOURNAL, journal.current()));
@@ -156,11 +159,11 @@ public final class OpenedDatabase implements AutoCloseable {
   }
 
   /**
-   * What the last process left in its journal goes into tables, one segment after the other; then a
-   * new one begins. Where room is scarce, what is in tables makes it for the next ones.
+   * Replays the journal into tables, one segment at a time, and starts a new one. If space is
+   * scarce, each replayed segment is deleted to make room for the next.
    */
-  private static Journal recovered(
-      Path store, MetaRows.Identity identity, Database database, DatabaseOptions tuning)
+  private static Journal recover(
+      Path store, MetaRows.Identity identity, Database database, DatabaseOptions options)
       throws RocksDBException, CorruptRow, IOException {
     Path directory = store.resolve(JOURNAL);
     boolean scarce = RecoverySpace.isScarce(store);
@@ -177,18 +180,18 @@ public final class OpenedDatabase implements AutoCloseable {
                   database.rocks().write(unlogged, batch);
                 }
               },
-              () -> database.writeTables(flush),
+              () -> database.flush(flush),
               scarce);
     }
     return Journal.after(
         recovery,
         directory,
         identity.store().id(),
-        tuning.journalSegmentBytes(),
+        options.journalSegmentBytes(),
         new SystemEntropy());
   }
 
-  private static StoreUnusable mixed(
+  private static StoreUnusable mixedStores(
       Path directory, MetaRows.Identity expected, MetaRows.Identity found) {
     return new StoreUnusable(
         directory
@@ -212,11 +215,11 @@ public final class OpenedDatabase implements AutoCloseable {
     return row == null ? 0 : MetaRows.number(key, row);
   }
 
-  private static void release(DirectoryLock lock, Exception because) {
+  private static void release(DirectoryLock lock, Exception cause) {
     try {
       lock.close();
     } catch (IOException also) {
-      because.addSuppressed(also);
+      cause.addSuppressed(also);
     }
   }
 

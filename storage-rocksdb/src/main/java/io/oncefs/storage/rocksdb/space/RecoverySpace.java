@@ -15,22 +15,23 @@ import org.rocksdb.RocksDBException;
  * segments, each is deleted as soon as it is replayed, so room for one is enough.
  */
 final class RecoverySpace {
-  /** For what RocksDB notes down beside the rows. */
-  private static final long NOTES_BYTES = 4 << 20;
+  /** The space for RocksDB's own metadata. */
+  private static final long METADATA_BYTES = 4 << 20;
 
   private RecoverySpace() {}
 
   /**
-   * Gives up as much of the ballast as a start lacks.
+   * Shrinks the ballast as far as the recovery needs.
    *
-   * @throws StoreUnusable if that is not enough; nothing was written or given up
+   * @throws StoreUnusable if that would not be enough; nothing was changed
    */
-  static void make(Path directory, Id128 store, Ballast ballast)
+  static void ensure(Path directory, Id128 store, Ballast ballast)
       throws IOException, RocksDBException, CorruptRow {
     if (!isScarce(directory)) {
       return;
     }
-    long needed = NOTES_BYTES + JournalRecovery.segmentContentBytesMax(journal(directory), store);
+    long needed =
+        METADATA_BYTES + JournalRecovery.segmentContentBytesMax(journal(directory), store);
     long free = freeBytes(directory) + ballast.bytes();
     if (free < needed) {
       throw new StoreUnusable(
@@ -46,7 +47,7 @@ final class RecoverySpace {
     ballast.makeRoomToStart(needed);
   }
 
-  /** Whether tables of the whole journal, as large as its files, might not find room beside it. */
+  /** Whether the disk may lack the space for tables as large as the whole journal. */
   static boolean isScarce(Path directory) throws IOException {
     long bytes = 0;
     if (Files.isDirectory(journal(directory))) {
@@ -56,7 +57,7 @@ final class RecoverySpace {
         }
       }
     }
-    return bytes > 0 && freeBytes(directory) < NOTES_BYTES + bytes;
+    return bytes > 0 && freeBytes(directory) < METADATA_BYTES + bytes;
   }
 
   private static long freeBytes(Path directory) throws IOException {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class SpaceReclaimer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
-  /** Of one call; what is left waits for the next one. */
+  /** Limits the chunks of one call. The rest wait for the next. */
   private static final int CHUNKS_MAX = 10_000;
 
   private final Database database;
@@ -40,7 +40,9 @@ public final class SpaceReclaimer implements AutoCloseable {
   private final DiskSpace space;
   private final Lock noCommits;
 
-  /** Chunks whose outcome changed while space was being reclaimed: their mark may be a new one. */
+  /**
+   * The chunks that changed during the current run. Their marker may be a new one, and must stay.
+   */
   private final Set<ChunkId> changedMeanwhile = ConcurrentHashMap.newKeySet();
 
   private final CompactRangeOptions options =
@@ -50,9 +52,7 @@ public final class SpaceReclaimer implements AutoCloseable {
   private volatile boolean stopping;
 
   /**
-   * Shares a store's state.
-   *
-   * @param noCommits held, no unit is being committed
+   * @param noCommits a lock that excludes all commits
    */
   public SpaceReclaimer(
       Database database, CommitPipeline commits, DiskSpace space, Lock noCommits) {
@@ -62,14 +62,14 @@ public final class SpaceReclaimer implements AutoCloseable {
     this.noCommits = noCommits;
   }
 
-  /** The unit is durable; called before others may commit to its chunks. */
+  /** Notes a durable unit. It must be called before the next commit to its chunks. */
   public void committed(UnitPlan plan) {
     if (running) {
       changedMeanwhile.addAll(plan.outcomes().keySet());
     }
   }
 
-  /** Returns whether some of it is left. */
+  /** Reclaims space, and returns whether work remains. */
   public synchronized boolean reclaim() throws StoreFailed {
     try {
       List<ChunkId> marked = begin();
@@ -79,7 +79,7 @@ public final class SpaceReclaimer implements AutoCloseable {
       }
       return done < marked.size() || done == CHUNKS_MAX;
     } catch (RocksDBException | IOException failed) {
-      DamageMarker.leave(database.store(), failed);
+      DamageMarker.write(database.store(), failed);
       throw new StoreFailed("space could not be reclaimed", failed);
     } finally {
       running = false;
@@ -109,15 +109,15 @@ public final class SpaceReclaimer implements AutoCloseable {
   }
 
   /**
-   * Chunks whose ids follow each other, at once.
+   * Compacts the marked chunks, each run of consecutive ids as one range.
    *
-   * @return how many are done: not all if the disk has no room, or the store is being closed
+   * @return how many are done, which is not all if the disk is full or the store is closing
    */
   private int compactRuns(List<ChunkId> marked) throws StoreFailed, RocksDBException {
     int done = 0;
-    while (done < marked.size() && !stopping && space.hasRoomToMerge()) {
+    while (done < marked.size() && !stopping && space.hasRoomToCompact()) {
       if (done == 0) {
-        writeTables();
+        flush();
       }
       int end = endOfRun(marked, done);
       if (!compact(marked.get(done), marked.get(end - 1))) {
@@ -128,9 +128,9 @@ public final class SpaceReclaimer implements AutoCloseable {
     return done;
   }
 
-  private void writeTables() throws RocksDBException {
+  private void flush() throws RocksDBException {
     try (FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
-      database.writeTables(flush);
+      database.flush(flush);
     }
   }
 
@@ -142,7 +142,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     return end;
   }
 
-  /** Returns false if it could not come to its end now. */
+  /** Returns false if the compaction was postponed. */
   private boolean compact(ChunkId first, ChunkId last) throws RocksDBException {
     byte[] from = Keys.place(first, 0);
     byte[] to = Keys.end(last);
@@ -153,7 +153,7 @@ public final class SpaceReclaimer implements AutoCloseable {
       }
       return true;
     } catch (RocksDBException failed) {
-      if (isPutOff(failed)) {
+      if (isPostponed(failed)) {
         LOG.info("reclaiming space is postponed: {}", failed.getMessage());
         return false;
       }
@@ -162,10 +162,10 @@ public final class SpaceReclaimer implements AutoCloseable {
   }
 
   /**
-   * Whether it was broken off, or there was no room: then RocksDB goes on, and merges again once
-   * there is some. Until then it refuses with a status that its Java does not know.
+   * Whether the compaction was cancelled or found the disk full. RocksDB resumes once there is
+   * space. Until then it fails with a status that its Java API reports as Undefined.
    */
-  private static boolean isPutOff(RocksDBException failed) {
+  private static boolean isPostponed(RocksDBException failed) {
     Status status = failed.getStatus();
     return DiskFullErrors.isCauseOf(failed)
         || (status != null
@@ -188,7 +188,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     }
   }
 
-  /** Breaks off what is under way; what is left is done after the next start. */
+  /** Cancels the current run. The rest is done after the next start. */
   public void stop() {
     stopping = true;
     options.setCanceled(true);

@@ -66,7 +66,7 @@ class WriteBufferTest {
       for (int i = 0; i < blocks; i++) {
         int at = (int) run.offset() + i * BLOCK;
         run.blocks().get(i).get(0, file, at, BLOCK);
-        assertEquals(Pieces.crc(CHUNK, at, file, at, BLOCK, scratch), run.checks().get(i));
+        assertEquals(Pieces.crc(CHUNK, at, file, at, BLOCK, scratch), run.checksums().get(i));
       }
       fileTo = run.offset() + run.length();
       rows.subMap(run.rowsFrom(), run.rowsTo()).clear();

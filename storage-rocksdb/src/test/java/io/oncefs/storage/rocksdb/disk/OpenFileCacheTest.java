@@ -51,7 +51,7 @@ class OpenFileCacheTest {
   void aForgottenFileIsOpenForThoseThatReadIt() throws Exception {
     Files.createFile(path(CHUNK));
     OpenFileCache.Entry before = take();
-    files.forget(CHUNK);
+    files.invalidate(CHUNK);
     assertNotSame(before, take());
     assertTrue(before.file().isOpen());
     files.giveBack(before);
@@ -77,7 +77,7 @@ class OpenFileCacheTest {
 
   private void forget(ChunkId chunk) {
     try {
-      files.forget(chunk);
+      files.invalidate(chunk);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

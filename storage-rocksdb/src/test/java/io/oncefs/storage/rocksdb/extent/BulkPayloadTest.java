@@ -168,7 +168,7 @@ class BulkPayloadTest {
     rig = new StoreToCrash(temporary.resolve("roomy"), new StoreSettings(256 * MIB, 4 * MIB, 0));
     ChunkScript script = new ChunkScript(1);
     rig.commit(script.create());
-    while (script.position().length() <= BulkPayload.ALONG_BYTES_MAX) {
+    while (script.position().length() <= BulkPayload.PREPENDED_BYTES_MAX) {
       rig.commit(script.append(200_000));
     }
 

@@ -252,10 +252,10 @@ class ExtentCacheTest {
       for (int i = 0; i < ChunkExtents.COUNT_MAX; i++) {
         assertTrue(extents.add(i, extent(1)));
       }
-      assertTrue(extents.areComplete());
+      assertTrue(extents.isComplete());
       assertTrue(extents.weight() > ChunkExtents.COUNT_MAX);
       assertFalse(extents.add(ChunkExtents.COUNT_MAX, extent(1)));
-      assertFalse(extents.areComplete());
+      assertFalse(extents.isComplete());
       assertEquals(0, extents.count());
       assertEquals(-1, extents.floor(5));
     }

@@ -248,9 +248,9 @@ class DamageTest {
   @Test
   void aBlockThatTheDiskDoesNotGiveBackIsDamageAndAFailedSyncIsNot() throws Exception {
     running.close();
-    DamageMarker.leave(directory(), ioError("While fsync: /s/db/000031.sst: Input/output error"));
+    DamageMarker.write(directory(), ioError("While fsync: /s/db/000031.sst: Input/output error"));
     provider.open(directory(), StoreRig.SETTINGS).close();
-    DamageMarker.leave(
+    DamageMarker.write(
         directory(),
         ioError("While pread offset 1046189 len 16095: /s/db/000028.sst: Input/output error"));
     assertThrows(StoreUnusable.class, () -> provider.open(directory(), StoreRig.SETTINGS));

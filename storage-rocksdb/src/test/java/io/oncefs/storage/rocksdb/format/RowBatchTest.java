@@ -122,7 +122,7 @@ class RowBatchTest {
     writeBatch(1, 10);
 
     try (FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
-      database.writeTables(awaited);
+      database.flush(awaited);
     }
 
     assertNotNull(database.rocks().get(given, key(1)));

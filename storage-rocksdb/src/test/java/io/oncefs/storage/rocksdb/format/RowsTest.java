@@ -82,7 +82,7 @@ class RowsTest {
     assertEquals(24_096, read.end());
     byte[] rest = Arrays.copyOfRange(payload, 16_384, 20_000);
     int crc = Pieces.crc(CHUNK, 2 + 16_384, rest, 0, rest.length, new Scratch());
-    assertEquals(crc, read.check(1));
+    assertEquals(crc, read.checksum(1));
   }
 
   @Test
@@ -92,7 +92,7 @@ class RowsTest {
     for (long each : numbers) {
       row.number(each).signed(each).fixed64(each).fixed32((int) each);
     }
-    RowReader read = new RowReader(KEY, row.sealedFor(KEY), 3);
+    RowReader read = new RowReader(KEY, row.finish(KEY), 3);
     for (long each : numbers) {
       assertEquals(each, read.number());
       assertEquals(each, read.signed());
@@ -115,7 +115,7 @@ class RowsTest {
       assertThrows(CorruptRow.class, () -> BatchRow.read(KEY, shorter));
     }
     assertThrows(CorruptRow.class, () -> BatchRow.read(Keys.place(CHUNK, 3), row));
-    byte[] later = new RowWriter(2).octet(1).sealedFor(KEY);
+    byte[] later = new RowWriter(2).octet(1).finish(KEY);
     CorruptRow broken = assertThrows(CorruptRow.class, () -> StateRow.read(KEY, later));
     assertEquals("row version 2, this release knows 1", broken.getMessage());
   }
@@ -132,7 +132,7 @@ class RowsTest {
         boolean keep = i % 2 == 0 && at < from;
         row.octet(keep ? valid[at] : random.nextInt(random.nextBoolean() ? 4 : 256));
       }
-      byte[] bytes = row.sealedFor(KEY);
+      byte[] bytes = row.finish(KEY);
       attempt(() -> BatchRow.read(KEY, bytes));
       attempt(() -> StateRow.read(KEY, bytes));
       attempt(() -> DescriptionRow.read(KEY, bytes));

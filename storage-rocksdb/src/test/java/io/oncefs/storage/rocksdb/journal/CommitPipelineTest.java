@@ -76,7 +76,7 @@ class CommitPipelineTest {
   void nothingIsCommittedBehindABatchThatFoundNoMemory() throws Exception {
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS)) {
       RowBatch batch = opened.database().newBatch();
-      CommitPipeline.Rest starved =
+      CommitPipeline.RemainingPayload starved =
           () -> {
             throw new OutOfMemoryError("Cannot reserve 4096 bytes of direct buffer memory");
           };
@@ -95,13 +95,13 @@ class CommitPipelineTest {
       new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
       try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS)) {
         CommitPipeline commits = opened.commits();
-        commits.beforeTables(() -> {});
+        commits.beforeFlush(() -> {});
         for (int i = 0; i < 16; i++) {
           logMore(opened, i);
         }
         disk.fill();
-        commits.writeTables(commits.current());
-        assertTimeoutPreemptively(Duration.ofSeconds(30), commits::awaitTables);
+        commits.flush(commits.current());
+        assertTimeoutPreemptively(Duration.ofSeconds(30), commits::awaitJournalRoom);
         assertThrows(StoreFailed.class, () -> put(opened, 99));
       }
     }
@@ -114,12 +114,12 @@ class CommitPipelineTest {
       new RocksStoreProvider().format(store, StoreRig.CLUSTER, StoreRig.STORE);
       try (OpenedDatabase opened = OpenedDatabase.open(store, SETTINGS);
           FlushOptions awaited = new FlushOptions().setWaitForFlush(true)) {
-        opened.commits().beforeTables(() -> {});
+        opened.commits().beforeFlush(() -> {});
         for (int i = 0; i < 16; i++) {
           logMore(opened, i);
         }
         disk.fill();
-        assertThrows(RocksDBException.class, () -> opened.database().writeTables(awaited));
+        assertThrows(RocksDBException.class, () -> opened.database().flush(awaited));
         put(opened, 98, 10);
 
         RocksDBException unread = assertThrows(RocksDBException.class, opened.database()::batches);

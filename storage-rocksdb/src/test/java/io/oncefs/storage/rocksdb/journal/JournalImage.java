@@ -25,8 +25,8 @@ public final class JournalImage {
     long lastNumber = -1;
     for (Path each : DirectoryImage.sizes(store.resolve(OpenedDatabase.JOURNAL)).keySet()) {
       try (Segment segment = Segment.open(each)) {
-        if (segment.head().number() > lastNumber) {
-          lastNumber = segment.head().number();
+        if (segment.header().number() > lastNumber) {
+          lastNumber = segment.header().number();
           last = new JournalImage(each);
           last.find(segment);
         }
@@ -37,7 +37,7 @@ public final class JournalImage {
 
   private void find(Segment segment) throws IOException {
     end = Segment.RECORDS_AT;
-    Segment.Found found = segment.recordAt(end);
+    Segment.Entry found = segment.recordAt(end);
     while (found != null) {
       records.add(end);
       end = found.next();

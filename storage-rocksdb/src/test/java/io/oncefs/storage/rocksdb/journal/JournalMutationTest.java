@@ -66,7 +66,7 @@ class JournalMutationTest {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path each : files.toList()) {
         try (Segment segment = Segment.open(each)) {
-          if (segment.head().number() > 0 && segment.recordAt(Segment.RECORDS_AT) != null) {
+          if (segment.header().number() > 0 && segment.recordAt(Segment.RECORDS_AT) != null) {
             return each;
           }
         }

@@ -111,7 +111,7 @@ class JournalTest {
     long last = Segment.RECORDS_AT + Segment.recordBytes(10) + Segment.recordBytes(5_000);
     for (int i = 0; i < 50; i++) {
       byte[] torn = whole.clone();
-      int from = (int) last + random.nextInt(Segment.RECORD_HEAD_BYTES + 20_000);
+      int from = (int) last + random.nextInt(Segment.RECORD_HEADER_BYTES + 20_000);
       java.util.Arrays.fill(torn, from, torn.length, (byte) 0);
       Files.write(file, torn);
       recover().segments().forEach(JournalTest::close);
@@ -127,7 +127,7 @@ class JournalTest {
     Path file = onlyFile();
     long second = Segment.RECORDS_AT + Segment.recordBytes(10);
     for (int i = 0; i < 100; i++) {
-      long at = second + random.nextInt(Segment.RECORD_HEAD_BYTES + 5_000);
+      long at = second + random.nextInt(Segment.RECORD_HEADER_BYTES + 5_000);
       int bit = 1 << random.nextInt(8);
       JournalImage.flip(file, at, bit);
       assertThrows(CorruptRow.class, this::recover, "byte " + at);
@@ -179,7 +179,7 @@ class JournalTest {
       written = append(journal, 100_000, 100_000, 100_000, 100_000);
     }
     found.clear();
-    JournalRecovery.Safe endsAtTheThird =
+    JournalRecovery.Flush endsAtTheThird =
         () -> {
           if (found.size() == 3) {
             throw new RocksDBException("killed");
@@ -241,7 +241,7 @@ class JournalTest {
     try (Journal journal = open()) {
       long secret;
       try (Segment first = Segment.open(onlyFile())) {
-        secret = first.head().secret();
+        secret = first.header().secret();
       }
       journal.append(Slice.of(likeRecords(3, secret, 4)));
       written = append(journal, 100_000);
@@ -256,7 +256,7 @@ class JournalTest {
   /** Content with an intact, empty record of such a life at every block but the first ones. */
   private static byte[] likeRecords(long number, long secret, long sequence) {
     byte[] content = new byte[100_000];
-    int head = Segment.RECORD_HEAD_BYTES;
+    int head = Segment.RECORD_HEADER_BYTES;
     long next = sequence;
     for (int at = 8 * Segment.BLOCK_BYTES - head; at + head < content.length; ) {
       ByteBuffer fake = ByteBuffer.wrap(content, at, head).slice();
@@ -282,9 +282,9 @@ class JournalTest {
     JournalRecovery recovery = recover();
     Segment oldest = recovery.segments().get(0);
     oldest.begin(
-        new Segment.Head(STORE, recovery.lastNumber() + 1, 77, recovery.nextSequence(), 2));
+        new Segment.Header(STORE, recovery.lastNumber() + 1, 77, recovery.nextSequence(), 2));
     recovery.segments().forEach(JournalTest::close);
-    JournalImage.flip(oldest.path(), oldest.headAt() + 20, 1);
+    JournalImage.flip(oldest.path(), oldest.headerPosition() + 20, 1);
     recover().segments().forEach(JournalTest::close);
     assertEquals(3, found.size());
     assertArrayEquals(written.get(1), found.get(2));

@@ -54,7 +54,7 @@ class BallastTest {
           }
           return "started";
         };
-    assertEquals("started", ballast.giveUpFor(start));
+    assertEquals("started", ballast.retryWithout(start));
     assertEquals(List.of(SIZE, 0L), tries);
   }
 
@@ -81,7 +81,7 @@ class BallastTest {
           tries.add(ballast.bytes());
           throw new IOException("Input/output error");
         };
-    assertThrows(IOException.class, () -> ballast.giveUpFor(start));
+    assertThrows(IOException.class, () -> ballast.retryWithout(start));
     assertEquals(List.of(SIZE), tries);
     assertEquals(SIZE, ballast.bytes());
   }

@@ -112,7 +112,7 @@ class FullDiskTest {
         assertThrows(
             StoreFull.class,
             () -> {
-              for (int i = 0; i < DiskSpace.UNASKED_UNITS_MAX; i++) {
+              for (int i = 0; i < DiskSpace.UNCHECKED_UNITS_MAX; i++) {
                 store.commit(StoreRig.unit(script.append(1_000)));
               }
             });
@@ -240,7 +240,7 @@ class FullDiskTest {
     int rows = 0;
     try (OpenedDatabase opened = OpenedDatabase.open(directory, USUAL)) {
       CommitPipeline commits = opened.commits();
-      commits.beforeTables(() -> {});
+      commits.beforeFlush(() -> {});
       while (commits.journalSegments() <= 4) {
         RowBatch batch = opened.database().newBatch();
         for (int i = 0; i < 100; i++, rows++) {
@@ -266,7 +266,7 @@ class FullDiskTest {
       SmallDisk disk, Path directory, OpenedDatabase opened) throws Exception {
     Database database = opened.database();
     DatabaseOptions tuning = new DatabaseOptions(USUAL.memoryBytes());
-    WriteBuffer kept = new WriteBuffer(tuning.keptPayloadBytes());
+    WriteBuffer kept = new WriteBuffer(tuning.payloadBufferBytes());
     try (ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(database))) {
       DiskSpace space = new DiskSpace(opened, files, kept, directory, USUAL, tuning);
       space.usage(0);

@@ -32,7 +32,7 @@ class SpaceReclaimerTest {
     try (OpenedDatabase opened = OpenedDatabase.open(directory, SETTINGS);
         ChunkFiles files = ChunkFiles.in(directory, new ExtentRows(opened.database()))) {
       DatabaseOptions tuning = new DatabaseOptions(0);
-      WriteBuffer kept = new WriteBuffer(tuning.keptPayloadBytes());
+      WriteBuffer kept = new WriteBuffer(tuning.payloadBufferBytes());
       DiskSpace space = new DiskSpace(opened, files, kept, directory, SETTINGS, tuning);
       mark(opened, new ChunkId(7));
       try (SpaceReclaimer stopped = reclaimer(opened, space)) {

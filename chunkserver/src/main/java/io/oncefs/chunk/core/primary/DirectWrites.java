@@ -3,6 +3,7 @@ package io.oncefs.chunk.core.primary;
 import io.oncefs.chunk.core.context.DirectWriteSettings;
 import io.oncefs.chunk.core.effect.Effects;
 import io.oncefs.chunk.core.primary.PrimaryState.Grant;
+import io.oncefs.chunk.core.primary.PrimaryState.Phase;
 import io.oncefs.common.Position;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply;
@@ -10,7 +11,9 @@ import io.oncefs.protocol.ChunkReply.Appended;
 import io.oncefs.protocol.ChunkReply.Vote;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
+import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +21,38 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A granted LSN holds that writer's record or nothing, ever. Nothing else is admitted until the
  * grant is returned. If it is not returned, the chunk is sealed.
+ *
+ * <p>While a grant is out, this class handles all writer requests. Otherwise it only counts the
+ * appends, to decide when to make a grant.
  */
 final class DirectWrites {
   private static final int BACKOFF_FACTOR_MAX = 64;
+
+  /** The steps that a direct write shares with an ordinary append. */
+  interface Coordinator {
+    /** Whether the phase allows admission. If not, the request is refused, held or deferred. */
+    boolean mayAdmit(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects);
+
+    /**
+     * Admits the append as a batch of its own, and stores it on the local replica only. Returns
+     * false if that does not give the batch that the writer sent to the other replicas.
+     */
+    boolean prepareLocally(Append append, Consumer<ChunkReply> answer, long now, Effects effects);
+
+    /** Commits the batches that all replicas have voted for. */
+    void commit(long now, Effects effects);
+
+    void admitDeferred(long now, Effects effects);
+
+    void requestSeal(Effects effects);
+  }
 
   private final DirectWriteSettings settings;
   private final boolean hasOtherReplicas;
   private final Pipeline pipeline;
   private final DeferredRequests deferred;
   private final PrimaryState state;
+  private final Coordinator coordinator;
   private @Nullable WriterId writer;
   private int consecutiveAppends;
 
@@ -48,13 +74,64 @@ final class DirectWrites {
       int replicas,
       Pipeline pipeline,
       DeferredRequests deferred,
-      PrimaryState state) {
+      PrimaryState state,
+      Coordinator coordinator) {
     this.settings = settings;
     this.requiredAppends = settings.afterAppends();
     this.hasOtherReplicas = replicas > 1;
     this.pipeline = pipeline;
     this.deferred = deferred;
     this.state = state;
+    this.coordinator = coordinator;
+  }
+
+  /** Whether the request must go to {@link #onRequest} instead of being admitted. */
+  boolean intercepts(ChunkRequest request) {
+    return isGranted() || request instanceof ReturnTurn;
+  }
+
+  /** Handles a direct write or a returned grant, and defers every other request. */
+  void onRequest(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
+    if (request instanceof ReturnTurn returned) {
+      onGrantReturned(returned, now, effects);
+      effects.reply(answer, new ChunkReply.Done());
+    } else if (isDirectWrite(request)) {
+      onDirectWrite((Append) request, answer, now, effects);
+    } else if (coordinator.mayAdmit(request, answer, now, effects)) {
+      deferred.add(request, answer, now, effects);
+    }
+  }
+
+  /** Stores a direct write locally. If that fails, the chunk is sealed. */
+  private void onDirectWrite(
+      Append append, Consumer<ChunkReply> answer, long now, Effects effects) {
+    // The writer sends a batch only after all replicas have voted for the previous one.
+    pipeline.othersHaveVoted(now);
+    coordinator.commit(now, effects);
+    if (!coordinator.mayAdmit(append, answer, now, effects)) {
+      return;
+    }
+    if (coordinator.prepareLocally(append, answer, now, effects)) {
+      state.enter(Grant.STORING);
+      writesInGrant++;
+    } else if (state.is(Phase.SERVING)) {
+      coordinator.requestSeal(effects);
+    }
+  }
+
+  /** Handles a returned grant. Ignores a duplicate of one that was already returned. */
+  private void onGrantReturned(ReturnTurn returned, long now, Effects effects) {
+    if (!isGranted()) {
+      return;
+    }
+    if (!returned.everywhere()) {
+      coordinator.requestSeal(effects);
+    } else if (returned.at().equals(pipeline.sentEnd())) {
+      endGrant();
+      pipeline.othersHaveVoted(now);
+      coordinator.commit(now, effects);
+      coordinator.admitDeferred(now, effects);
+    }
   }
 
   /** Whether a writer holds the grant, or held it and never returned it. */
@@ -104,7 +181,7 @@ final class DirectWrites {
   }
 
   /** Whether this is the batch that the grant's holder has sent to the other replicas. */
-  boolean isDirectWrite(ChunkRequest request) {
+  private boolean isDirectWrite(ChunkRequest request) {
     if (!isGranted() || !(request instanceof Append append)) {
       return false;
     }
@@ -112,12 +189,6 @@ final class DirectWrites {
     return prepared != null
         && prepared.lsn() == pipeline.sentEnd().lsn() + 1
         && Objects.equals(writer, append.writer());
-  }
-
-  /** Notes that the direct write is being stored locally. */
-  void onStoring() {
-    state.enter(Grant.STORING);
-    writesInGrant++;
   }
 
   /** Sends the local vote to the writer, which counts the votes itself. */
@@ -132,7 +203,7 @@ final class DirectWrites {
    * Ends the grant. A grant that was hardly used cost more than it saved, for example when each
    * append waits for a reader of the previous one. The next grant then requires more appends.
    */
-  void endGrant() {
+  private void endGrant() {
     state.enter(Grant.NONE);
     consecutiveAppends = 0;
     requiredAppends =

@@ -24,7 +24,6 @@ import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.CommittedLength;
-import io.oncefs.protocol.ChunkRequest.ReturnTurn;
 import io.oncefs.protocol.FirstBatch;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.CleanSeal;
@@ -93,7 +92,12 @@ public final class Primary {
     this.deferred = new DeferredRequests(chunk.chunk(), settings.startNanos() / 4, timers);
     this.directWrites =
         new DirectWrites(
-            settings.directWrites(), chunk.replicas().size(), pipeline, deferred, state);
+            settings.directWrites(),
+            chunk.replicas().size(),
+            pipeline,
+            deferred,
+            state,
+            new Steps());
     this.createdNanos = now;
   }
 
@@ -137,65 +141,28 @@ public final class Primary {
 
   /** Handles a writer's request. */
   public void admit(ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
-    AppendSequencer table = sequencer;
-    boolean direct = directWrites.isDirectWrite(request);
-    if (direct) {
-      pipeline.othersHaveVoted(now);
-      commit(now, effects);
+    if (directWrites.intercepts(request)) {
+      directWrites.onRequest(request, answer, now, effects);
+    } else if (mayAdmit(request, answer, now, effects)) {
+      reservation.touch(now);
+      directWrites.observe(request, now);
+      respond(Objects.requireNonNull(sequencer).decide(request, now), answer, effects);
     }
-    if (request instanceof ReturnTurn returned) {
-      onGrantReturned(returned, now, effects);
-      effects.reply(answer, new ChunkReply.Done());
-    } else if (!state.isBefore(Phase.REDIRECTING)) {
+  }
+
+  /** Whether the phase allows admission. If not, the request is refused, held or deferred. */
+  private boolean mayAdmit(
+      ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
+    if (!state.isBefore(Phase.REDIRECTING)) {
       effects.reply(answer, Refusals.notTail(chunk.chunk()));
     } else if (!state.isBefore(Phase.CLOSING)) {
       hold(answer);
-    } else if (table == null || (state.is(Phase.STARTING) && startDeadline.isLarge())) {
-      deferred.add(request, answer, now, effects);
-    } else if (direct) {
-      reservation.touch(now);
-      store((Append) request, table.decideAlone((Append) request, now), answer, now, effects);
-    } else if (directWrites.isGranted()) {
+    } else if (sequencer == null || (state.is(Phase.STARTING) && startDeadline.isLarge())) {
       deferred.add(request, answer, now, effects);
     } else {
-      reservation.touch(now);
-      directWrites.observe(request, now);
-      respond(table.decide(request, now), answer, effects);
+      return true;
     }
-  }
-
-  /** Stores a direct write locally. If that fails, the chunk is sealed. */
-  private void store(
-      Append append,
-      AdmissionResult result,
-      Consumer<ChunkReply> answer,
-      long now,
-      Effects effects) {
-    if (sender != null
-        && sender.prepareLocally(Objects.requireNonNull(append.prepared()), now, effects)) {
-      directWrites.onStoring();
-      pipeline.await(result.dependsOnLsn(), new PendingReply(answer, result.reply()));
-      return;
-    }
-    respond(result, answer, effects);
-    if (state.is(Phase.SERVING)) {
-      requestSeal(SealReason.REQUESTED, effects);
-    }
-  }
-
-  /** Handles a returned grant. Ignores a duplicate of one that was already returned. */
-  private void onGrantReturned(ReturnTurn returned, long now, Effects effects) {
-    if (!directWrites.isGranted()) {
-      return;
-    }
-    if (!returned.everywhere()) {
-      requestSeal(SealReason.REQUESTED, effects);
-    } else if (returned.at().equals(pipeline.sentEnd())) {
-      directWrites.endGrant();
-      pipeline.othersHaveVoted(now);
-      commit(now, effects);
-      admitDeferred(now, effects);
-    }
+    return false;
   }
 
   /**
@@ -550,5 +517,43 @@ public final class Primary {
 
   ChunkId chunk() {
     return chunk.chunk();
+  }
+
+  /** Lets {@link DirectWrites} use the steps of the ordinary path. */
+  private final class Steps implements DirectWrites.Coordinator {
+    @Override
+    public boolean mayAdmit(
+        ChunkRequest request, Consumer<ChunkReply> answer, long now, Effects effects) {
+      return Primary.this.mayAdmit(request, answer, now, effects);
+    }
+
+    @Override
+    public boolean prepareLocally(
+        Append append, Consumer<ChunkReply> answer, long now, Effects effects) {
+      reservation.touch(now);
+      AdmissionResult result = Objects.requireNonNull(sequencer).decideAlone(append, now);
+      if (sender != null
+          && sender.prepareLocally(Objects.requireNonNull(append.prepared()), now, effects)) {
+        pipeline.await(result.dependsOnLsn(), new PendingReply(answer, result.reply()));
+        return true;
+      }
+      respond(result, answer, effects);
+      return false;
+    }
+
+    @Override
+    public void commit(long now, Effects effects) {
+      Primary.this.commit(now, effects);
+    }
+
+    @Override
+    public void admitDeferred(long now, Effects effects) {
+      Primary.this.admitDeferred(now, effects);
+    }
+
+    @Override
+    public void requestSeal(Effects effects) {
+      Primary.this.requestSeal(SealReason.REQUESTED, effects);
+    }
   }
 }

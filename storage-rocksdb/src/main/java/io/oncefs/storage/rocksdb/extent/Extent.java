@@ -10,7 +10,8 @@ import io.oncefs.storage.rocksdb.format.Scratch;
 import java.util.List;
 
 /**
- * A contiguous range of a chunk's file. It holds one batch of a large unit, or many small batches that {@code PayloadFlusher} wrote together.
+ * A contiguous range of a chunk's file. It holds one batch of a large unit, or many small batches
+ * that {@code PayloadFlusher} wrote together.
  *
  * <pre>
  * extent   = %x01 position length *check crc

@@ -4,8 +4,8 @@ import io.oncefs.common.ChunkId;
 import java.nio.ByteBuffer;
 
 /**
- * Builds and parses the keys of all column families. All numbers in keys are big-endian and unsigned, so that keys sort as
- * their numbers do.
+ * Builds and parses the keys of all column families. All numbers in keys are big-endian and
+ * unsigned, so that keys sort as their numbers do.
  *
  * <pre>
  * family "default"                      one set for each store
@@ -34,7 +34,8 @@ import java.nio.ByteBuffer;
  * offset = 4 octets, of the first byte in the chunk
  * </pre>
  *
- * <p>Everything at or above a position is one range in each of "batches", "bytes" and "bulk", so a cut is three range deletions. No extent spans a position at which a replica may be cut.
+ * <p>Everything at or above a position is one range in each of "batches", "bytes" and "bulk", so a
+ * cut is three range deletions. No extent spans a position at which a replica may be cut.
  *
  * <p>Example: the second batch of chunk 258, which begins at byte 5, has its row at {@code
  * 0000000000000102 00000002} of "batches" and its bytes at {@code 0000000000000102 00000005}.

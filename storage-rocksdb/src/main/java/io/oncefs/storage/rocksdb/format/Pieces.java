@@ -5,13 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Checksums payload in pieces, so that a small read of a large record need not fetch and verify megabytes. With pieces of 16 KiB, a random 4 KiB read takes a quarter of the time that it takes with 64 KiB, and a long read is no slower.
+ * Checksums payload in pieces, so that a small read of a large record need not fetch and verify
+ * megabytes. With pieces of 16 KiB, a random 4 KiB read takes a quarter of the time that it takes
+ * with 64 KiB, and a long read is no slower.
  *
  * <pre>
  * piece = 1*16384octet crc     crc: 4 octets, crc32c of the key and the bytes
  * </pre>
  *
- * <p>RocksDB has its own checksums. This one is end to end, and also detects a piece under the wrong key.
+ * <p>RocksDB has its own checksums. This one is end to end, and also detects a piece under the
+ * wrong key.
  */
 public final class Pieces {
   public static final int BYTES_MAX = 16 << 10;

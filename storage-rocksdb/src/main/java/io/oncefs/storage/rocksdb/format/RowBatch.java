@@ -9,7 +9,8 @@ import java.util.Objects;
 import org.rocksdb.WriteBatch;
 
 /**
- * Builds an atomic batch of row changes in RocksDB's format ({@code write_batch.cc}), which the journal stores too. It is built in Java because a native call costs more than encoding a row.
+ * Builds an atomic batch of row changes in RocksDB's format ({@code write_batch.cc}), which the
+ * journal stores too. It is built in Java because a native call costs more than encoding a row.
  *
  * <pre>
  * batch  = sequence count *record       8 and 4 octets, little-endian

@@ -5,7 +5,8 @@ import io.oncefs.chunk.store.StoredReplica.Phase;
 import io.oncefs.common.Position;
 
 /**
- * The state row of a replica. An open or copying replica takes its position from its last batch, so an append does not change this row.
+ * The state row of a replica. An open or copying replica takes its position from its last batch, so
+ * an append does not change this row.
  *
  * <pre>
  * state = %x01 phase [position committed] crc

@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file of the {@link Journal}. It is filled with zeros once and then reused, because a sync that allocates no blocks is much cheaper.
+ * One file of the {@link Journal}. It is filled with zeros once and then reused, because a sync
+ * that allocates no blocks is much cheaper.
  *
  * <pre>
  * segment = header header *record     each padded to a multiple of 4096 octets

@@ -3,6 +3,7 @@ package io.oncefs.ops.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,11 +15,15 @@ import io.oncefs.client.AppendResult;
 import io.oncefs.client.Appender;
 import io.oncefs.client.FileCondition;
 import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaExceeded;
 import io.oncefs.client.QuotaInfo;
+import io.oncefs.client.ReadOnly;
 import io.oncefs.client.Retention;
+import io.oncefs.client.SnapshotInfo;
 import io.oncefs.client.Transaction;
+import io.oncefs.client.TransactionInfo;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ChunkDescription;
@@ -30,15 +35,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * Data that earlier releases wrote opens whole. {@code ops/compat/write-fixture} wrote each
@@ -46,28 +56,25 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 class StoredDataIT {
+  private static final String FORMAT_1 = "09ea0a7b";
+  private static final String FORMAT_3 = "56713a07";
   private static final int EVENTS = 2_100;
   private static final long LINE = 101;
   private static final String MASTERS = "127.0.0.1:14640,127.0.0.1:14643,127.0.0.1:14646";
+  private static final String FORMAT_3_MASTERS = "127.0.0.1:23640,127.0.0.1:23643,127.0.0.1:23646";
+  private static final String FORMAT_3_BUCKET = "https://127.0.0.1:23662/bucket/";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   @AutoClose private Installation installed;
-
-  static List<Path> fixtures() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("../compat/fixtures"))) {
-      return files.sorted().toList();
-    }
-  }
 
   @BeforeEach
   void install() throws Exception {
     installed = new Installation();
   }
 
-  @ParameterizedTest
-  @MethodSource("fixtures")
-  void aKilledClusterStarts(Path fixture) throws Exception {
-    unpack(fixture);
+  @Test
+  void aKilledClusterStarts() throws Exception {
+    unpack(FORMAT_1);
 
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
 
@@ -75,10 +82,9 @@ class StoredDataIT {
     assertEquals(lines(1, 10), installed.shell("oncefs cat /after-backup").ok());
   }
 
-  @ParameterizedTest
-  @MethodSource("fixtures")
-  void aMetadataBackupIsRestored(Path fixture) throws Exception {
-    unpack(fixture);
+  @Test
+  void aMetadataBackupIsRestored() throws Exception {
+    unpack(FORMAT_1);
 
     installed
         .shell(
@@ -93,10 +99,9 @@ class StoredDataIT {
     assertEquals(3, installed.shell("oncefs stat /after-backup").exit());
   }
 
-  @ParameterizedTest
-  @MethodSource("fixtures")
-  void everyFileOperationWorksOnTheData(Path fixture) throws Exception {
-    unpack(fixture);
+  @Test
+  void everyFileOperationWorksOnTheData() throws Exception {
+    unpack(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
 
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
@@ -165,10 +170,9 @@ class StoredDataIT {
     await().atMost(PATIENCE).until(() -> fs.stat(path).firstOffset() == 2_000 * LINE);
   }
 
-  @ParameterizedTest
-  @MethodSource("fixtures")
-  void aBackupKeepsSharedChunks(Path fixture) throws Exception {
-    unpack(fixture);
+  @Test
+  void aBackupKeepsSharedChunks() throws Exception {
+    unpack(FORMAT_1);
     installed.shell("bootstrap-quorum --existing; add-chunkserver --existing").ok();
     try (OnceFs fs = OnceFs.connect(MASTERS)) {
       fs.clone("/data/numbers", "/clone");
@@ -204,6 +208,172 @@ class StoredDataIT {
     installed.shell("oncefs fsck /").ok();
   }
 
+  /** Starts the cluster with a new CA, because the fixture contains no keys. */
+  @Test
+  void aKilledClusterOfFormat3Starts() throws Exception {
+    unpack(FORMAT_3);
+    installed
+        .shell(
+            """
+            oncefs pki init pki --cluster local 127.0.0.1
+            cd oncefs/local
+            ln -s ../../pki/hosts/127.0.0.1 tls
+            echo "oncefs.tls.dir = \\"$PWD/tls\\"" >>oncefs.conf
+            echo "oncefs.chunkserver.dirs = [\\"$PWD/disk-2\\", \\"$PWD/disk-3\\"]" >>oncefs.conf
+            bootstrap-quorum --existing
+            add-chunkserver --existing
+            """)
+        .ok();
+
+    try (OnceFs fs =
+        OnceFs.builder(FORMAT_3_MASTERS).tls(installed.cluster().resolve("tls")).connect()) {
+      assertAll(
+          () -> assertEquals(lines(1, 10), text(fs, "/after-backup")),
+          () -> assertChunksAreOnAllDisks(fs),
+          () -> assertTokens(fs),
+          () -> assertPermissions(fs),
+          () -> assertProperties(fs),
+          () -> assertSharedChunks(fs),
+          () -> assertTransactions(fs),
+          () -> assertFollowerResumes(fs),
+          () -> assertSinkDirectory(fs),
+          () -> assertObjects(fs),
+          this::assertContents);
+    }
+  }
+
+  private static void assertChunksAreOnAllDisks(OnceFs fs) throws IOException {
+    Set<String> disks = new HashSet<>();
+    for (String path : List.of("/data/numbers", "/data/large", "/logs/events")) {
+      fs.locations(path, 0, fs.length(path)).forEach(chunk -> disks.addAll(chunk.servers()));
+    }
+    assertEquals(Set.of("127.0.0.1:23650", "127.0.0.1:23653", "127.0.0.1:23656"), disks);
+  }
+
+  private static void assertTokens(OnceFs fs) throws IOException {
+    assertEquals(
+        List.of("alice [dev] false", "operator [] true"),
+        fs.tokens().stream()
+            .map(each -> each.user() + " " + each.groups() + " " + each.admin())
+            .sorted()
+            .toList());
+  }
+
+  private static void assertPermissions(OnceFs fs) throws IOException {
+    assertEquals(new FilePermissions("alice", "dev", 0750), fs.permissions("/team"));
+    assertEquals(new FilePermissions("alice", "dev", 0600), fs.permissions("/team/finished"));
+  }
+
+  private static void assertProperties(OnceFs fs) throws IOException {
+    FileInfo file = fs.stat("/team/finished");
+    assertTrue(file.finished());
+    assertEquals(Instant.parse("2020-01-01T00:00:00Z").toEpochMilli(), file.modifiedMillis());
+    assertEquals("text", attribute(fs, file.path(), "format"));
+    assertEquals(Retention.ofBytes(10L << 30), fs.retention(file.path()).orElseThrow().retention());
+
+    QuotaInfo quota = fs.quota("/team").orElseThrow();
+    assertEquals(
+        List.of(2L, 3L, 510 * LINE, 1L << 30),
+        List.of(quota.names(), quota.maxNames(), quota.bytes(), quota.maxBytes()));
+    fs.create("/team/third");
+    assertThrows(QuotaExceeded.class, () -> fs.create("/team/fourth"));
+  }
+
+  /** The snapshot and the truncated clone share the chunks of {@code /data/numbers}. */
+  private static void assertSharedChunks(OnceFs fs) throws IOException {
+    assertEquals(List.of("/monday"), fs.snapshots().stream().map(SnapshotInfo::path).toList());
+    assertEquals(lines(1, 2_000), text(fs, "/monday/shared"));
+    assertThrows(ReadOnly.class, () -> fs.create("/monday/new"));
+    fs.deleteSnapshot("/monday");
+    fs.append("/team/shared", line(1_501));
+    assertEquals(lines(1_001, 1_501), text(fs, "/team/shared"));
+  }
+
+  private static void assertTransactions(OnceFs fs) throws IOException {
+    try (Transaction again = fs.transaction("shop", 1)) {
+      again.append("/shop/orders", line(1));
+      assertTrue(again.commit().duplicate());
+    }
+    assertEquals(lines(1, 1), text(fs, "/shop/orders"));
+
+    List<TransactionInfo> undecided = fs.transactions().list();
+    assertEquals(
+        List.of(TransactionInfo.State.PREPARED),
+        undecided.stream().map(TransactionInfo::state).toList());
+    assertEquals(LINE, fs.transactions().commit(undecided.get(0).id()).offset("/shop/audit"));
+    assertEquals(lines(1, 2), text(fs, "/shop/orders"));
+    assertEquals(lines(1, 2), text(fs, "/shop/audit"));
+  }
+
+  private void assertFollowerResumes(OnceFs fs) throws Exception {
+    assertEquals(lines(1, 20), text(fs, "/logs/app"));
+    installed.shell("oncefs append /logs/app --follow app/app.log --once --writer follower").ok();
+    assertEquals(lines(1, 30), text(fs, "/logs/app"));
+  }
+
+  /** Checks everything from which the sink resumes. SinkTaskTest resumes from such a directory. */
+  private static void assertSinkDirectory(OnceFs fs) throws IOException {
+    String directory = "/kafka/orders/0";
+    assertEquals("orders", attribute(fs, directory, "kafka.connector"));
+    assertEquals("0", attribute(fs, directory, "kafka.start-offset"));
+    List<FileInfo> files = fs.list(directory);
+    StringBuilder records = new StringBuilder();
+    for (FileInfo each : files) {
+      assertEquals("%020d.log".formatted(records.toString().lines().count()), each.name());
+      records.append(text(fs, each.path()));
+    }
+    assertEquals(
+        IntStream.range(0, 50).mapToObj("%d\n"::formatted).collect(joining()), records.toString());
+    long last = files.get(files.size() - 1).id();
+    try (Appender sink = fs.appender(last).writer("kafka-connect").open()) {
+      assertEquals(50, sink.lastSequence());
+    }
+  }
+
+  /** The objects and the upload belong to the user of unsigned requests. */
+  private void assertObjects(OnceFs fs) throws Exception {
+    installed.shell("oncefs access-key create anonymous >key; add-gateway").ok();
+
+    String object = s3("object", "-i");
+    assertTrue(object.endsWith("\r\n\r\n" + lines(1, 10)), object);
+    for (String header :
+        List.of("x-amz-meta-colour: blue", "content-type: text/plain", md5(lines(1, 10)))) {
+      assertTrue(object.toLowerCase(Locale.ROOT).contains(header), object);
+    }
+
+    Files.write(installed.work().resolve("third"), line(3));
+    s3("appended", "-T third -H x-amz-write-offset-bytes:" + 2 * LINE);
+    assertEquals(lines(1, 3), text(fs, "/bucket/appended"));
+
+    String upload = s3("?uploads=", "").replaceAll("(?s).*<UploadId>(.*)</UploadId>.*", "$1");
+    String parts =
+        "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag></Part>"
+            + "</CompleteMultipartUpload>";
+    s3(
+        "unfinished?uploadId=" + upload,
+        "-H Content-Type:text/xml -d '" + parts.formatted(md5(lines(1, 20))) + "'");
+    assertEquals(lines(1, 20), text(fs, "/bucket/unfinished"));
+  }
+
+  private String s3(String target, String options) throws Exception {
+    String request =
+        """
+        . ./key
+        curl -sS --fail-with-body --noproxy '*' --cacert pki/admin/ca.crt \\
+          --aws-sigv4 aws:amz:us-east-1:s3 -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \\
+          -H x-amz-content-sha256:UNSIGNED-PAYLOAD %s '%s'
+        """;
+    return installed.shell(request.formatted(options, FORMAT_3_BUCKET + target)).ok();
+  }
+
+  private static String md5(String text) throws NoSuchAlgorithmException {
+    return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8)));
+  }
+
+  private static String attribute(OnceFs fs, String path, String name) throws IOException {
+    return new String(fs.attributes(path).get(name), UTF_8);
+  }
+
   /** A server may keep a fence of a deleted replica, and then serves no bytes. */
   private static boolean isGone(ChunkReply reply) {
     return reply instanceof ChunkReply.ReadBytes read
@@ -221,7 +391,8 @@ class StoredDataIT {
     return lines(number, number).getBytes(UTF_8);
   }
 
-  private void unpack(Path fixture) throws Exception {
+  private void unpack(String release) throws Exception {
+    Path fixture = Path.of("../compat/fixtures", release + ".tar.gz");
     Files.copy(fixture, installed.work().resolve("fixture.tar.gz"));
     installed.shell("tar -xzf fixture.tar.gz").ok();
   }

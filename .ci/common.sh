@@ -26,7 +26,7 @@ install_tools() {
   local clients=${tools%/*}/s3-clients
   export PATH=$PATH:/usr/sbin:$tools/bin
   for each in prometheus chromium chromedriver:chromium-driver systemd-analyze:systemd \
-    ip:iproute2 mkfs.ext4:e2fsprogs pgrep:procps jq curl logrotate "$@"; do
+    ip:iproute2 mkfs.ext4:e2fsprogs pgrep:procps jq curl logrotate xz:xz-utils "$@"; do
     command -v "${each%:*}" >/dev/null || packages+=("${each#*:}")
   done
   if [ ${#packages[@]} -gt 0 ]; then

@@ -1,24 +1,31 @@
-/* The append path as it is built: see ops/docs/protocol.md.  One process, every action atomic, all interleavings.
-   Network abstraction (all adversarial, none queue-bounded):
-   - client requests: every request ever issued may be delivered to the primary of ANY chunk, at any time, any number of times
-     (= retries, duplicates, delays, stale client caches).  All seqs of incarnation 1 are issued from the start (pipelined).
-   - prepares: T[] is what a primary has put on its streams; a replica may take the next one at any time or never (delay, loss),
-     also after the sender has died.   - votes: at any time.   - acks: an append counts as acknowledged
-     as soon as the primary can know that it is committed (the strongest reading).
-   - seal: any replica may be fenced at any time; any non-empty subset of the answers ever given may be used (= any number of coordinators).
-   As built, and so here:
-   - L is the largest LSN that two of the answers hold, or that of the only answer; valid are the answers that reach it (UsableAnswers.end, valid).
-   - A restarted server is fenced in every chunk that was opened before, whether a fence was stored or not (Replica.stored, ReplicaChecks).  No chunk is resumed.
-   - CLEAN: the primary of a full chunk waits until all is committed, fences itself, and proposes L = c with all replicas valid (Primary.close).
-   - PLAN: and prepares what is planned to follow, with its table as of c: chunk tail+1, while pl is set.  Clients may send to it at once; nothing is
-     committed in it, and nobody answered, before the log has it (Primary.logged).  The seal its predecessor's primary proposes opens it, or not (one of
-     its servers is gone); any other first seal never does, and its replicas are garbage (Seals, Tails.openPlanned).
-   - NEG: a negative answer (here: of another epoch) is believed if the master was read after the call began, and named the chunk, or the one before it
-     as open: all that the master can have named is tail from obt on (FileTail.learn).
-   - TURN: a primary with nothing under way may leave its next LSN to a writer (Turns), and then hears nobody else.  The writer sends its next record to all
-     replicas itself (Turn): own[] is on its way, and in T[] from when the primary takes it.  Each replica may take it at any time or never.  It counts as
-     acknowledged as soon as all have it, even if the primary has died since.  The primary learns that from the writer's next record, or when the turn is back.
-   Unlike the build, chunk 0 has no batch 0 here: its table is empty anyway. */
+/* Models the append protocol of ops/docs/protocol.md. One process makes every action atomic and explores all interleavings.
+
+   The network is adversarial and has no queues:
+   - Every client request may reach the primary of any chunk, at any time and any number of times. That covers retries,
+     duplicates, delays and stale caches. A writer's first process issues all its sequence numbers at the start.
+   - T[] holds the prepares that a primary has sent. A replica may store the next one at any time or never, even after the
+     primary has died.
+   - An append counts as acknowledged as soon as the primary could know that it is committed.
+   - Any replica may be fenced at any time, and a seal may use any non-empty subset of the answers. That covers any number
+     of coordinators.
+
+   The rules follow the code:
+   - A seal's end L is the highest LSN that two answers hold, or that of the only answer. The answers that reach it are valid.
+   - A restarted server is fenced in every chunk that was opened before, whether or not it stored a fence.
+   - Chunk 0 has no batch 0 in the model, because its writer table is empty.
+
+   Parameters: NK chunks of M records, W writers with S sequence numbers each, CR crashes, RD for a reader of the length, and
+   RESOLVE for a writer's second process. These macros enable further features:
+   - CLEAN: the primary of a full chunk waits until everything is committed, fences itself, and proposes that position.
+   - PLAN: that primary also prepares the next chunk before it is logged. Nothing in it is committed or answered until then.
+     Only the primary's own seal can open it; after any other seal, its replicas are garbage.
+   - NEG: a client believes a refusal only if a master named the chunk as the tail after the call began.
+   - TURN: direct writes. An idle primary grants its next LSN to a writer, and admits nothing else. The writer sends its next
+     record to all replicas, each of which may store it at any time or never. It counts as acknowledged once all have it, even
+     if the primary has died. The primary learns that from the writer's next record, or when the grant is returned.
+   - SPLIT: fencing and deciding are separate actions.
+   The remaining macros select the mutants and witnesses of checks.txt. A zombie is the primary of a chunk that is already sealed.
+   A ghost variable exists only for the assertions. */
 #ifndef NK
 #define NK 2
 #endif
@@ -63,7 +70,7 @@
 #ifdef NOZ
 #define ZFROM NK
 #define CHAIN tail<NK -> k=tail; if :: k<LAST -> k++ :: skip fi;
-#elif defined(ZFROM)      /* zombies: of chunks from ZFROM on only */
+#elif defined(ZFROM)      /* only chunks from ZFROM on have zombies */
 #define CHAIN k=(tail<ZFROM -> tail : ZFROM); do :: k<LAST && k<NK-1 -> k++ :: break od;
 #else
 #define CHAIN k=0; do :: k<LAST && k<NK-1 -> k++ :: break od;
@@ -74,12 +81,12 @@
 #define LOGGED(k) ((k)<=tail)
 #endif
 #ifdef PLAN_EARLY
-#define ADMITS(k) (!pl || (k)!=tail)   /* it waits for votes, to end */
+#define ADMITS(k) (!pl || (k)!=tail)   /* it stops admitting and waits for the votes */
 #else
 #define ADMITS(k) true
 #endif
 #ifdef NEG_UNREAD
-#define READ(k,w) (ci==1 || (k)>=obt[w] || told[k])   /* whom a primary has named is not looked up */
+#define READ(k,w) (ci==1 || (k)>=obt[w] || told[k])   /* a tail that a primary named is not checked with the master */
 #else
 #define READ(k,w) (ci==1 || (k)>=obt[w])
 #endif
@@ -98,7 +105,7 @@
 #define TELLS(k) true
 #endif
 #ifdef TURN_OTHERS
-#define BACK(k) true      /* the primary takes its LSN back by itself */
+#define BACK(k) true      /* the primary revokes the grant */
 #else
 #define BACK(k) (own[k]==0 && com[k]==T[TX(k)].n)
 #endif
@@ -119,13 +126,13 @@
 #define PRIMS (s<2)       /* next primary: the old one's server, or another one */
 #endif
 typedef Log { byte n; byte e[M]; byte sn[W] };
-Log R[NK*3];          /* durable: replica logs */
+Log R[NK*3];          /* the replicas' durable logs */
 Log T[NK];            /* what each primary has sent, in order */
 bit fen[NK*3];        /* durable fence */
-bit sld[NK*3];        /* Sealed(L) heard */
-byte ans[NK*3];       /* fence answer + 1 */
+bit sld[NK*3];        /* the seal has arrived */
+byte ans[NK*3];       /* the answer to the fence, plus 1 */
 byte prim[NK]; bit act[NK]; bit std[NK]; byte pc[NK];
-byte dec[NK];         /* L+1 */
+byte dec[NK];         /* the seal decision: L+1, or 0 */
 #ifdef CLEAN
 byte cl[NK];          /* what the primary of a full chunk proposes: L+1 */
 #endif
@@ -133,25 +140,25 @@ byte cl[NK];          /* what the primary of a full chunk proposes: L+1 */
 bit pl;               /* chunk tail+1 is planned: prepared, and not logged */
 #endif
 #ifdef TURN
-byte trn[NK];         /* whose the next LSN is: BMP(w,e), or 0: the primary's */
-byte own[NK];         /* what that writer has sent to all and the primary has not taken */
-byte snt[W*S];        /* ghost: the epochs (1, 2: bits) a record was sent under, to anybody */
+byte trn[NK];         /* the holder of the grant: BMP(w,e), or 0 for none */
+byte own[NK];         /* the direct write that the primary has not admitted yet */
+byte snt[W*S];        /* ghost: the epochs under which a record was sent, as bits */
 #endif
 byte val[NK]; byte start[NK+1]; byte tail;
 byte crashes;
-byte obase[W], oep[W];                    /* incarnation 2 of writer w: opened? */
+byte obase[W], oep[W];                    /* the first sequence and the epoch of a writer's second process */
 byte com[NK];                             /* ghost: highest LSN ever acknowledged/served in chunk */
 byte g[W*S];                              /* ghost: file offset+1 of the committed copy */
 bit opn[W];                               /* open request issued */
 #ifdef NEG
-byte obt[W];                              /* ghost: the tail when incarnation 2 was opened, before any of its calls */
+byte obt[W];                              /* ghost: the tail when the second process was opened */
 byte gep[W];                              /* ghost: highest epoch ever committed */
 bit told[NK];                             /* ghost: opened as planned */
 #endif
 #if RD
 byte rst, rk, rfloor, gmax;
 #endif
-byte k, s, q, w, ci;                      /* picks; 0 between actions */
+byte k, s, q, w, ci;                      /* nondeterministic choices; 0 between actions */
 hidden byte top, sec;
 hidden byte i, j, tl, te, o1, o2, tb, x, y, z, L, v, b, nn, b2;
 
@@ -182,7 +189,7 @@ inline CEV(x, kk, bb) {
   if :: KIND(x)==1 -> 
         if :: g[WR(x)*S+SEQ(x)-1]==0 ->
 #ifndef NO_NEVER
-              assert(!(obase[WR(x)] && EP(x)==1 && SEQ(x)>=obase[WR(x)]));  /* NEVER stays true */
+              assert(!(obase[WR(x)] && EP(x)==1 && SEQ(x)>=obase[WR(x)]));  /* the answer "never" stays true */
 #endif
               assert(SEQ(x)==1 || (g[WR(x)*S]!=0 && g[WR(x)*S] < start[kk]+bb+1)); /* order per writer */
               g[WR(x)*S+SEQ(x)-1]=start[kk]+bb+1
@@ -217,8 +224,8 @@ inline GM(vv) {
 #endif
 }
 
-/* the primary of chunk k learns all votes as early as possible: commit, acknowledge, raise c.
-   (Eager is the strongest reading: whatever could be acknowledged is.  A late vote only delays answers, which may be delayed anyway.) */
+/* The primary of chunk k learns of all votes immediately, and commits.
+   That is the hardest case, because whatever could be acknowledged is. A late vote would only delay answers. */
 inline COMMIT() {
   if :: act[k] && LOGGED(k) && HEARS(k) ->
      nn=255; b2=0; j=0; do :: j<3 -> v=R[IX(k,j)].n;
@@ -246,7 +253,7 @@ inline COMMIT() {
      :: else fi }
 
 #ifdef TURN
-/* the writer whose turn it is has the votes of all replicas of chunk k */
+/* The grant's holder has the votes of all replicas of chunk k. */
 inline VOTED() {
   b2=0; j=0; do :: j<3 -> b2=b2+(R[IX(k,j)].n>=T[TX(k)].n); j++ :: else -> break od; j=0;
 #ifdef TURN_TWO
@@ -265,7 +272,7 @@ inline VOTED() {
 #endif
 
 #ifdef PLAN
-/* chunk k has ended, k+1 is the tail: what was planned, if that is it (ci), or another one, and then what was planned is nobody's */
+/* Chunk k is sealed. If ci is set, the planned chunk becomes the tail. Otherwise it is discarded. */
 inline PLANNED() {
   if :: pl && ci -> pl=0;
 #ifdef NEG_UNREAD
@@ -298,7 +305,7 @@ inline PLANNED() {
      :: else fi }
 #endif
 
-/* chunk k ends at L; replicas q are valid; server s leads the next */
+/* Chunk k ends at L, the replicas in mask q are valid, and server s leads the next chunk. */
 inline DECIDED() {
         dec[k]=L+1; val[k]=q; printf("DECIDE chunk %d L=%d answers/valid mask %d; p were %d %d %d\n",k,L,q,R[IX(k,0)].n,R[IX(k,1)].n,R[IX(k,2)].n);
         z=((q&1) -> 0 : ((q&2) -> 1 : 2));
@@ -345,7 +352,7 @@ inline DECIDED() {
 
 active proctype P() {
 end: do
-  /* ---------------- new tail: load the writer table, prepare number 0 */
+  /* ---------------- new tail: load the writer table, prepare batch 0 */
   :: atomic { tail<NK && tail>0 && !act[tail] && !std[tail] -> k=tail;
      z=k-1;
 #ifndef NO_WALKBACK
@@ -446,7 +453,7 @@ end: do
         fi }
      :: else fi; k=0; w=0; q=0; ci=0 }
 
-  /* ---------------- a replica stores the next prepare of some incarnation's stream */
+  /* ---------------- a replica stores the next prepare */
   :: atomic { CHAIN
      if :: s=0 :: s=1 :: s=2 fi;
      if :: d_step { !fen[IX(k,s)] && !sld[IX(k,s)] && R[IX(k,s)].n < SENT(k,s) &&
@@ -462,14 +469,14 @@ end: do
      :: else fi; k=0; s=0; q=0 }
 
 #ifdef TURN
-  /* ---------------- everything is committed: the primary leaves its next LSN to a writer, under the epoch it knows as the current one */
+  /* ---------------- everything is committed: the primary grants its next LSN to a writer with the current epoch */
   :: atomic { CHAIN
      if :: w=0 :: W>1 -> w=1 fi;
      if :: d_step { act[k] && !fen[IX(k,prim[k])] && !sld[IX(k,prim[k])] && LOGGED(k) && !trn[k] && pc[k]==T[TX(k)].n && (k==0 || pc[k]>0) ->
               FOLDT(TX(k),pc[k],k,w);
               if :: te==1 || obase[w]!=0 -> trn[k]=BMP(w,te); printf("TURN chunk %d lsn %d: left to writer %d epoch %d\n",k,pc[k],w,te) :: else fi }
      :: else fi; k=0; w=0 }
-  /* ---------------- the writer sends its next record to all, once all have the one before: all before are settled, and this one was never sent */
+  /* ---------------- the writer sends its next record to all replicas, if all earlier ones are settled and this one was never sent */
   :: atomic { CHAIN
      if :: q=1 :: S>1 -> q=2 fi;
      if :: d_step { trn[k] && own[k]==0 && com[k]==T[TX(k)].n && com[k]<M ->
@@ -477,7 +484,7 @@ end: do
               if :: (b==1 || q>=obase[w]) && SETTLED(w,q) && FRESH(w,q,b) -> own[k]=APP(w,q,b); snt[w*S+q-1]=snt[w*S+q-1]|b;
                     printf("TURN chunk %d lsn %d: writer %d sends seq %d epoch %d to all\n",k,com[k],w,q,b) :: else fi }
      :: else fi; k=0; q=0; w=0 }
-  /* ---------------- the primary hears of it: that all have the one before (a fenced one, too); then it takes this one, or nothing ever */
+  /* ---------------- the direct write tells even a fenced primary that the previous one is committed; the LSN then gets this record or none */
   :: atomic { CHAIN
      if :: d_step { own[k] && act[k] && pc[k]<T[TX(k)].n -> pc[k]=T[TX(k)].n }
         :: d_step { own[k] && act[k] && pc[k]==T[TX(k)].n && !fen[IX(k,prim[k])] && !sld[IX(k,prim[k])] && pc[k]<ROOM(k) ->
@@ -485,7 +492,7 @@ end: do
               if :: te==EP(own[k]) && tl+1==SEQ(own[k]) -> printf("ADMIT chunk %d lsn %d: what writer %d has sent\n",k,pc[k],w);
                     T[TX(k)].e[pc[k]]=own[k]; T[TX(k)].n++; own[k]=0 :: else fi }
      :: else fi; k=0; w=0 }
-  /* ---------------- the turn is back, and all have what was sent */
+  /* ---------------- the grant is returned, and all replicas have what was sent */
   :: atomic { CHAIN
      if :: d_step { trn[k] && act[k] && BACK(k) -> trn[k]=0; own[k]=0; printf("TURN chunk %d: returned\n",k); COMMIT() }
      :: else fi; k=0 }
@@ -516,7 +523,7 @@ end: do
 #ifdef SPLIT
   :: atomic { tail<NK && (ans[IX(tail,0)]+ans[IX(tail,1)]+ans[IX(tail,2)])>0 -> k=tail;
 #else
-  /* merged: fencing earlier than the decision = the replica merely takes nothing in between, which delay already allows */
+  /* Fence and decision are one action. An earlier fence only stops the replica from storing, which a delay already allows. */
   :: atomic { tail<NK -> k=tail;
 #endif
      q=1; do :: q<7 -> q++ :: break od;
@@ -559,7 +566,7 @@ end: do
      :: else fi; k=0; q=0; s=0; ci=0 }
 
 #ifdef CLEAN
-  /* ---------------- a full chunk: everything is committed, the primary fences itself and proposes to end right there */
+  /* ---------------- a full chunk: once everything is committed, the primary fences itself and proposes that position */
   :: atomic { tail<NK && act[tail] && cl[tail]==0 -> k=tail;
      if :: d_step { !fen[IX(k,prim[k])] && !sld[IX(k,prim[k])] && T[TX(k)].n>0 &&
 #ifdef CLEAN_EARLY
@@ -576,7 +583,7 @@ end: do
      if :: d_step { (ci || PRIMS) -> L=cl[k]-1; q=7; DECIDED() }
      :: else fi; k=0; q=0; s=0; ci=0 }
 #ifdef PLAN
-  /* ---------------- the primary that has ended so prepares what was planned: table and start are those of its end */
+  /* ---------------- that primary prepares the planned chunk, with the writer table and offset of its own end */
   :: d_step { tail+1<NK && !pl && act[tail] && T[TX(tail)].n>0 &&
 #ifdef PLAN_EARLY
         !fen[IX(tail,prim[tail])]
@@ -634,7 +641,7 @@ end: do
 #endif
        if :: gmax<v -> gmax=v :: else fi; rst=0; rk=0; rfloor=0 }
 #ifdef PLAN
-  /* the chunk that was named has ended, and its primary has told what is to follow, which has nothing yet */
+  /* The named chunk has ended, and its primary reports a planned successor that is still empty. */
   :: d_step { rst==1 && rk<NK && cl[rk]>0 -> BYTEST(TX(rk),cl[rk]-1); v=start[rk]+tb; assert(v>=rfloor); GM(v); rst=0; rk=0; rfloor=0 }
 #endif
 #endif

@@ -10,15 +10,15 @@ import java.util.TreeMap;
  * Configures a new file, and creates it empty or with its content. A builder is not thread-safe.
  */
 public final class FileBuilder {
-  private final FileEditor editor;
+  private final FileUploader uploader;
   private final String path;
   private final Map<String, byte[]> attributes = new TreeMap<>();
   private FileSettings settings = FileSettings.DEFAULT;
   private boolean parents = true;
   private boolean overwrite;
 
-  FileBuilder(FileEditor editor, String path) {
-    this.editor = editor;
+  FileBuilder(FileUploader uploader, String path) {
+    this.uploader = uploader;
     this.path = path;
   }
 
@@ -56,7 +56,7 @@ public final class FileBuilder {
    * @throws NotFound if the parent directory does not exist and is not to be created
    */
   public FileInfo create() throws OnceFsException {
-    return editor.create(path, settings, parents, attributes);
+    return uploader.create(path, settings, parents, attributes);
   }
 
   /**
@@ -70,7 +70,7 @@ public final class FileBuilder {
    * @throws IOException if the stream fails
    */
   public FileInfo put(InputStream content) throws IOException {
-    return editor.put(
+    return uploader.put(
         path, settings, parents, attributes, Objects.requireNonNull(content, "content"), overwrite);
   }
 }

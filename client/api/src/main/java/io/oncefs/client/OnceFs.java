@@ -72,6 +72,9 @@ public final class OnceFs implements AutoCloseable {
   private final AppenderFactory appenders;
   private final SharedAppenderCache shared;
   private final FileEditor editor;
+  private final FileCopier copier;
+  private final FileUploader uploader;
+  private final TailSealer sealer;
   private final PropertyClient properties;
   private final SecurityClient security;
   private final SnapshotClient snapshots;
@@ -91,7 +94,12 @@ public final class OnceFs implements AutoCloseable {
     this.shared = new SharedAppenderCache(appenders, namespace, host.clock(), config.rebind());
     this.properties = new PropertyClient(session, namespace);
     this.security = new SecurityClient(session, namespace, host.entropy());
-    this.editor = new FileEditor(session, namespace, security, appenders, shared, host.entropy());
+    this.editor = new FileEditor(session, namespace, shared);
+    this.sealer = new TailSealer(session, namespace);
+    TemporaryFiles temporaries = new TemporaryFiles(session, namespace, security, host.entropy());
+    this.copier = new FileCopier(namespace, security, editor, temporaries);
+    this.uploader =
+        new FileUploader(namespace, security, appenders, shared, editor, temporaries, sealer);
     this.snapshots = new SnapshotClient(session, namespace);
     this.transactions = new Transactions(session, namespace, appenders);
     this.parts = parts;
@@ -219,7 +227,7 @@ public final class OnceFs implements AutoCloseable {
 
   /** Returns a builder for a new file, which offers attributes and atomic uploads. */
   public FileBuilder newFile(String path) {
-    return new FileBuilder(editor, Objects.requireNonNull(path, "path"));
+    return new FileBuilder(uploader, Objects.requireNonNull(path, "path"));
   }
 
   /**
@@ -347,7 +355,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws IsADirectory if the paths differ, {@code to} exists, and either is a directory
    */
   public void replace(String from, String to) throws OnceFsException {
-    editor.replace(from, to, null);
+    copier.replace(from, to, null);
   }
 
   /**
@@ -357,7 +365,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws PreconditionFailed if it does not; its length is -1 unless only the length differs
    */
   public void replace(String from, String to, FileCondition condition) throws OnceFsException {
-    editor.replace(from, to, Objects.requireNonNull(condition, "condition"));
+    copier.replace(from, to, Objects.requireNonNull(condition, "condition"));
   }
 
   /**
@@ -505,7 +513,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws LimitExceeded if the file has more than 65,536 chunks
    */
   public FileInfo clone(String from, String to) throws OnceFsException {
-    return editor.cloneFile(from, to, Permission.MODE_MAX);
+    return copier.cloneFile(from, to, Permission.MODE_MAX);
   }
 
   /**
@@ -514,7 +522,7 @@ public final class OnceFs implements AutoCloseable {
    * @param modeMask the bits of the source's mode that the clone may have, such as {@code 0755}
    */
   public FileInfo clone(String from, String to, int modeMask) throws OnceFsException {
-    return editor.cloneFile(from, to, modeMask);
+    return copier.cloneFile(from, to, modeMask);
   }
 
   /**
@@ -526,7 +534,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws IsADirectory if it is a directory
    */
   public void seal(long id) throws OnceFsException {
-    editor.seal(id);
+    sealer.seal(id);
   }
 
   /**
@@ -550,7 +558,7 @@ public final class OnceFs implements AutoCloseable {
    * @throws IsADirectory if the path is a directory
    */
   public FileInfo finish(String path, byte[] last) throws OnceFsException {
-    return editor.finish(path, Objects.requireNonNull(last, "last"));
+    return uploader.finish(path, Objects.requireNonNull(last, "last"));
   }
 
   /**

@@ -1,0 +1,112 @@
+package io.oncefs.client;
+
+import io.oncefs.protocol.FileChange.Clone;
+import io.oncefs.protocol.FileChange.ReplaceIf;
+import io.oncefs.protocol.MasterRequest;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Clones and replaces files without widening anybody's access to their content. */
+final class FileCopier {
+  private static final Logger LOG = LoggerFactory.getLogger(FileCopier.class);
+
+  private static final int PRIVATE_DIRECTORY = 0b111_000_000;
+
+  private final NamespaceClient namespace;
+  private final SecurityClient security;
+  private final FileEditor editor;
+  private final TemporaryFiles temporaries;
+
+  FileCopier(
+      NamespaceClient namespace,
+      SecurityClient security,
+      FileEditor editor,
+      TemporaryFiles temporaries) {
+    this.namespace = namespace;
+    this.security = security;
+    this.editor = editor;
+    this.temporaries = temporaries;
+  }
+
+  /**
+   * The masters give a clone the mode of its source and the group of its directory. If that would
+   * grant too much, the clone is made in a private directory and corrected there.
+   */
+  FileInfo cloneFile(String from, String to, int modeMask) throws OnceFsException {
+    SecurityClient.requireMode(modeMask);
+    String directory = TextChecks.path(to).substring(0, Math.max(1, to.lastIndexOf('/')));
+    FilePermissions source = security.find(from);
+    FilePermissions parent = source == null ? null : security.find(directory);
+    if (source == null || parent == null) {
+      return cloneAsIs(from, to);
+    }
+    FilePermissions wanted = new FilePermissions("", source.group(), source.mode() & modeMask);
+    if (parent.withMode(source.mode()).limitedBy(wanted).mode() == source.mode()
+        && wanted.mode() == source.mode()) {
+      return cloneAsIs(from, to);
+    }
+    temporaries.checkTarget(to, false);
+    String staging = temporaries.pathBeside(to);
+    String staged = staging + "/clone";
+    namespace.makeDirectory(staging, false);
+    try {
+      security.setMode(staging, PRIVATE_DIRECTORY);
+      cloneAsIs(from, staged);
+      security.approximate(staged, wanted);
+      return editor.change(request -> new MasterRequest.Rename(request, staged, to, false), to);
+    } finally {
+      try {
+        temporaries.remove(staging);
+      } catch (OnceFsException leftBehind) {
+        LOG.warn("cannot remove {}: {}", staging, leftBehind.getMessage());
+      }
+    }
+  }
+
+  private FileInfo cloneAsIs(String from, String to) throws OnceFsException {
+    String source = TextChecks.path(from);
+    return editor.change(request -> new Clone(request, to, source), to);
+  }
+
+  /** Replaces a file with another, which first loses the permissions that the old one withheld. */
+  void replace(String from, String to, @Nullable FileCondition condition) throws OnceFsException {
+    FilePermissions before = restrict(from, security.find(to));
+    try {
+      editor.change(
+          request ->
+              condition == null
+                  ? new MasterRequest.Rename(request, from, to, true)
+                  : new ReplaceIf(request, to, from, condition.condition()),
+          from,
+          to);
+    } catch (OnceFsException failed) {
+      // After a timeout, the replacement may still take effect.
+      if (before != null
+          && !(failed instanceof DeadlineExceeded || failed instanceof Interrupted)) {
+        try {
+          security.setMode(from, before.mode());
+        } catch (OnceFsException stillRestricted) {
+          failed.addSuppressed(stillRestricted);
+        }
+      }
+      throw failed;
+    }
+  }
+
+  /** Returns the earlier permissions if they were changed. */
+  private @Nullable FilePermissions restrict(String path, @Nullable FilePermissions limit)
+      throws OnceFsException {
+    FilePermissions current = limit == null ? null : security.find(path);
+    if (limit == null || current == null || current.limitedBy(limit).equals(current)) {
+      return null;
+    }
+    try {
+      security.setMode(path, current.limitedBy(limit).mode());
+      return current;
+    } catch (PermissionDenied anotherUsers) {
+      // Its owner has chosen who may use it, and the caller only moves it.
+      return null;
+    }
+  }
+}

@@ -1,5 +1,7 @@
 package io.oncefs.client.core;
 
+import static java.util.Objects.requireNonNull;
+
 import io.oncefs.client.core.WriterEffect.ReturnTurn;
 import io.oncefs.client.core.WriterEffect.Send;
 import io.oncefs.client.core.WriterEffect.SendPrepare;
@@ -8,6 +10,7 @@ import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.AppendOutcome;
+import io.oncefs.protocol.ChunkReply.Appended;
 import io.oncefs.protocol.ChunkReply.Vote;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.Append;
@@ -19,120 +22,143 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the client's side of a direct write. While the primary grants this writer the next LSN, a
+ * Runs the client's side of a direct write. While the primary grants this writer the next LSN, a
  * lone append goes to all replicas at once, and commits when each has voted. That saves a round
  * trip.
  *
+ * <p>While the writer holds a grant, this class sees every request first and handles the replies to
+ * those that it sent. Otherwise it only says whether to ask for a grant.
+ *
  * <pre>
- * NONE      the primary places appends
- *    | an answer leaves the next LSN to this writer
- * IDLE      one small append may be sent; returned when another kind comes, or none for a while
- *    | sent to all                   ^ all have voted, and the next LSN is left to it, too
- * SENT      nothing else is sent  ---+
- *    | a replica refuses, or says nothing: the primary has to seal the chunk
- * NONE
+ * State      Event                                            Next state
+ * no grant   a reply grants the next LSN                      idle
+ * idle       one small append is sent to all replicas         in flight
+ * idle       another kind of request, or none for a while     no grant
+ * in flight  all replicas vote                                idle if renewed, else no grant
+ * in flight  a replica refuses or does not vote               no grant; the primary seals
  * </pre>
  */
 final class DirectWrite<T> {
-  /** Nobody else can append, and readers do not hear of the last append, while it is kept. */
+  /** How long an unused grant is kept. It blocks other writers, and hides the last append. */
   static final long IDLE_NANOS = 2_000_000;
 
-  /** What the others have for their votes once the primary has voted. */
+  /** How long the other replicas may take to vote after the primary has voted. */
   static final long VOTE_NANOS = 200_000_000;
 
-  /** For a vote that may have come and was not read yet, after this process stood still. */
+  /** Extra time to read a vote that arrived while this process was paused. */
   private static final long GRACE_NANOS = 20_000_000;
 
-  /** After a replica did not vote, which may be out of reach from here: doubled each time. */
-  private static final long REST_NANOS_MIN = 1_000_000_000L;
+  /**
+   * How long no grant is requested after a missing vote, because this client may be unable to reach
+   * that replica. The time doubles with each consecutive failure.
+   */
+  private static final long BACKOFF_NANOS_MIN = 1_000_000_000L;
 
-  private static final long REST_NANOS_MAX = 600_000_000_000L;
+  private static final long BACKOFF_NANOS_MAX = 600_000_000_000L;
 
-  /** What is larger gains nothing: its bytes take longer than the way. */
+  /** A larger record gains nothing, because its transfer takes longer than a round trip. */
   private static final int RECORD_BYTES_MAX = 32 << 10;
 
-  private static final long NOTHING = 0;
+  private static final long NO_REQUEST = 0;
 
+  /** The steps that a direct write shares with an ordinary append. */
+  interface Session {
+    /** Handles a reply as the primary's answer to an ordinary append. */
+    void onOutcomes(long number, ChunkReply reply, long nowNanos);
+
+    /** Schedules all unsettled records to be sent again. */
+    void retry(String problem, long nowNanos);
+  }
+
+  private final SendWindow<T> window;
   private final List<WriterEffect<T>> effects;
+  private final Session session;
   private @Nullable ChunkDescription chunk;
-  private long sentBefore;
-  private boolean mine;
 
-  /** Where the next batch goes, or the one under way. */
-  private Position at = Position.ZERO;
+  /** The last request that was sent to an earlier chunk. A grant in its reply is ignored. */
+  private long lastRequestOfEarlierChunk;
 
-  private long sinceNanos;
-  private long underWay = NOTHING;
+  private boolean granted;
+
+  /** The position before the next batch, or before the one in flight. */
+  private Position before = Position.ZERO;
+
   private Position after = Position.ZERO;
+  private long lastActivityNanos;
+  private long inFlight = NO_REQUEST;
   private @Nullable AppendOutcome outcome;
-  private long missing;
-  private boolean again;
-  private boolean late;
-  private long restNanos;
-  private long restSinceNanos;
 
-  DirectWrite(List<WriterEffect<T>> effects) {
+  /** One bit for each replica that has not voted yet. Bit 0 is the primary. */
+  private long missingVotes;
+
+  private boolean renewed;
+  private boolean inGracePeriod;
+  private long backoffNanos;
+  private long backoffStartNanos;
+
+  DirectWrite(SendWindow<T> window, List<WriterEffect<T>> effects, Session session) {
+    this.window = window;
     this.effects = effects;
+    this.session = session;
   }
 
-  /**
-   * Another chunk is the tail. Nobody waits for the one before any more.
-   *
-   * @param lastNumber of the requests sent so far: no answer to them is about this chunk
-   */
-  void enter(ChunkDescription tail, long lastNumber) {
+  /** Moves to a new tail. A grant for the previous one is dropped without being returned. */
+  void enter(ChunkDescription tail) {
     chunk = tail;
-    sentBefore = lastNumber;
-    mine = false;
-    underWay = NOTHING;
+    lastRequestOfEarlierChunk = window.lastNumber();
+    granted = false;
+    inFlight = NO_REQUEST;
   }
 
-  /** Whether this writer would take one now. */
-  boolean isWanted(long nowNanos) {
-    return restNanos == 0 || nowNanos - restSinceNanos >= restNanos;
+  /** Whether an append should ask for a grant. */
+  boolean wantsGrant(long nowNanos) {
+    return backoffNanos == 0 || nowNanos - backoffStartNanos >= backoffNanos;
   }
 
-  /** The answer to a request leaves the next LSN to this writer. */
-  void given(long number, Position next, long nowNanos) {
-    if (number > sentBefore) {
-      mine = true;
-      at = next;
-      sinceNanos = nowNanos;
+  /** Handles a grant in the reply to an ordinary append. */
+  void onGrant(long number, Position next, long nowNanos) {
+    if (number > lastRequestOfEarlierChunk) {
+      granted = true;
+      before = next;
+      lastActivityNanos = nowNanos;
+    }
+    if (window.hasInFlight()) {
+      // The grant came too late. The primary defers the append in flight until it is returned.
+      returnGrant();
     }
   }
 
-  boolean isUnderWay() {
-    return underWay != NOTHING;
+  boolean isGranted() {
+    return granted;
   }
 
-  boolean isUnderWay(long number) {
-    return underWay != NOTHING && underWay == number;
+  boolean isInFlight() {
+    return inFlight != NO_REQUEST;
+  }
+
+  /** Whether this request is the direct write that is in flight. */
+  boolean isInFlight(long number) {
+    return inFlight != NO_REQUEST && inFlight == number;
   }
 
   /**
-   * Sends a request; to all replicas if it is this writer's turn and the request is one for it.
+   * Uses the grant to send a request to all replicas. If the request is not eligible, gives the
+   * grant back and returns false.
    *
-   * @param nextAlone whether no primary could refuse it: replicas store what they are sent, and a
-   *     seal may keep it, whatever the primary would have said
+   * <p>Only a record that no primary could refuse is eligible. Replicas store what they are sent,
+   * and a seal may keep it whatever the primary would have answered.
    */
-  void send(
-      SentRequest<T> request,
-      boolean nextAlone,
-      Append append,
-      Destination primary,
-      long timeoutNanos) {
-    ChunkDescription to = chunk;
+  boolean trySend(SentRequest<T> request, Append append, Destination primary, long timeoutNanos) {
+    ChunkDescription tail = chunk;
     AppendRecord record = append.records().get(0);
-    if (!mine
-        || to == null
-        || !nextAlone
+    if (tail == null
+        || !window.isNextAlone(request)
         || record.ifLength() != AppendRecord.ANY_LENGTH
         || record.bytes().length() > RECORD_BYTES_MAX) {
-      end();
-      effects.add(new Send<>(request.number(), primary, append, timeoutNanos));
-      return;
+      returnGrant();
+      return false;
     }
-    long offset = to.start() + at.length();
+    long offset = tail.start() + before.length();
     IdempotencyRecord stored =
         IdempotencyRecord.ofAppend(
             append.writer(),
@@ -142,100 +168,123 @@ final class DirectWrite<T> {
             append.ackedThrough(),
             offset);
     Batch batch = new Batch(List.of(stored), record.bytes());
-    after = batch.after(at);
-    underWay = request.number();
+    after = batch.after(before);
+    inFlight = request.number();
     outcome =
         new AppendOutcome(
             AppendOutcome.Kind.COMMITTED, record.sequence(), offset, record.bytes().length());
-    missing = (1L << to.replicas().size()) - 1;
-    again = false;
-    late = false;
-    effects.add(new Send<>(underWay, primary, append.preparedTo(after), timeoutNanos));
-    Prepare prepare = new Prepare(to.chunk(), at, batch, after, at.lsn());
-    for (int i = 1; i < to.replicas().size(); i++) {
-      Destination replica = to.replicas().get(i).destination();
-      effects.add(new SendPrepare<>(underWay, i, replica, prepare, timeoutNanos));
-    }
-  }
-
-  /**
-   * What a replica says to the append under way.
-   *
-   * @param replica its place in the chunk's description; 0 is the primary
-   * @return whether that is a vote for it
-   */
-  boolean vote(int replica, ChunkReply reply, long nowNanos) {
-    if (!(reply instanceof Vote vote) || !vote.prepared().equals(after)) {
-      return false;
-    }
-    missing &= ~(1L << replica);
-    if (replica == 0) {
-      again = vote.turn();
-      sinceNanos = nowNanos;
+    missingVotes = (1L << tail.replicas().size()) - 1;
+    renewed = false;
+    inGracePeriod = false;
+    effects.add(new Send<>(inFlight, primary, append.preparedTo(after), timeoutNanos));
+    Prepare prepare = new Prepare(tail.chunk(), before, batch, after, before.lsn());
+    for (int i = 1; i < tail.replicas().size(); i++) {
+      Destination replica = tail.replicas().get(i).destination();
+      effects.add(new SendPrepare<>(inFlight, i, replica, prepare, timeoutNanos));
     }
     return true;
   }
 
-  /** What has become of the append under way, if all replicas have voted for it. */
-  @Nullable AppendOutcome takeCommitted(long nowNanos) {
-    if (underWay == NOTHING || missing != 0) {
-      return null;
+  /** Handles the primary's reply to the direct write in flight. Only a vote keeps the grant. */
+  void onPrimaryReply(long number, ChunkReply reply, long nowNanos) {
+    if (reply instanceof Vote) {
+      onVote(number, 0, reply, nowNanos);
+    } else {
+      returnGrant();
+      session.onOutcomes(number, reply, nowNanos);
     }
-    underWay = NOTHING;
-    at = after;
-    sinceNanos = nowNanos;
-    restNanos = 0;
-    if (!again) {
-      end();
-    }
-    return outcome;
   }
 
-  /** The next LSN is the primary's again; if something is under way, the chunk has to be sealed. */
-  void end() {
-    ChunkDescription of = chunk;
-    if (mine && of != null) {
-      boolean everywhere = underWay == NOTHING;
+  /**
+   * Counts a replica's vote, and commits the append with the last one.
+   *
+   * @param replica its index in the chunk's description; 0 is the primary
+   */
+  void onVote(long number, int replica, ChunkReply reply, long nowNanos) {
+    if (!isInFlight(number)) {
+      return;
+    }
+    if (!(reply instanceof Vote vote) || !vote.prepared().equals(after)) {
+      session.retry("a replica answered " + reply, nowNanos);
+      return;
+    }
+    missingVotes &= ~(1L << replica);
+    if (replica == 0) {
+      renewed = vote.turn();
+      lastActivityNanos = nowNanos;
+    }
+    if (missingVotes == 0) {
+      commit(number, nowNanos);
+    }
+  }
+
+  /** Handles a failed call to a replica, whose vote will therefore never arrive. */
+  void onNoVote(long number, String detail, long nowNanos) {
+    if (isInFlight(number)) {
+      session.retry(detail, nowNanos);
+    }
+  }
+
+  private void commit(long number, long nowNanos) {
+    inFlight = NO_REQUEST;
+    before = after;
+    lastActivityNanos = nowNanos;
+    backoffNanos = 0;
+    if (!renewed) {
+      returnGrant();
+    }
+    session.onOutcomes(number, new Appended(List.of(requireNonNull(outcome)), null), nowNanos);
+  }
+
+  /** Returns the grant, if any. If a write is still in flight, the primary must seal the chunk. */
+  void returnGrant() {
+    ChunkDescription tail = chunk;
+    if (granted && tail != null) {
+      boolean everywhere = inFlight == NO_REQUEST;
       if (!everywhere) {
-        restNanos = Math.min(REST_NANOS_MAX, Math.max(REST_NANOS_MIN, 2 * restNanos));
-        restSinceNanos = sinceNanos;
+        backoffNanos = Math.min(BACKOFF_NANOS_MAX, Math.max(BACKOFF_NANOS_MIN, 2 * backoffNanos));
+        backoffStartNanos = lastActivityNanos;
       }
       effects.add(
           new ReturnTurn<>(
-              of.primary().destination(),
-              new ChunkRequest.ReturnTurn(of.chunk(), everywhere ? at : after, everywhere)));
+              tail.primary().destination(),
+              new ChunkRequest.ReturnTurn(tail.chunk(), everywhere ? before : after, everywhere)));
     }
-    mine = false;
-    underWay = NOTHING;
+    granted = false;
+    inFlight = NO_REQUEST;
   }
 
-  /** Whether a replica has kept the others waiting for too long; asked again a little later. */
-  boolean isOverdue(long nowNanos) {
-    if (underWay == NOTHING || wakeNanos() > nowNanos) {
+  /** Gives up on overdue votes, and returns a grant that is idle or whose session has stopped. */
+  void checkGrant(boolean stopped, long nowNanos) {
+    if (areVotesOverdue(nowNanos)) {
+      session.retry("a replica did not acknowledge the write in time", nowNanos);
+    } else if (stopped || (!isInFlight() && wakeNanos() <= nowNanos)) {
+      returnGrant();
+    }
+  }
+
+  /** Whether a vote is overdue. The first expiry only starts the grace period. */
+  private boolean areVotesOverdue(long nowNanos) {
+    if (!isInFlight() || wakeNanos() > nowNanos) {
       return false;
     }
-    if (late) {
+    if (inGracePeriod) {
       return true;
     }
-    late = true;
-    sinceNanos = nowNanos - VOTE_NANOS + GRACE_NANOS;
+    inGracePeriod = true;
+    lastActivityNanos = nowNanos - VOTE_NANOS + GRACE_NANOS;
     return false;
   }
 
-  /** Whether it was not used for too long. */
-  boolean isIdle(long nowNanos) {
-    return mine && underWay == NOTHING && wakeNanos() <= nowNanos;
-  }
-
-  /** When one of both becomes true by itself. */
+  /** Returns when {@link #checkGrant} must be called next. */
   long wakeNanos() {
-    if (!mine) {
+    if (!granted) {
       return Long.MAX_VALUE;
     }
-    if (underWay == NOTHING) {
-      return sinceNanos + IDLE_NANOS;
+    if (!isInFlight()) {
+      return lastActivityNanos + IDLE_NANOS;
     }
-    boolean primaryHasVoted = (missing & 1) == 0;
-    return primaryHasVoted ? sinceNanos + VOTE_NANOS : Long.MAX_VALUE;
+    boolean primaryHasVoted = (missingVotes & 1) == 0;
+    return primaryHasVoted ? lastActivityNanos + VOTE_NANOS : Long.MAX_VALUE;
   }
 }

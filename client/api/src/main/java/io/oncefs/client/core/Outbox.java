@@ -1,5 +1,6 @@
 package io.oncefs.client.core;
 
+import io.oncefs.client.core.WriterEffect.Send;
 import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkRequest.Append;
@@ -19,7 +20,8 @@ final class Outbox<T> {
   private final WriterSettings terms;
   private final SendWindow<T> window;
   private final TailCapacity room;
-  private final DirectWrite<T> turn;
+  private final DirectWrite<T> directWrite;
+  private final List<WriterEffect<T>> effects;
   private long heardNanos;
 
   Outbox(
@@ -27,12 +29,14 @@ final class Outbox<T> {
       WriterSettings terms,
       SendWindow<T> window,
       TailCapacity room,
-      DirectWrite<T> turn) {
+      DirectWrite<T> directWrite,
+      List<WriterEffect<T>> effects) {
     this.writer = writer;
     this.terms = terms;
     this.window = window;
     this.room = room;
-    this.turn = turn;
+    this.directWrite = directWrite;
+    this.effects = effects;
   }
 
   /**
@@ -57,16 +61,19 @@ final class Outbox<T> {
               first.previous(),
               records,
               acked,
-              turn.isWanted(nowNanos),
+              directWrite.wantsGrant(nowNanos),
               null);
       long timeout = Math.min(2 * patienceNanos(), first.deadlineNanos() - nowNanos);
-      turn.send(next, window.isNextAlone(next), append, to.primary(), timeout);
+      if (!directWrite.isGranted() || !directWrite.trySend(next, append, to.primary(), timeout)) {
+        effects.add(new Send<>(next.number(), to.primary(), append, timeout));
+      }
     }
   }
 
   private @Nullable SentRequest<T> next() {
     boolean keepBack =
-        turn.isUnderWay() || (window.hasInFlight() && room.isFilledBy(window.inFlightBytes()));
+        directWrite.isInFlight()
+            || (window.hasInFlight() && room.isFilledBy(window.inFlightBytes()));
     return keepBack ? null : window.next();
   }
 

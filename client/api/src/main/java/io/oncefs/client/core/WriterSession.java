@@ -13,10 +13,8 @@ import io.oncefs.common.WriterEpoch;
 import io.oncefs.common.WriterId;
 import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply;
-import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import io.oncefs.protocol.ChunkReply.Appended;
 import io.oncefs.protocol.ChunkReply.Refused;
-import io.oncefs.protocol.ChunkReply.Vote;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +53,7 @@ public final class WriterSession<T> {
   private final List<WriterEffect<T>> effects = new ArrayList<>();
   private final SessionTerminator<T> endings;
   private final OutcomeNotifier<T> settlement;
-  private final DirectWrite<T> turn = new DirectWrite<>(effects);
+  private final DirectWrite<T> directWrite;
   private final Outbox<T> outbox;
   private WriterEpoch epoch;
   private long lastOffered;
@@ -83,7 +81,8 @@ public final class WriterSession<T> {
     this.retries = new RetryPolicy(seed);
     this.endings = new SessionTerminator<>(writer, window, effects);
     this.settlement = new OutcomeNotifier<>(effects, lastSequence);
-    this.outbox = new Outbox<>(writer, terms, window, room, turn);
+    this.directWrite = new DirectWrite<>(window, effects, new DirectWriteSession());
+    this.outbox = new Outbox<>(writer, terms, window, room, directWrite, effects);
   }
 
   /** The highest seq ever offered here, or on record when this session began. */
@@ -154,7 +153,7 @@ public final class WriterSession<T> {
     if (!same) {
       window.restart();
       room.enter(found.info().description());
-      turn.enter(found.info().description(), window.lastNumber());
+      directWrite.enter(found.info().description());
     }
     tail = found;
     wish.fulfilled();
@@ -177,12 +176,9 @@ public final class WriterSession<T> {
 
   /** An answer to {@link Send}. */
   public void onReply(long number, ChunkReply reply, long nowNanos) {
-    if (turn.isUnderWay(number) && reply instanceof Vote) {
-      onVote(number, 0, reply, nowNanos);
+    if (directWrite.isInFlight(number)) {
+      directWrite.onPrimaryReply(number, reply, nowNanos);
     } else {
-      if (turn.isUnderWay(number)) {
-        turn.end();
-      }
       onOutcomes(number, reply, nowNanos);
     }
   }
@@ -193,24 +189,12 @@ public final class WriterSession<T> {
    * @param replica its place in the chunk's description
    */
   public void onVote(long number, int replica, ChunkReply reply, long nowNanos) {
-    if (!turn.isUnderWay(number)) {
-      return;
-    }
-    if (!turn.vote(replica, reply, nowNanos)) {
-      onNoVote(number, "a replica answered " + reply, nowNanos);
-      return;
-    }
-    AppendOutcome committed = turn.takeCommitted(nowNanos);
-    if (committed != null) {
-      onOutcomes(number, new Appended(List.of(committed), null), nowNanos);
-    }
+    directWrite.onVote(number, replica, reply, nowNanos);
   }
 
   /** A replica does not vote: that the append is everywhere will never be known. */
   public void onNoVote(long number, String detail, long nowNanos) {
-    if (turn.isUnderWay(number)) {
-      breakOff(RetryCause.BUSY, detail, nowNanos);
-    }
+    directWrite.onNoVote(number, detail, nowNanos);
   }
 
   private void onOutcomes(long number, ChunkReply reply, long nowNanos) {
@@ -249,7 +233,7 @@ public final class WriterSession<T> {
   /** Sends nothing until {@link #resume}: the writer's epoch is about to change. */
   public void suspend() {
     suspended = true;
-    turn.end();
+    directWrite.returnGrant();
     window.restart();
   }
 
@@ -269,10 +253,8 @@ public final class WriterSession<T> {
   /** What is to be done now, in this order. Call it after events, and at {@link #wakeNanos}. */
   public List<WriterEffect<T>> effects(long nowNanos) {
     window.regroupUntil(nowNanos);
-    if (turn.isOverdue(nowNanos)) {
-      breakOff(RetryCause.BUSY, "a replica did not acknowledge the write in time", nowNanos);
-    } else if (turn.isIdle(nowNanos) || stopped != null) {
-      turn.end();
+    if (directWrite.isGranted()) {
+      directWrite.checkGrant(stopped != null, nowNanos);
     }
     PendingRecord<T> first = window.first();
     if (first != null && stopped == null) {
@@ -294,9 +276,9 @@ public final class WriterSession<T> {
       return Long.MAX_VALUE;
     }
     if (first == null) {
-      return window.regroupedNanos(turn.wakeNanos());
+      return window.regroupedNanos(directWrite.wakeNanos());
     }
-    long wake = Math.min(first.deadlineNanos(), turn.wakeNanos());
+    long wake = Math.min(first.deadlineNanos(), directWrite.wakeNanos());
     if (suspended) {
       return wake;
     }
@@ -361,13 +343,9 @@ public final class WriterSession<T> {
     if (told > 0) {
       retries.onProgress();
     }
-    Position left = answer.turn();
-    if (left != null) {
-      turn.given(request.number(), left, nowNanos);
-      if (window.hasInFlight()) {
-        // It came too late: the primary hears the next append only when it is returned.
-        turn.end();
-      }
+    Position grant = answer.turn();
+    if (grant != null) {
+      directWrite.onGrant(request.number(), grant, nowNanos);
     }
     if (told < records.size()) {
       Refused rejection = answer.rejection();
@@ -414,7 +392,7 @@ public final class WriterSession<T> {
       throw new InvariantBroken("a request was sent without a tail");
     }
     lastProblem = problem;
-    turn.end();
+    directWrite.returnGrant();
     window.restart();
     PendingRecord<T> first = window.first();
     if (first != null) {
@@ -424,6 +402,18 @@ public final class WriterSession<T> {
     TailRequest wanted = retries.onTrouble(trouble, chunk, nowNanos);
     if (wanted != null) {
       wish.want(wanted, nowNanos);
+    }
+  }
+
+  private final class DirectWriteSession implements DirectWrite.Session {
+    @Override
+    public void onOutcomes(long number, ChunkReply reply, long nowNanos) {
+      WriterSession.this.onOutcomes(number, reply, nowNanos);
+    }
+
+    @Override
+    public void retry(String problem, long nowNanos) {
+      breakOff(RetryCause.BUSY, problem, nowNanos);
     }
   }
 }

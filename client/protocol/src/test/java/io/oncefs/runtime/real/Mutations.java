@@ -79,7 +79,7 @@ public final class Mutations {
       at = random.nextInt(bytes.length);
     }
     int span = Math.min(random.nextInt(1, 11), bytes.length - at);
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(9)) {
       case 0 -> bytes = Arrays.copyOf(bytes, at);
       case 1 -> Arrays.fill(bytes, at, at + span, (byte) EDGES[random.nextInt(EDGES.length)]);
       case 2 -> System.arraycopy(input, random.nextInt(input.length - span + 1), bytes, at, span);
@@ -92,6 +92,11 @@ public final class Mutations {
         System.arraycopy(input, at + span, bytes, at, bytes.length - at);
       }
       case 5 -> bytes[at] = (byte) random.nextInt();
+      case 6 -> {
+        bytes = Arrays.copyOf(input, input.length + 1);
+        System.arraycopy(input, at, bytes, at + 1, input.length - at);
+        bytes[at] = (byte) random.nextInt();
+      }
       default -> bytes[at] ^= (byte) (1 << random.nextInt(8));
     }
     return bytes;

@@ -2,7 +2,9 @@ package io.oncefs.wire.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -24,26 +26,120 @@ import io.oncefs.protocol.IdempotencyRecord;
 import io.oncefs.protocol.TokenKey;
 import io.oncefs.runtime.real.Mutations;
 import io.oncefs.wire.BulkFrameHandler;
+import io.oncefs.wire.RawMarshaller;
+import io.oncefs.wire.SampleMessages;
+import io.oncefs.wire.SampleValues;
 import io.oncefs.wire.client.ChunkClientCodec;
 import io.oncefs.wire.codec.ChunkErrorReplies;
+import io.oncefs.wire.codec.ChunkReplyCodec;
 import io.oncefs.wire.codec.ChunkRequestCodec;
 import io.oncefs.wire.codec.MalformedMessage;
+import io.oncefs.wire.codec.MasterErrorReplies;
+import io.oncefs.wire.codec.MasterReplyCodec;
+import io.oncefs.wire.codec.MasterRequestCodec;
+import io.oncefs.wire.proto.ChunkAnswer;
 import io.oncefs.wire.proto.ChunkCall;
+import io.oncefs.wire.proto.MasterAnswer;
+import io.oncefs.wire.proto.MasterCall;
 import io.oncefs.wire.security.CertificateIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The parsers of the transport answer damaged input with their own kind of error. */
 class WireMutationTest {
   private static final int ROUNDS = 5_000;
+  private static final int ROUNDS_PER_SAMPLE = 120;
+
+  /** Larger samples differ only in how much payload they carry. */
+  private static final int SAMPLE_BYTES_MAX = 32 << 10;
+
   private static final StoreId STORE = new StoreId(new Id128(1, 2));
   private static final ChunkId CHUNK = new ChunkId(3);
   private static final Slice SECRET = Slice.of(new byte[TokenKey.SECRET_BYTES]);
   private static final Slice TOKEN =
       new ChunkToken(1, CHUNK, new FileId(4), 5, 3, Position.ZERO, "alice").sign(SECRET);
+
+  /** Decodes a message and encodes it again. */
+  private interface RoundTrip {
+    Message apply(byte[] input) throws MalformedMessage;
+  }
+
+  @Test
+  void chunkRequests() throws Exception {
+    mutateSamples(
+        "chunk requests",
+        SampleMessages.chunkRequests(),
+        request -> ChunkRequestCodec.write(1, SampleValues.STORE, request),
+        input -> {
+          ChunkCall call = RawMarshaller.read(ChunkCall.parser(), input);
+          return ChunkRequestCodec.write(
+              1, ChunkRequestCodec.readTarget(call), ChunkRequestCodec.read(call));
+        });
+  }
+
+  @Test
+  void chunkReplies() throws Exception {
+    mutateSamples(
+        "chunk replies",
+        SampleMessages.chunkReplies(),
+        reply -> ChunkErrorReplies.write(1, reply),
+        input ->
+            ChunkErrorReplies.write(
+                1, ChunkReplyCodec.read(RawMarshaller.read(ChunkAnswer.parser(), input))));
+  }
+
+  @Test
+  void masterRequests() throws Exception {
+    mutateSamples(
+        "master requests",
+        SampleMessages.masterRequests(),
+        request -> MasterRequestCodec.write(1, request),
+        input ->
+            MasterRequestCodec.write(
+                1, MasterRequestCodec.read(RawMarshaller.read(MasterCall.parser(), input))));
+  }
+
+  @Test
+  void masterReplies() throws Exception {
+    mutateSamples(
+        "master replies",
+        SampleMessages.masterReplies(),
+        reply -> MasterErrorReplies.write(1, reply),
+        input ->
+            MasterErrorReplies.write(
+                1, MasterReplyCodec.read(RawMarshaller.read(MasterAnswer.parser(), input))));
+  }
+
+  private static <M> void mutateSamples(
+      String name, List<M> samples, Function<M, Message> encoder, RoundTrip roundTrip)
+      throws Exception {
+    List<byte[]> valid =
+        samples.stream()
+            .map(encoder)
+            .map(Message::toByteArray)
+            .filter(bytes -> bytes.length > 0 && bytes.length <= SAMPLE_BYTES_MAX)
+            .toList();
+    AtomicInteger accepted = new AtomicInteger();
+    Mutations.run(
+        name,
+        ROUNDS_PER_SAMPLE * valid.size(),
+        valid,
+        input -> {
+          try {
+            roundTrip.apply(input);
+            accepted.incrementAndGet();
+            return true;
+          } catch (MalformedMessage typed) {
+            return false;
+          }
+        });
+    assertTrue(accepted.get() > valid.size(), name + ": no mutation was accepted");
+  }
 
   @Test
   void bulkProtocol() throws Exception {

@@ -10,7 +10,7 @@ import io.oncefs.chunk.store.StoreException;
 import io.oncefs.chunk.store.StoreUnusable;
 import io.oncefs.common.DescriptorBudget;
 import io.oncefs.protocol.CallContext;
-import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.FaultHandler;

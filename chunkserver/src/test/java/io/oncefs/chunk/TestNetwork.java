@@ -1,17 +1,17 @@
 package io.oncefs.chunk;
 
 import io.oncefs.protocol.CallContext;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.ChunkService;
 import io.oncefs.protocol.Destination;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkCalls;
+import io.oncefs.protocol.rpc.ChunkService;
+import io.oncefs.protocol.rpc.MasterCalls;
+import io.oncefs.protocol.rpc.MasterService;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.PeerCalls;
 import io.oncefs.master.log.PeerStatus;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.MasterCalls;
 import java.time.Duration;
 import java.util.function.Consumer;
 

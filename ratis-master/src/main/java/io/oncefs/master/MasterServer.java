@@ -23,7 +23,7 @@ import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.rocksdb.RocksTables;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
-import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.rpc.MasterService;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;

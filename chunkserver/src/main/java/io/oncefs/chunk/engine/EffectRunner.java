@@ -7,10 +7,10 @@ import io.oncefs.chunk.core.effect.ChunkTimer;
 import io.oncefs.chunk.core.effect.Effect;
 import io.oncefs.chunk.core.writers.WriterStateCache;
 import io.oncefs.common.ChunkId;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.WriterTable;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.EventLoop;
 
 /**

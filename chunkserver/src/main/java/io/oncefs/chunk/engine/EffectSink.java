@@ -1,14 +1,14 @@
 package io.oncefs.chunk.engine;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkCalls;
 import java.util.function.Consumer;
 
 /** Carries out the effects that leave a shard. No method blocks. */

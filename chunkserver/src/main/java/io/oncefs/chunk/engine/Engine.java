@@ -13,7 +13,7 @@ import io.oncefs.protocol.ChunkRequest.Inspect;
 import io.oncefs.protocol.ChunkRequest.ListReplicas;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.ChunkRequest.Verify;
-import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.runtime.Host;
 import java.util.ArrayList;
 import java.util.List;

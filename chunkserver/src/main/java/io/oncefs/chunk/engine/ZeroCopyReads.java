@@ -7,7 +7,7 @@ import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.FileRun;
-import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.protocol.rpc.ReadAnswer;
 
 /** Answers reads with references to committed bytes in chunk files. */
 final class ZeroCopyReads {

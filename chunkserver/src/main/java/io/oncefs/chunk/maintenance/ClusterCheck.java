@@ -1,10 +1,10 @@
 package io.oncefs.chunk.maintenance;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest.Identify;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.EventLoop;
 import java.util.List;
 

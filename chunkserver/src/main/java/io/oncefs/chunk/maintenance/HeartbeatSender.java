@@ -2,11 +2,11 @@ package io.oncefs.chunk.maintenance;
 
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.HeartbeatAnswer;
 import io.oncefs.protocol.MasterRequest.Heartbeat;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;

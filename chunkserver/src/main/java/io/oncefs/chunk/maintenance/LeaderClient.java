@@ -1,12 +1,12 @@
 package io.oncefs.chunk.maintenance;
 
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SealChunk;
 import io.oncefs.protocol.MasterRequest.SealReason;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayDeque;
 import java.util.List;

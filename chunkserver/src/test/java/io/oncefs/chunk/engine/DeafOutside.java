@@ -1,13 +1,13 @@
 package io.oncefs.chunk.engine;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallListener;
 import java.util.function.Consumer;
 
 /** Nothing comes of what a shard wants done. */

@@ -23,7 +23,7 @@ import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest.Read;
 import io.oncefs.protocol.FileRun;
-import io.oncefs.protocol.ReadAnswer;
+import io.oncefs.protocol.rpc.ReadAnswer;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;

@@ -2,13 +2,13 @@ package io.oncefs.client;
 
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.BearerToken;
 import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange;
+import io.oncefs.protocol.security.BearerToken;
+import io.oncefs.protocol.security.Permission;
 import io.oncefs.runtime.Entropy;
 import java.nio.ByteBuffer;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.oncefs.client;
 
-import io.oncefs.protocol.BearerToken;
+import io.oncefs.protocol.security.BearerToken;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,6 +1,8 @@
 package io.oncefs.protocol;
 
 import io.oncefs.common.Slice;
+import io.oncefs.protocol.security.FileHandle;
+import io.oncefs.protocol.security.User;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param groups the caller's groups, for file permissions
  * @param method how the caller proved who it is
  * @param address where the connection comes from, for the audit log
- * @param chunkToken the {@link ChunkToken} that came with a request to a chunkserver, or no bytes
+ * @param chunkToken the {@link io.oncefs.protocol.security.ChunkToken} that came with a request to
+ *     a chunkserver, or no bytes
  * @param handles the file handles that came with a request to a master
  */
 public record CallContext(

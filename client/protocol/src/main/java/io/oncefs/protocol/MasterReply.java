@@ -7,6 +7,9 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.MasterRequest.TrashMark;
+import io.oncefs.protocol.security.BearerToken;
+import io.oncefs.protocol.security.Grant;
+import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 /**
- * The messages between processes as plain records, and the interfaces that carry them. {@code
- * wire.codec} converts them to Protobuf.
+ * The messages between processes as plain records. {@code wire.codec} converts them to Protobuf.
  */
 @NullMarked
 package io.oncefs.protocol;

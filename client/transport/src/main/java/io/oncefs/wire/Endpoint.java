@@ -9,7 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.oncefs.common.HostPort;
 import io.oncefs.protocol.CallContext;
-import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.rpc.CallFailure;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.oncefs.wire;
 
-import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.rpc.CallFailure;
 
 /** No connection can be had now. An outcome, so it carries no stack. */
 public final class Unreachable extends Exception {

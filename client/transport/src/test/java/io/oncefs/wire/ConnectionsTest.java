@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.wire.Loopback.Outcome;

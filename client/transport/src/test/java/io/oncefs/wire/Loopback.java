@@ -1,15 +1,15 @@
 package io.oncefs.wire;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.ChunkService;
 import io.oncefs.protocol.Destination;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkService;
+import io.oncefs.protocol.rpc.MasterService;
 import io.oncefs.runtime.real.FreePorts;
 import io.oncefs.runtime.real.RealHost;
 import io.oncefs.wire.client.GrpcChunkCalls;

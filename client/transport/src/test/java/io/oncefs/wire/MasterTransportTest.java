@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
@@ -16,6 +15,7 @@ import io.oncefs.protocol.MasterReply.NotLeader;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Identify;
 import io.oncefs.protocol.MasterRequest.Stat;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.wire.Loopback.Outcome;
 import io.oncefs.wire.server.GrpcServer;
 import java.util.ArrayList;

@@ -2,17 +2,17 @@ package io.oncefs.wire;
 
 import io.oncefs.common.FileId;
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.BearerToken;
-import io.oncefs.protocol.ChunkToken;
 import io.oncefs.protocol.FileChange;
-import io.oncefs.protocol.FileHandle;
-import io.oncefs.protocol.Grant;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.RequestId;
 import io.oncefs.protocol.SecurityChange;
-import io.oncefs.protocol.TokenKey;
+import io.oncefs.protocol.security.BearerToken;
+import io.oncefs.protocol.security.ChunkToken;
+import io.oncefs.protocol.security.FileHandle;
+import io.oncefs.protocol.security.Grant;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.TokenKey;
 import java.util.List;
 
 /** Samples of the messages about permissions and tokens. */

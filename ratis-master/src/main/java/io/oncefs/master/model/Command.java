@@ -11,7 +11,7 @@ import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

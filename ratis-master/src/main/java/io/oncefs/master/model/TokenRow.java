@@ -1,7 +1,7 @@
 package io.oncefs.master.model;
 
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.BearerToken;
+import io.oncefs.protocol.security.BearerToken;
 
 /**
  * A bearer token that the masters issued.

@@ -13,7 +13,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.oncefs.protocol.CallContext;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Clock;
 import io.oncefs.wire.security.AuthenticationFailed;
 import io.oncefs.wire.security.Credentials;

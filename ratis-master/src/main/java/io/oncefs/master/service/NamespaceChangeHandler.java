@@ -20,7 +20,7 @@ import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.SecurityChange;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.EventLoop;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Look;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.InlineReadPolicy;

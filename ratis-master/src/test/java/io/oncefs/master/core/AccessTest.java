@@ -14,7 +14,7 @@ import io.oncefs.protocol.FileChange;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.RequestId;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;

@@ -18,7 +18,7 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import io.oncefs.protocol.CallContext;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Mutations;
 import io.oncefs.wire.security.AuthenticationFailed;

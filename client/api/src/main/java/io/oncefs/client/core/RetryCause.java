@@ -1,7 +1,7 @@
 package io.oncefs.client.core;
 
-import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkReply.Refused;
+import io.oncefs.protocol.rpc.CallFailure;
 
 /** Classifies what a reply without an outcome says about the chunk's primary. */
 public enum RetryCause {

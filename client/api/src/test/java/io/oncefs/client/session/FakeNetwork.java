@@ -1,16 +1,16 @@
 package io.oncefs.client.session;
 
 import io.oncefs.common.Slice;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import io.oncefs.protocol.Destination;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkCalls;
+import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.sim.SimScheduler;
 import java.util.ArrayList;
 import java.util.HashMap;

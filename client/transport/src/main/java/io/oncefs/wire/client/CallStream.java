@@ -7,7 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.oncefs.common.Limits;
 import io.oncefs.protocol.CallContext;
-import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.wire.DeadlineTracker;
 import io.oncefs.wire.Endpoint;
 import io.oncefs.wire.ListenerRunner;

@@ -2,7 +2,7 @@ package io.oncefs.wire.client;
 
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
-import io.oncefs.protocol.CallFailure;
+import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.wire.security.AuthenticationFailed;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.oncefs.wire.client;
 
 import io.oncefs.common.Limits;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.FileHandle;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.MasterCalls;
+import io.oncefs.protocol.security.FileHandle;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.codec.MasterErrorReplies;
 import io.oncefs.wire.codec.MasterRequestCodec;

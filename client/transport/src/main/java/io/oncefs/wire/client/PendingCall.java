@@ -1,8 +1,8 @@
 package io.oncefs.wire.client;
 
 import io.oncefs.common.Checks;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.oncefs.wire.security;
 
-import io.oncefs.protocol.BearerToken;
+import io.oncefs.protocol.security.BearerToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

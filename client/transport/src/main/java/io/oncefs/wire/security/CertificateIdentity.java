@@ -2,7 +2,7 @@ package io.oncefs.wire.security;
 
 import io.oncefs.common.Checks;
 import io.oncefs.protocol.CallContext.Role;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;

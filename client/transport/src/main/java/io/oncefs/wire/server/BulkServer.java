@@ -9,7 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.group.ChannelGroup;
 import io.grpc.netty.shaded.io.netty.channel.group.DefaultChannelGroup;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
 import io.oncefs.common.HostPort;
-import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.runtime.ConnectionLimit;
 import io.oncefs.wire.BulkFrameHandler;
 import io.oncefs.wire.Network;

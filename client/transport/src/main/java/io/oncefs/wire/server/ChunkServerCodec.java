@@ -4,7 +4,7 @@ import io.oncefs.common.StoreId;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
-import io.oncefs.protocol.ChunkService;
+import io.oncefs.protocol.rpc.ChunkService;
 import io.oncefs.wire.RawMarshaller;
 import io.oncefs.wire.codec.ChunkErrorReplies;
 import io.oncefs.wire.codec.ChunkRequestCodec;

@@ -3,7 +3,7 @@ package io.oncefs.wire.server;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.rpc.MasterService;
 import io.oncefs.wire.RawMarshaller;
 import io.oncefs.wire.codec.DecodedSizeEstimator;
 import io.oncefs.wire.codec.MalformedMessage;

@@ -1,10 +1,10 @@
 package io.oncefs.ops.cluster;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;

@@ -3,7 +3,7 @@ package io.oncefs.ops.pki;
 import io.oncefs.common.Checks;
 import io.oncefs.master.tables.DurableFiles;
 import io.oncefs.protocol.CallContext.Role;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.wire.security.CertificateIdentity;
 import io.oncefs.wire.security.PemFiles;
 import java.io.IOException;

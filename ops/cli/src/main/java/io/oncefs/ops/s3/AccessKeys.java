@@ -10,7 +10,7 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.client.TokenInfo;
 import io.oncefs.client.TokenRequest;
 import io.oncefs.ops.pki.PkiDirectory;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.Entropy;
 import io.oncefs.runtime.real.SystemEntropy;
 import java.time.Duration;

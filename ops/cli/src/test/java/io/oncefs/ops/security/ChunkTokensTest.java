@@ -28,7 +28,7 @@ import io.oncefs.protocol.Batch;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.IdempotencyRecord;
-import io.oncefs.protocol.WriterOwnership;
+import io.oncefs.protocol.security.WriterOwnership;
 import io.oncefs.wire.Network;
 import io.oncefs.wire.client.GrpcChunkCalls;
 import io.oncefs.wire.codec.ChunkReplyCodec;

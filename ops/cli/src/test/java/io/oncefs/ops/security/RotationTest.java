@@ -14,7 +14,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.protocol.CallContext.Role;
-import io.oncefs.protocol.ChunkToken;
+import io.oncefs.protocol.security.ChunkToken;
 import io.oncefs.wire.security.Authenticator;
 import java.nio.file.Path;
 import java.time.Duration;

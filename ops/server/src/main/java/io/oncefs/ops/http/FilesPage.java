@@ -4,7 +4,7 @@ import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

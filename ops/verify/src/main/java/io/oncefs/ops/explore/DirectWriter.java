@@ -13,7 +13,6 @@ import io.oncefs.client.core.WriterSettings;
 import io.oncefs.common.Checks;
 import io.oncefs.ops.explore.Message.Back;
 import io.oncefs.ops.explore.Message.Stream;
-import io.oncefs.protocol.CallFailure;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.ChunkReply;
@@ -21,6 +20,7 @@ import io.oncefs.protocol.ChunkReply.AppendOutcome;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.rpc.CallFailure;
 import java.util.List;
 
 /**

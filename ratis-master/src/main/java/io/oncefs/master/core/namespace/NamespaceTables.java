@@ -17,8 +17,8 @@ import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FileProperties.Attribute;
 import io.oncefs.protocol.FileProperties.Quota;
 import io.oncefs.protocol.FileProperties.Saved;
-import io.oncefs.protocol.Permission;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 
 /** The tables of the namespace. */

@@ -1,7 +1,7 @@
 package io.oncefs.master.core.operations;
 
-import static io.oncefs.protocol.Permission.READ;
-import static io.oncefs.protocol.Permission.WRITE;
+import static io.oncefs.protocol.security.Permission.READ;
+import static io.oncefs.protocol.security.Permission.WRITE;
 
 import io.oncefs.master.core.access.AccessCheck;
 import io.oncefs.master.core.access.TokenTables;
@@ -41,7 +41,7 @@ import io.oncefs.protocol.SecurityChange.IssueToken;
 import io.oncefs.protocol.SecurityChange.RenewToken;
 import io.oncefs.protocol.SecurityChange.RevokeToken;
 import io.oncefs.protocol.SecurityChange.RotateKey;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -33,7 +33,7 @@ import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
 import io.oncefs.protocol.SecurityChange;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -8,8 +8,8 @@ import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.model.FileRow;
 import io.oncefs.protocol.FileChange.Clone;
 import io.oncefs.protocol.MasterRequest.Change;
-import io.oncefs.protocol.Permission;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import org.jspecify.annotations.Nullable;
 
 /** Gives an owner, a group and a mode to the files and directories that a change has created. */

@@ -18,7 +18,7 @@ import io.oncefs.master.model.FileRow;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Result.Refused;
 import io.oncefs.protocol.MasterReply.Failed.Code;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -7,8 +7,8 @@ import io.oncefs.master.model.Result;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange.SetPermission;
-import io.oncefs.protocol.Permission;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileChange.SetRetention;
 import io.oncefs.protocol.FileProperties.Retention;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,7 +12,7 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.Stamp;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest.Undelete;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

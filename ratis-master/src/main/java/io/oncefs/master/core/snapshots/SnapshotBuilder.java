@@ -20,7 +20,7 @@ import io.oncefs.master.tables.Table;
 import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties.Saved;
 import io.oncefs.protocol.FileStatus.Access;
-import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import java.util.Objects;
 

@@ -10,7 +10,6 @@ import io.oncefs.master.model.Result.Refused;
 import io.oncefs.master.model.TransactionRow;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
-import io.oncefs.protocol.Permission;
 import io.oncefs.protocol.TransactionChange;
 import io.oncefs.protocol.TransactionChange.AbortTransaction;
 import io.oncefs.protocol.TransactionChange.AddTransactionParts;
@@ -18,7 +17,8 @@ import io.oncefs.protocol.TransactionChange.BeginTransaction;
 import io.oncefs.protocol.TransactionChange.CommitTransaction;
 import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionStatus;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.User;
 import org.jspecify.annotations.Nullable;
 
 /**

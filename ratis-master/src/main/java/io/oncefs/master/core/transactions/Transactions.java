@@ -27,7 +27,7 @@ import io.oncefs.protocol.TransactionChange.PrepareTransaction;
 import io.oncefs.protocol.TransactionStatus;
 import io.oncefs.protocol.TransactionStatus.Part;
 import io.oncefs.protocol.TransactionStatus.State;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

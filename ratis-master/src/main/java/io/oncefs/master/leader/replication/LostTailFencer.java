@@ -3,14 +3,14 @@ package io.oncefs.master.leader.replication;
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.model.ServerRow;
-import io.oncefs.protocol.CallListener;
-import io.oncefs.protocol.ChunkCalls;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.Refused.Code;
 import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ChunkReply.ReplicaSummary;
 import io.oncefs.protocol.ChunkRequest.Fence;
 import io.oncefs.protocol.Destination;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.EventLoop;
 import java.util.concurrent.TimeUnit;
 

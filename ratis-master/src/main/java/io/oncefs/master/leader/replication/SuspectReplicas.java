@@ -11,7 +11,7 @@ import io.oncefs.master.leader.replication.ReplicaVerifier.Verdict;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.policy.Liveness;
-import io.oncefs.protocol.ChunkCalls;
+import io.oncefs.protocol.rpc.ChunkCalls;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.EventLoop;
 import java.util.LinkedHashSet;

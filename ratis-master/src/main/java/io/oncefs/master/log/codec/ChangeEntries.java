@@ -11,7 +11,7 @@ import io.oncefs.protocol.MasterRequest.MakeDirectory;
 import io.oncefs.protocol.MasterRequest.Rename;
 import io.oncefs.protocol.MasterRequest.Touch;
 import io.oncefs.protocol.MasterRequest.Undelete;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 
 /**

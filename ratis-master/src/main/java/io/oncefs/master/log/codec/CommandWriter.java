@@ -5,7 +5,7 @@ import io.oncefs.master.log.codec.proto.Entries;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.PlannedChunk;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 
 /** Puts a command into an entry. */

@@ -5,10 +5,10 @@ import io.oncefs.common.Slice;
 import io.oncefs.master.log.codec.proto.SecurityRows;
 import io.oncefs.master.model.TokenRow;
 import io.oncefs.master.tables.Codec;
-import io.oncefs.protocol.BearerToken;
-import io.oncefs.protocol.Permission;
-import io.oncefs.protocol.TokenKey;
-import io.oncefs.protocol.User;
+import io.oncefs.protocol.security.BearerToken;
+import io.oncefs.protocol.security.Permission;
+import io.oncefs.protocol.security.TokenKey;
+import io.oncefs.protocol.security.User;
 import java.util.List;
 
 /** Encodes the rows of permissions, bearer tokens and token keys. */

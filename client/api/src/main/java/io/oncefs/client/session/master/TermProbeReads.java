@@ -1,14 +1,14 @@
 package io.oncefs.client.session.master;
 
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.LeaderClaim;
-import io.oncefs.protocol.MasterCalls;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Claimed;
 import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
+import io.oncefs.protocol.rpc.MasterCalls;
 import io.oncefs.runtime.Clock;
 import java.util.ArrayList;
 import java.util.List;

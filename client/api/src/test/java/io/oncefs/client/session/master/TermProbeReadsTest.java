@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
 import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.sim.FailOnFault;
 import io.oncefs.runtime.sim.SimHost;

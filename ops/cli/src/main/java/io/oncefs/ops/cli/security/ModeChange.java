@@ -1,7 +1,7 @@
 package io.oncefs.ops.cli.security;
 
 import io.oncefs.common.Checks;
-import io.oncefs.protocol.Permission;
+import io.oncefs.protocol.security.Permission;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.oncefs.ops.sim.cluster;
 
-import io.oncefs.protocol.CallFailure;
-import io.oncefs.protocol.CallListener;
+import io.oncefs.protocol.rpc.CallFailure;
+import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.runtime.Timer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

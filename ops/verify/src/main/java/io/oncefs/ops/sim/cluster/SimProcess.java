@@ -2,8 +2,8 @@ package io.oncefs.ops.sim.cluster;
 
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.CallContext.Role;
-import io.oncefs.protocol.ChunkService;
-import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.rpc.ChunkService;
+import io.oncefs.protocol.rpc.MasterService;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.sim.SimHost;
 import java.util.Set;

@@ -4,7 +4,7 @@ import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterService;
+import io.oncefs.protocol.rpc.MasterService;
 import java.util.HashMap;
 import java.util.Map;
 

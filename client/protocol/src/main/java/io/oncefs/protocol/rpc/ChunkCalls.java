@@ -1,4 +1,8 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
+
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
+import io.oncefs.protocol.Destination;
 
 /**
  * Asks chunkservers. Calls to one destination on one lane are delivered in the order they were

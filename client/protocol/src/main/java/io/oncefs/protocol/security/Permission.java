@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.security;
 
 /**
  * The owner, group and mode of a file or directory.

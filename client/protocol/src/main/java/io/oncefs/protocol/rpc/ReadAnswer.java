@@ -1,6 +1,8 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
 
+import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkReply.ReadBytes;
+import io.oncefs.protocol.FileRun;
 import java.util.function.Consumer;
 
 /** Hears the one answer to a read, in one of two forms. */

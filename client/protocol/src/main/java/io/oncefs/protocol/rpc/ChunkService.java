@@ -1,6 +1,9 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
 
 import io.oncefs.common.StoreId;
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.ChunkReply;
+import io.oncefs.protocol.ChunkRequest;
 import java.util.function.Consumer;
 
 /** Answers for a chunkserver: the other end of {@link ChunkCalls}. */

@@ -1,4 +1,7 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
+
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 
 /**
  * Asks one master node. Which node leads is the caller's business ({@link MasterReply.NotLeader}).

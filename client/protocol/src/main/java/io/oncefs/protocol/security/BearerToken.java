@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.security;
 
 import io.oncefs.common.Slice;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,8 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
 
+import io.oncefs.protocol.CallContext;
+import io.oncefs.protocol.MasterReply;
+import io.oncefs.protocol.MasterRequest;
 import java.util.function.Consumer;
 
 /** Answers for a master node: the other end of {@link MasterCalls}. */

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
 
 /**
  * Why a call got no answer. The request may or may not have been carried out, except where nothing

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.security;
 
 import io.oncefs.common.Id128;
 import io.oncefs.common.WriterId;

@@ -1,4 +1,4 @@
-package io.oncefs.protocol;
+package io.oncefs.protocol.rpc;
 
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

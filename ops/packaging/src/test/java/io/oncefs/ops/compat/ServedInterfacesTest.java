@@ -67,6 +67,8 @@ class ServedInterfacesTest {
           "/raft/leader",
           "/raft/is-leader",
           "/v1/servers",
+          "/v1/versions",
+          "/v1/transactions",
           "/v1/files",
           "/v1/chunks/summary",
           "/v1/cluster/health");
@@ -277,6 +279,9 @@ class ServedInterfacesTest {
             "server ls",
             "cluster health",
             "balance status",
+            "version",
+            "version --servers",
+            "feature-level show",
             "config print")) {
       Ran ran = succeed(line + " -o json");
       try (MappingIterator<JsonNode> documents =

@@ -124,6 +124,11 @@ public final class LogDirectory {
     for (Path each : directories) {
       var unused = scan(each, copies);
     }
+    // The log may be a link to the current one of its dated files, which is not a copy yet.
+    Listed current = log();
+    if (current != null) {
+      copies.removeIf(each -> each.file().key().equals(current.key()));
+    }
     sort(copies);
     return copies;
   }

@@ -137,6 +137,23 @@ class LogReaderTest {
   }
 
   @Test
+  void theFileThatTheLogLinksToIsNotItsCopy() throws IOException {
+    Files.move(log, rotated);
+    Files.createSymbolicLink(log, rotated);
+    write(rotated, "one\none\n");
+    assertEquals("one\none\n", drain());
+
+    Path next = directory.resolve("app-2027-02-01.log");
+    write(rotated, "one\n");
+    write(next, "one\n".repeat(5));
+    Files.delete(log);
+    Files.createSymbolicLink(log, next);
+
+    assertEquals("one\n".repeat(6), drain());
+    assertEquals(List.of(), gaps);
+  }
+
+  @Test
   void aDeletedCopyBetweenTwoOthersIsReported() throws IOException {
     Files.move(log, directory.resolve("app.log.3"));
     compress(Files.writeString(rotated, "three\n"), "app.log.1.gz");

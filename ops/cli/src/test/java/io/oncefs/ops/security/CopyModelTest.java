@@ -120,6 +120,26 @@ class CopyModelTest {
   }
 
   @Test
+  void aUserRestoresFromTheSnapshotOfAnAdministrator() throws IOException {
+    Account ann = USERS.get(0);
+    CLUSTER.admin.mkdir("/homes");
+    CLUSTER.give("/homes/ann", ann.name(), mode("755"));
+    ann.fs().mkdir("/homes/ann/private");
+    ann.fs().create("/homes/ann/private/f");
+    ann.fs().chmod("/homes/ann/private", mode("700"));
+    CLUSTER.admin.createSnapshot("/homes", "/nightly");
+    Map<String, State> saved = describe("/homes/ann/private");
+
+    Ran unnamed = ann.run("snapshot restore /nightly/ann/private");
+    Ran named = ann.run("snapshot restore /nightly/ann/private /homes/ann/back");
+
+    assertEquals(2, unnamed.exit(), unnamed.toString());
+    assertTrue(unnamed.err().contains("name the path to restore it to"), unnamed.toString());
+    assertEquals(0, named.exit(), named.toString());
+    assertEquals(saved, describe("/homes/ann/back"));
+  }
+
+  @Test
   void aUserIsToldWhatIsNotRestoredAndOpensNothing() throws IOException {
     int exact = 0;
     int reported = 0;

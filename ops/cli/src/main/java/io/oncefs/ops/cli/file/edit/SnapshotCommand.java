@@ -1,5 +1,6 @@
 package io.oncefs.ops.cli.file.edit;
 
+import io.oncefs.client.FileInfo;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.PermissionDenied;
@@ -116,16 +117,30 @@ public final class SnapshotCommand {
           boolean force)
       throws CommandFailure, IOException {
     try (OnceFs fs = cluster.connect()) {
-      boolean directory = fs.stat(path).directory();
+      FileInfo source = fs.stat(path);
+      if (!source.inSnapshot()) {
+        throw new CommandFailure(
+            ExitCode.USAGE, path + " is not in a snapshot", "oncefs snapshot ls");
+      }
+      boolean directory = source.directory();
       SnapshotInfo snapshot = snapshotOf(fs, path);
       String original =
-          ClusterPath.normalize(snapshot.source() + path.substring(snapshot.path().length()));
-      if (to == null && !directory && fs.exists(original) && fs.stat(original).directory()) {
+          snapshot == null
+              ? null
+              : ClusterPath.normalize(snapshot.source() + path.substring(snapshot.path().length()));
+      String target = to == null ? original : to;
+      if (target == null) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            path
+                + " is in another user's snapshot, so its original path is not known; name the"
+                + " path to restore it to");
+      }
+      if (to == null && !directory && fs.exists(target) && fs.stat(target).directory()) {
         throw new CommandFailure(
             ExitCode.EXISTS,
-            original + " is a directory now; name another path to restore the file to");
+            target + " is a directory now; name another path to restore the file to");
       }
-      String target = to == null ? original : to;
       if (fs.savedProperties(path).isEmpty()) {
         options.say(
             "warning: this snapshot was taken below feature level 4, so it has no quotas,"
@@ -133,8 +148,8 @@ public final class SnapshotCommand {
       }
       RestoredMetadata metadata = new RestoredMetadata(fs, force, options::say);
       Map<String, String> parents = new LinkedHashMap<>();
-      makeParents(
-          fs, metadata, path, target, target.equals(original) ? snapshot.path() : path, parents);
+      String top = snapshot != null && target.equals(original) ? snapshot.path() : path;
+      makeParents(fs, metadata, path, target, top, parents);
       ClusterTree tree = new ClusterTree(fs, NewFile.DEFAULT, true, metadata);
       try {
         new TreeCopy(tree, tree, new TreeCopy.Options(true, force, RESTORE_THREADS), options::say)
@@ -200,14 +215,14 @@ public final class SnapshotCommand {
                         + " to a path without a retention"));
   }
 
-  private static SnapshotInfo snapshotOf(OnceFs fs, String path)
-      throws OnceFsException, CommandFailure {
+  /** Returns null if the user does not own the snapshot, because the masters then omit it. */
+  private static @Nullable SnapshotInfo snapshotOf(OnceFs fs, String path) throws OnceFsException {
     for (SnapshotInfo each : fs.snapshots()) {
       if ((path + "/").startsWith(each.path() + "/")) {
         return each;
       }
     }
-    throw new CommandFailure(ExitCode.USAGE, path + " is not in a snapshot", "oncefs snapshot ls");
+    return null;
   }
 
   @Command(

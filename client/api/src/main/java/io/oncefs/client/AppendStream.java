@@ -58,8 +58,8 @@ public final class AppendStream extends OutputStream {
       try {
         appender.appendPart(buffer, buffered);
       } catch (OnceFsException failed) {
-        // The caller cannot tell how much of its write was taken, so a retry would repeat or skip
-        // bytes.
+        // The caller cannot know how much of its write was accepted, so a retry would repeat or
+        // skip bytes.
         failure = failed;
         throw failed;
       }

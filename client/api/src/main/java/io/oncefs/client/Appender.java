@@ -69,11 +69,11 @@ public final class Appender implements AutoCloseable {
   private final ByteBudget budget;
   private final Duration maxBlock;
 
-  /** Of the futures that were given out: what was lost stays lost, whoever has heard of it. */
+  /** The first failure of any returned future. Every later flush reports it. */
   private final AtomicReference<@Nullable Failure> firstFailure = new AtomicReference<>();
 
-  /** Whether futures were given out: only then does a flush wait for what hangs on any. */
-  private volatile boolean givesFutures;
+  /** Whether any future was returned. Only then does a flush wait for callbacks. */
+  private volatile boolean returnedFutures;
 
   Appender(
       ClusterSession cluster,
@@ -81,14 +81,14 @@ public final class Appender implements AutoCloseable {
       long chunkBytes,
       AppendSession session,
       CallbackDispatcher callbacks,
-      ByteBudget clients,
+      ByteBudget clientBudget,
       AppenderSettings settings) {
     this.cluster = cluster;
     this.file = file;
     this.recordBytesMax = Math.min(Limits.RECORD_BYTES_MAX, chunkBytes);
     this.session = session;
     this.callbacks = callbacks;
-    this.budget = new ByteBudget(settings.maxUnacked(), clients);
+    this.budget = new ByteBudget(settings.maxUnacked(), clientBudget);
     this.maxBlock = settings.maxBlock();
   }
 
@@ -131,7 +131,7 @@ public final class Appender implements AutoCloseable {
    * @throws OutOfSequence if the sequence was never recorded and the writer is already past it
    */
   public AppendResult append(long sequence, byte[] bytes) throws OnceFsException {
-    return await(checked(sequence), copy(bytes), AppendRecord.ANY_LENGTH);
+    return await(checkSequence(sequence), copy(bytes), AppendRecord.ANY_LENGTH);
   }
 
   /**
@@ -152,7 +152,9 @@ public final class Appender implements AutoCloseable {
   public AppendResult append(long sequence, byte[] bytes, AppendCondition condition)
       throws OnceFsException {
     return await(
-        checked(sequence), copy(bytes), Objects.requireNonNull(condition, "condition").length());
+        checkSequence(sequence),
+        copy(bytes),
+        Objects.requireNonNull(condition, "condition").length());
   }
 
   /**
@@ -174,7 +176,7 @@ public final class Appender implements AutoCloseable {
    * @throws Unavailable if the wait timed out
    */
   public CompletableFuture<AppendResult> appendAsync(byte[] bytes) throws OnceFsException {
-    return follow(NEXT, takeForFuture(copy(bytes)));
+    return submit(NEXT, reserveWithFuture(copy(bytes)));
   }
 
   /**
@@ -183,7 +185,7 @@ public final class Appender implements AutoCloseable {
    */
   public CompletableFuture<AppendResult> appendAsync(long sequence, byte[] bytes)
       throws OnceFsException {
-    return follow(checked(sequence), takeForFuture(copy(bytes)));
+    return submit(checkSequence(sequence), reserveWithFuture(copy(bytes)));
   }
 
   /**
@@ -193,7 +195,7 @@ public final class Appender implements AutoCloseable {
   public CompletableFuture<AppendResult> appendAsync(
       long sequence, byte[] bytes, AppendCondition condition) throws OnceFsException {
     long ifLength = Objects.requireNonNull(condition, "condition").length();
-    return follow(checked(sequence), takeForFuture(copy(bytes)), ifLength);
+    return submit(checkSequence(sequence), reserveWithFuture(copy(bytes)), ifLength);
   }
 
   /**
@@ -210,7 +212,7 @@ public final class Appender implements AutoCloseable {
       throw ExceptionMapper.of(first);
     }
     CompletableFuture<AppendResult> unused =
-        follow(NEXT, takeForFuture(Slice.copyOf(bytes, 0, length)));
+        submit(NEXT, reserveWithFuture(Slice.copyOf(bytes, 0, length)));
   }
 
   /**
@@ -221,14 +223,14 @@ public final class Appender implements AutoCloseable {
    */
   public Optional<CompletableFuture<AppendResult>> tryAppend(byte[] bytes) throws OnceFsException {
     Slice copy = copy(bytes);
-    if (!callbacks.tryTake()) {
+    if (!callbacks.tryAcquire()) {
       return Optional.empty();
     }
-    if (!budget.tryTake(copy.length())) {
-      callbacks.giveBack();
+    if (!budget.tryAcquire(copy.length())) {
+      callbacks.release();
       return Optional.empty();
     }
-    return Optional.of(follow(NEXT, copy));
+    return Optional.of(submit(NEXT, copy));
   }
 
   /**
@@ -240,10 +242,10 @@ public final class Appender implements AutoCloseable {
    */
   public void flush() throws OnceFsException {
     ExceptionMapper.await(session.flush());
-    if (givesFutures) {
-      CompletableFuture<Void> told = callbacks.told();
-      cluster.failAtEnd(told);
-      ExceptionMapper.await(told);
+    if (returnedFutures) {
+      CompletableFuture<Void> drained = callbacks.drained();
+      cluster.failAtEnd(drained);
+      ExceptionMapper.await(drained);
     }
     Failure first = firstFailure.get();
     if (first != null) {
@@ -264,7 +266,7 @@ public final class Appender implements AutoCloseable {
    * @throws NotFound if the file was deleted; the sequence can be resolved after an undelete
    */
   public Resolution resolve(long sequence) throws OnceFsException {
-    Optional<Appended> found = ExceptionMapper.await(session.resolve(checked(sequence)));
+    Optional<Appended> found = ExceptionMapper.await(session.resolve(checkSequence(sequence)));
     return found.isPresent()
         ? new Resolution.Committed(
             found.get().offset(), found.get().length(), found.get().truncated())
@@ -295,7 +297,7 @@ public final class Appender implements AutoCloseable {
     end();
   }
 
-  /** Ends the writer's session at once; what has no outcome yet is given up. */
+  /** Ends the writer's session at once, and fails the pending records. */
   void end() {
     cluster.close(session);
   }
@@ -304,10 +306,10 @@ public final class Appender implements AutoCloseable {
     return file;
   }
 
-  /** Waits until the budget has room for the bytes, and takes it. */
-  private Slice take(Slice bytes) throws OnceFsException {
+  /** Reserves buffer space for the bytes, and waits for it if necessary. */
+  private Slice reserve(Slice bytes) throws OnceFsException {
     try {
-      if (!budget.take(bytes.length(), ByteBudget.nanos(maxBlock))) {
+      if (!budget.acquire(bytes.length(), ByteBudget.nanos(maxBlock))) {
         throw new Unavailable(
             "not written: too much data is unacknowledged and no buffer space became free in "
                 + maxBlock.toMillis()
@@ -326,46 +328,46 @@ public final class Appender implements AutoCloseable {
   private AppendResult await(long sequence, Slice bytes, long ifLength) throws OnceFsException {
     CompletableFuture<Appended> sent =
         session
-            .append(sequence, take(bytes), ifLength)
-            .whenComplete((appended, failed) -> budget.give(bytes.length()));
+            .append(sequence, reserve(bytes), ifLength)
+            .whenComplete((appended, failed) -> budget.release(bytes.length()));
     return resultOf(ExceptionMapper.await(sent));
   }
 
-  /** The same, and room for a future. */
-  private Slice takeForFuture(Slice bytes) throws OnceFsException {
-    boolean taken = false;
+  /** Reserves a slot for a future, and buffer space for the bytes. */
+  private Slice reserveWithFuture(Slice bytes) throws OnceFsException {
+    boolean reserved = false;
     try {
-      if (!callbacks.take(ByteBudget.nanos(maxBlock))) {
+      if (!callbacks.acquire(ByteBudget.nanos(maxBlock))) {
         throw new Unavailable(
             "not written: too many callbacks are pending and none finished in "
                 + maxBlock.toMillis()
                 + " ms; check for a blocked callback");
       }
-      taken = true;
-      Slice sendable = take(bytes);
-      taken = false;
-      return sendable;
+      reserved = true;
+      Slice buffered = reserve(bytes);
+      reserved = false;
+      return buffered;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new Interrupted("interrupted before the append was sent; not written");
     } finally {
-      if (taken) {
-        callbacks.giveBack();
+      if (reserved) {
+        callbacks.release();
       }
     }
   }
 
-  /** What hangs on the future finds the bytes, which were taken, given back. */
-  private CompletableFuture<AppendResult> follow(long sequence, Slice taken) {
-    return follow(sequence, taken, AppendRecord.ANY_LENGTH);
+  /** Queues a record. Its buffer space is released before the future's callbacks run. */
+  private CompletableFuture<AppendResult> submit(long sequence, Slice reserved) {
+    return submit(sequence, reserved, AppendRecord.ANY_LENGTH);
   }
 
-  private CompletableFuture<AppendResult> follow(long sequence, Slice taken, long ifLength) {
-    givesFutures = true;
-    return callbacks.follow(
-        session.append(sequence, taken, ifLength),
+  private CompletableFuture<AppendResult> submit(long sequence, Slice reserved, long ifLength) {
+    returnedFutures = true;
+    return callbacks.track(
+        session.append(sequence, reserved, ifLength),
         failed -> {
-          budget.give(taken.length());
+          budget.release(reserved.length());
           if (failed != null) {
             firstFailure.compareAndSet(null, OperationFailed.failureOf(failed));
           }
@@ -382,7 +384,7 @@ public final class Appender implements AutoCloseable {
         appended.truncated());
   }
 
-  private static long checked(long sequence) throws InvalidArgument {
+  private static long checkSequence(long sequence) throws InvalidArgument {
     if (sequence < 1 || sequence > SEQUENCE_MAX) {
       throw new InvalidArgument(
           "sequence must be between 1 and " + SEQUENCE_MAX + ", got " + sequence);

@@ -14,40 +14,42 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens appenders, and owns what they share: the memory budget and the callback threads. */
 final class AppenderFactory implements AutoCloseable {
-  /** So many appenders may have callbacks that block before those of others wait. */
+  /** If this many appenders have blocked callbacks, the callbacks of the others wait. */
   private static final int CALLBACK_THREADS_MAX = 16;
 
   /**
-   * For what callbacks have asked for and may wait for. Enough for each of those 16 to do so four
-   * deep: what hangs on such a future asks for another one and waits for that.
+   * The threads that complete futures which a callback created and may wait for. Each of the 16
+   * callbacks can nest such waits four deep.
    */
-  private static final int BESIDE_THREADS_MAX = 4 * CALLBACK_THREADS_MAX;
+  private static final int NESTED_THREADS_MAX = 4 * CALLBACK_THREADS_MAX;
 
-  /** Of each appender; more would only fill the memory of who does not hear of them. */
-  private static final int UNTOLD_FUTURES_MAX = 1 << 16;
+  /**
+   * Limits each appender's undelivered futures, so that a blocked callback cannot exhaust memory.
+   */
+  private static final int PENDING_FUTURES_MAX = 1 << 16;
 
   private final ClusterSession session;
   private final NamespaceClient namespace;
-  private final AppenderSettings usual;
+  private final AppenderSettings defaults;
   private final FaultHandler faults;
   private final ExecutorService callbacks = DaemonPool.of("oncefs-callbacks", CALLBACK_THREADS_MAX);
-  private final ExecutorService besideCallbacks =
-      DaemonPool.of("oncefs-beside-callbacks", BESIDE_THREADS_MAX);
+  private final ExecutorService nestedCallbacks =
+      DaemonPool.of("oncefs-beside-callbacks", NESTED_THREADS_MAX);
 
-  /** Of all appenders together: in a small heap a few of them would take it all. */
+  /** The budget of all appenders together. A few of them could otherwise fill a small heap. */
   private final ByteBudget unacked = new ByteBudget(Runtime.getRuntime().maxMemory() / 4);
 
   /**
-   * @param usual what appenders begin with
+   * @param defaults the initial settings of each builder
    */
   AppenderFactory(
       ClusterSession session,
       NamespaceClient namespace,
-      AppenderSettings usual,
+      AppenderSettings defaults,
       FaultHandler faults) {
     this.session = session;
     this.namespace = namespace;
-    this.usual = usual;
+    this.defaults = defaults;
     this.faults = faults;
   }
 
@@ -58,22 +60,22 @@ final class AppenderFactory implements AutoCloseable {
 
   AppenderBuilder at(String path) {
     return new AppenderBuilder(
-        this, create -> create ? namespace.existingOrNew(path) : namespace.file(path), usual);
+        this, create -> create ? namespace.getOrCreate(path) : namespace.file(path), defaults);
   }
 
   AppenderBuilder at(long id) {
-    return new AppenderBuilder(this, create -> namespace.file(id), usual);
+    return new AppenderBuilder(this, create -> namespace.file(id), defaults);
   }
 
   /**
-   * Opens a file.
+   * Opens an appender.
    *
-   * @param create whether to create it and its directories if they are missing
-   * @param writer null for one without a name
+   * @param create whether to create the file and its directories if they are missing
+   * @param writer the writer's name, or null for an anonymous writer
    */
   Appender open(Target target, boolean create, @Nullable String writer, AppenderSettings settings)
       throws OnceFsException {
-    return PathOperation.go(() -> target.find(create), there -> open(there, writer, settings));
+    return PathOperation.run(() -> target.find(create), status -> open(status, writer, settings));
   }
 
   private Appender open(FileStatus status, @Nullable String writer, AppenderSettings settings)
@@ -96,7 +98,7 @@ final class AppenderFactory implements AutoCloseable {
 
   /** Opens the staged file of a transaction. */
   Appender staged(FileId file, long chunkBytes) throws OnceFsException {
-    return open(file, chunkBytes, null, usual);
+    return open(file, chunkBytes, null, defaults);
   }
 
   private Appender open(
@@ -104,22 +106,24 @@ final class AppenderFactory implements AutoCloseable {
       throws OnceFsException {
     CompletableFuture<AppendSession> opened =
         writer == null
-            ? session.appender(file, settings.terms())
-            : session.appender(file, writer, settings.terms());
+            ? session.appender(file, settings.writerSettings())
+            : session.appender(file, writer, settings.writerSettings());
     return new Appender(
         session,
         file,
         chunkBytes,
         ExceptionMapper.await(opened, session::close),
-        new CallbackDispatcher(callbacks, besideCallbacks, faults, UNTOLD_FUTURES_MAX),
+        new CallbackDispatcher(callbacks, nestedCallbacks, faults, PENDING_FUTURES_MAX),
         unacked,
         settings);
   }
 
-  /** What hangs on futures that have an outcome by now still runs. */
+  /**
+   * Stops the callback threads. The callbacks of futures that already have an outcome still run.
+   */
   @Override
   public void close() {
     callbacks.shutdown();
-    besideCallbacks.shutdown();
+    nestedCallbacks.shutdown();
   }
 }

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * How an appender behaves.
+ * The settings of an appender.
  *
- * @param maxUnacked bytes that may be unacknowledged before {@code append*} blocks
- * @param maxBlock how long it blocks before it throws {@link Unavailable}; 0 for not at all
+ * @param maxUnacked how many bytes may be unacknowledged before an append blocks
+ * @param maxBlock how long an append blocks before it throws {@link Unavailable}; may be zero
  */
-record AppenderSettings(WriterSettings terms, long maxUnacked, Duration maxBlock) {
+record AppenderSettings(WriterSettings writerSettings, long maxUnacked, Duration maxBlock) {
   AppenderSettings {
     Checks.argument(maxUnacked >= 1, "maxUnacked must be at least 1, got %s", maxUnacked);
     Checks.argument(
@@ -23,14 +23,14 @@ record AppenderSettings(WriterSettings terms, long maxUnacked, Duration maxBlock
 
   AppenderSettings withDeliveryTimeout(Duration timeout) {
     return new AppenderSettings(
-        terms.withDelivery(ByteBudget.nanos(timeout)), maxUnacked, maxBlock);
+        writerSettings.withDelivery(ByteBudget.nanos(timeout)), maxUnacked, maxBlock);
   }
 
   AppenderSettings withMaxUnacked(long bytes) {
-    return new AppenderSettings(terms, bytes, maxBlock);
+    return new AppenderSettings(writerSettings, bytes, maxBlock);
   }
 
   AppenderSettings withMaxBlock(Duration duration) {
-    return new AppenderSettings(terms, maxUnacked, duration);
+    return new AppenderSettings(writerSettings, maxUnacked, duration);
   }
 }

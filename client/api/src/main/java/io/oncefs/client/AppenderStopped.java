@@ -12,11 +12,7 @@ public final class AppenderStopped extends OnceFsException {
     super(message);
   }
 
-  /**
-   * With the failure it follows from.
-   *
-   * @param first becomes the cause
-   */
+  /** Creates the exception with the earlier failure as its cause. */
   AppenderStopped(String message, OnceFsException first) {
     super(message);
     initCause(first);

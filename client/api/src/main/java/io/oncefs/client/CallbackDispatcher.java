@@ -22,78 +22,87 @@ import org.jspecify.annotations.Nullable;
  * separately while it runs.
  */
 final class CallbackDispatcher {
-  private final Room room;
-  private final CompletionQueue turns;
-  private final Executor besideThreads;
+  private final Slots slots;
+  private final CompletionQueue completions;
+  private final Executor nestedThreads;
   private final FaultHandler faults;
 
-  /** One for each future that is to complete beside a callback; done when it has. */
-  private final Map<Runnable, CompletableFuture<Boolean>> toldBeside = new ConcurrentHashMap<>();
+  /**
+   * Tracks each completion that waits in a nested queue, so that {@link #drained} can wait for it.
+   */
+  private final Map<Runnable, CompletableFuture<Boolean>> nestedCompletions =
+      new ConcurrentHashMap<>();
 
   /**
-   * @param besideThreads complete what must not wait for {@code threads}, which may all wait for it
-   * @param untoldMax so many futures there may be of which the application has yet to hear
+   * @param nestedThreads complete the futures that callbacks created. All of {@code threads} may be
+   *     blocked on these.
+   * @param pendingMax how many futures may be undelivered at a time
    */
-  CallbackDispatcher(Executor threads, Executor besideThreads, FaultHandler faults, int untoldMax) {
-    this.room = new Room(untoldMax);
-    this.turns = new CompletionQueue(threads, faults, null);
-    this.besideThreads = besideThreads;
+  CallbackDispatcher(
+      Executor threads, Executor nestedThreads, FaultHandler faults, int pendingMax) {
+    this.slots = new Slots(pendingMax);
+    this.completions = new CompletionQueue(threads, faults, null);
+    this.nestedThreads = nestedThreads;
     this.faults = faults;
   }
 
-  /** Room for futures. */
-  private static final class Room extends Semaphore {
+  /** Counts the futures that may still be created. */
+  private static final class Slots extends Semaphore {
     private static final long serialVersionUID = 1;
 
-    Room(int futures) {
+    Slots(int futures) {
       super(futures);
     }
 
-    void takeAnyway() {
+    void overdraw() {
       reducePermits(1);
     }
   }
 
   /**
-   * Takes room for one more future, for {@link #follow} or to be given back. Who is being told of
-   * one never waits: only that thread would make room.
+   * Reserves a slot for one future, which the caller must pass to {@link #track} or release. A
+   * callback always gets one, because only its own thread could free a slot.
    */
-  boolean tryTake() {
+  boolean tryAcquire() {
     if (Callback.isRunning()) {
-      room.takeAnyway();
+      slots.overdraw();
       return true;
     }
-    return room.tryAcquire();
-  }
-
-  /** The same, waiting for it at most so long; false if it took too long. */
-  boolean take(long waitNanos) throws InterruptedException {
-    return tryTake() || room.tryAcquire(waitNanos, TimeUnit.NANOSECONDS);
-  }
-
-  void giveBack() {
-    room.release();
+    return slots.tryAcquire();
   }
 
   /**
-   * A future for the application that follows one of the sessions; room for it was taken.
-   *
-   * @param first hears of the failure, null if there is none, at once
+   * Reserves a slot like {@link #tryAcquire}, but waits for it. Returns false after the timeout.
    */
-  <T, R> CompletableFuture<R> follow(
-      CompletableFuture<T> session, Consumer<@Nullable Throwable> first, Function<T, R> view) {
+  boolean acquire(long waitNanos) throws InterruptedException {
+    return tryAcquire() || slots.tryAcquire(waitNanos, TimeUnit.NANOSECONDS);
+  }
+
+  void release() {
+    slots.release();
+  }
+
+  /**
+   * Returns the application's future for a session's future. The caller must have reserved a slot.
+   *
+   * @param onOutcome gets the failure, or null for a success, as soon as the outcome is known
+   */
+  <T, R> CompletableFuture<R> track(
+      CompletableFuture<T> session,
+      Consumer<@Nullable Throwable> onOutcome,
+      Function<T, R> converter) {
     CompletableFuture<R> future = new CompletableFuture<>();
-    Callback asking = Callback.asking();
+    Callback creator = Callback.current();
     CompletableFuture<T> unused =
         session.whenComplete(
             (value, failed) -> {
-              first.accept(failed);
+              onOutcome.accept(failed);
               add(
-                  asking,
+                  creator,
                   () -> {
-                    room.release();
+                    slots.release();
                     if (failed == null) {
-                      future.complete(view.apply(value));
+                      future.complete(converter.apply(value));
                     } else {
                       future.completeExceptionally(
                           ExceptionMapper.of(OperationFailed.failureOf(failed)));
@@ -103,34 +112,34 @@ final class CallbackDispatcher {
     return future;
   }
 
-  private void add(@Nullable Callback asking, Runnable completion) {
-    CompletionQueue beside = asking == null ? null : asking.beside(besideThreads, faults);
-    if (beside == null) {
-      turns.add(completion);
+  private void add(@Nullable Callback creator, Runnable completion) {
+    CompletionQueue nested = creator == null ? null : creator.nestedQueue(nestedThreads, faults);
+    if (nested == null) {
+      completions.add(completion);
       return;
     }
-    CompletableFuture<Boolean> told = new CompletableFuture<>();
-    toldBeside.put(completion, told);
-    beside.add(
+    CompletableFuture<Boolean> completed = new CompletableFuture<>();
+    nestedCompletions.put(completion, completed);
+    nested.add(
         () -> {
           completion.run();
-          told.complete(true);
-          toldBeside.remove(completion);
+          completed.complete(true);
+          nestedCompletions.remove(completion);
         });
   }
 
   /**
-   * Done when the application has been told all that is known by now. At once for what hangs on a
-   * future: that is part of the telling, and could wait for itself.
+   * Returns a future that completes when the callbacks of all outcomes so far have run. Inside a
+   * callback it is complete at once, because the callback would otherwise wait for itself.
    */
-  CompletableFuture<Void> told() {
+  CompletableFuture<Void> drained() {
     if (Callback.isRunning()) {
       return CompletableFuture.completedFuture(null);
     }
-    List<CompletableFuture<Boolean>> all = new ArrayList<>(toldBeside.values());
+    List<CompletableFuture<Boolean>> all = new ArrayList<>(nestedCompletions.values());
     CompletableFuture<Boolean> last = new CompletableFuture<>();
     all.add(last);
-    turns.add(() -> last.complete(true));
+    completions.add(() -> last.complete(true));
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -58,7 +58,7 @@ record ClientConfig(
   /**
    * Reads {@code oncefs.client} and ignores all other keys, which belong to the application.
    *
-   * @param warn is told of settings that are usable but probably not intended
+   * @param warn receives a message for each setting that is usable but probably not intended
    * @throws IllegalArgumentException for a value that cannot be used, with its file and line
    */
   static ClientConfig of(Config root, Consumer<String> warn) {
@@ -79,7 +79,7 @@ record ClientConfig(
     }
     Config client = checked.config().getConfig("oncefs.client");
     Config append = client.getConfig("append");
-    WriterSettings terms =
+    WriterSettings writerSettings =
         new WriterSettings(
             append.getDuration("delivery-timeout").toNanos(),
             append.getDuration("silence").toNanos(),
@@ -90,9 +90,9 @@ record ClientConfig(
             client.getDuration("master-timeout").toNanos(),
             client.getDuration("read-timeout").toNanos(),
             Runtime.getRuntime().maxMemory() / 4,
-            terms),
+            writerSettings),
         new AppenderSettings(
-            terms, append.getBytes("max-unacked"), append.getDuration("max-block")),
+            writerSettings, append.getBytes("max-unacked"), append.getDuration("max-block")),
         Math.min(client.getBytes("read-ahead"), Runtime.getRuntime().maxMemory() / 16),
         append.getDuration("rebind"));
   }
@@ -103,7 +103,7 @@ record ClientConfig(
             ByteBudget.nanos(timeout),
             session.masterAttemptNanos(),
             session.readAttemptNanos(),
-            session.aheadBytes(),
+            session.readAheadBytes(),
             session.writer());
     return new ClientConfig(changed, appender, readAhead, rebind);
   }

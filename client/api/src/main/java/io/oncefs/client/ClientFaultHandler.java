@@ -12,8 +12,8 @@ final class ClientFaultHandler implements FaultHandler {
 
   private volatile @Nullable ClusterSession session;
 
-  /** Names what to close when something breaks. */
-  void closes(ClusterSession opened) {
+  /** Sets the session to close after an internal error. */
+  void attach(ClusterSession opened) {
     this.session = opened;
   }
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists directories. It asks for the lengths of all open files in parallel. */
 final class DirectoryLister {
-  /** Enough for a chunk whose primary is silent to be sealed, if most of its replicas are there. */
-  private static final long LENGTH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  /** Long enough to seal a chunk whose primary is silent, if most of its replicas are reachable. */
+  private static final long LENGTH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ClusterSession session;
 
@@ -29,7 +29,7 @@ final class DirectoryLister {
     String startAfter = "";
     boolean complete = false;
     while (!complete) {
-      MasterReply.Page page = ask(path, startAfter, Limits.PAGE_MAX);
+      MasterReply.Page page = fetchPage(path, startAfter, Limits.PAGE_MAX);
       List<FileInfo> entries = infos(page);
       entries.forEach(visitor);
       complete = page.complete() || entries.isEmpty();
@@ -40,20 +40,21 @@ final class DirectoryLister {
   }
 
   List<FileInfo> page(String path, String startAfter, int max) throws OnceFsException {
-    return infos(ask(path, startAfter, Math.min(max, Limits.PAGE_MAX)));
+    return infos(fetchPage(path, startAfter, Math.min(max, Limits.PAGE_MAX)));
   }
 
-  private MasterReply.Page ask(String path, String startAfter, int max) throws OnceFsException {
-    ListDirectory question =
+  private MasterReply.Page fetchPage(String path, String startAfter, int max)
+      throws OnceFsException {
+    ListDirectory request =
         new ListDirectory(TextChecks.path(path), TextChecks.path(startAfter), max);
-    return ExceptionMapper.await(session.ask(question, MasterReply.Page.class));
+    return ExceptionMapper.await(session.ask(request, MasterReply.Page.class));
   }
 
   private List<FileInfo> infos(MasterReply.Page page) throws OnceFsException {
     List<@Nullable CompletableFuture<FileLengthLookup.Measured>> lengths = new ArrayList<>();
     for (FileStatus each : page.entries()) {
       boolean growing = !each.directory() && each.openTail();
-      lengths.add(growing ? session.measure(each.file(), LENGTH_NANOS) : null);
+      lengths.add(growing ? session.measure(each.file(), LENGTH_TIMEOUT_NANOS) : null);
     }
     List<FileInfo> infos = new ArrayList<>();
     for (int i = 0; i < lengths.size(); i++) {
@@ -62,7 +63,9 @@ final class DirectoryLister {
     return infos;
   }
 
-  /** A tail that cannot be asked must not keep the others from being listed. */
+  /**
+   * Falls back to the sealed length, so that one unreachable tail does not fail the whole listing.
+   */
   private static FileInfo measured(
       FileStatus status, @Nullable CompletableFuture<FileLengthLookup.Measured> length)
       throws OnceFsException {

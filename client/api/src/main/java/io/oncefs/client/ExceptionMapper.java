@@ -58,7 +58,9 @@ final class ExceptionMapper {
     };
   }
 
-  /** Waits for a future of the sessions; each has a deadline of its own. */
+  /**
+   * Waits for a session's future. It needs no timeout, because each operation has its own deadline.
+   */
   static <T> T await(CompletableFuture<T> future) throws OnceFsException {
     try {
       return future.get();
@@ -70,13 +72,15 @@ final class ExceptionMapper {
     }
   }
 
-  /** The same for what has to be ended: if it comes when nobody waits any more, that is done. */
-  static <T> T await(CompletableFuture<T> future, Consumer<T> end) throws OnceFsException {
+  /**
+   * Waits for a resource. After an interrupt, {@code closer} releases the resource when it arrives.
+   */
+  static <T> T await(CompletableFuture<T> future, Consumer<T> closer) throws OnceFsException {
     try {
       return await(future);
-    } catch (Interrupted gone) {
-      CompletableFuture<Void> unused = future.thenAccept(end);
-      throw gone;
+    } catch (Interrupted interrupted) {
+      CompletableFuture<Void> unused = future.thenAccept(closer);
+      throw interrupted;
     }
   }
 }

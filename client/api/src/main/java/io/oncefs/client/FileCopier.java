@@ -58,8 +58,8 @@ final class FileCopier {
     } finally {
       try {
         temporaries.remove(staging);
-      } catch (OnceFsException leftBehind) {
-        LOG.warn("cannot remove {}: {}", staging, leftBehind.getMessage());
+      } catch (OnceFsException cleanupFailure) {
+        LOG.warn("cannot remove {}: {}", staging, cleanupFailure.getMessage());
       }
     }
   }
@@ -104,7 +104,7 @@ final class FileCopier {
     try {
       security.setMode(path, current.limitedBy(limit).mode());
       return current;
-    } catch (PermissionDenied anotherUsers) {
+    } catch (PermissionDenied notOwner) {
       // Its owner has chosen who may use it, and the caller only moves it.
       return null;
     }

@@ -27,7 +27,7 @@ final class FileEditor {
     this.shared = shared;
   }
 
-  /** Makes a change after which the paths may lead to other files. */
+  /** Makes a change after which the paths may name other files. */
   FileInfo change(Function<RequestId, MasterRequest.Change> change, String... paths)
       throws OnceFsException {
     for (String each : paths) {

@@ -58,7 +58,7 @@ public final class FileWriters {
    * @throws WriterFenced if the name was opened concurrently
    */
   public WriterInfo fence(String name) throws OnceFsException {
-    WriterRow row = known(name);
+    WriterRow row = requireRow(name);
     return info(ExceptionMapper.await(session.fenceWriter(file, row.writer(), row.epoch())));
   }
 
@@ -69,10 +69,10 @@ public final class FileWriters {
    * @throws NotFound if the file has no writer with this name
    */
   public void remove(String name) throws OnceFsException {
-    ExceptionMapper.await(session.removeWriter(file, known(name).writer()));
+    ExceptionMapper.await(session.removeWriter(file, requireRow(name).writer()));
   }
 
-  private WriterRow known(String name) throws OnceFsException {
+  private WriterRow requireRow(String name) throws OnceFsException {
     WriterRow row = row(name);
     if (row == null) {
       throw new NotFound("the file has no writer '" + name + "'; `oncefs writer ls` lists them");

@@ -17,8 +17,8 @@ import java.util.function.Function;
 
 /** Asks the masters to look up paths and to change the namespace. */
 final class NamespaceClient {
-  /** What a look at a path fails with that leads nowhere: a file may lie across it. */
-  private static final Set<Failure.Kind> NOTHING_THERE =
+  /** The failures of a lookup that mean that the path does not exist. An ancestor may be a file. */
+  private static final Set<Failure.Kind> ABSENT =
       Set.of(Failure.Kind.NOT_FOUND, Failure.Kind.NOT_A_DIRECTORY);
 
   private final ClusterSession session;
@@ -28,11 +28,11 @@ final class NamespaceClient {
   }
 
   FileStatus status(String path) throws OnceFsException {
-    MasterRequest.Stat question = new MasterRequest.Stat(TextChecks.path(path));
-    return ExceptionMapper.await(session.ask(question, MasterReply.Status.class)).status();
+    MasterRequest.Stat stat = new MasterRequest.Stat(TextChecks.path(path));
+    return ExceptionMapper.await(session.ask(stat, MasterReply.Status.class)).status();
   }
 
-  /** The same; a directory is refused. */
+  /** Returns the status of a file, and refuses a directory. */
   FileStatus file(String path) throws OnceFsException {
     return requireFile(status(path));
   }
@@ -49,16 +49,19 @@ final class NamespaceClient {
     return status;
   }
 
-  /** Looks before it creates: a look costs the masters no log entry. */
-  FileStatus existingOrNew(String path) throws OnceFsException {
+  /**
+   * Returns the file, and creates it if it is missing. The lookup comes first because it needs no
+   * log entry.
+   */
+  FileStatus getOrCreate(String path) throws OnceFsException {
     try {
       return file(path);
-    } catch (NotFound nothing) {
+    } catch (NotFound missing) {
       return createIfAbsent(path);
     }
   }
 
-  /** To do this twice is the same as once, so whoever wants to append may try again. */
+  /** Creates the file. That is idempotent, so a timeout is reported as retriable. */
   private FileStatus createIfAbsent(String path) throws OnceFsException {
     try {
       return create(path, FileSettings.DEFAULT, false);
@@ -67,10 +70,10 @@ final class NamespaceClient {
     }
   }
 
-  /** The id of the file at the path, if there is one; a directory is none. Does not wait. */
+  /** Looks up the id of the file at a path without blocking. A directory counts as absent. */
   CompletableFuture<Optional<FileId>> find(String path) {
     return session
-        .askAside(new MasterRequest.Stat(path), MasterReply.Status.class)
+        .askInBackground(new MasterRequest.Stat(path), MasterReply.Status.class)
         .thenApply(
             answer ->
                 answer.status().directory()
@@ -78,14 +81,14 @@ final class NamespaceClient {
                     : Optional.of(answer.status().file()))
         .exceptionallyCompose(
             thrown ->
-                NOTHING_THERE.contains(OperationFailed.failureOf(thrown).kind())
+                ABSENT.contains(OperationFailed.failureOf(thrown).kind())
                     ? CompletableFuture.completedFuture(Optional.empty())
                     : CompletableFuture.failedFuture(thrown));
   }
 
-  /** With the exact length. */
+  /** Returns the status with the exact length. */
   FileInfo stat(String path) throws OnceFsException {
-    return PathOperation.go(() -> status(path), this::info);
+    return PathOperation.run(() -> status(path), this::info);
   }
 
   FileStatus status(long id) throws OnceFsException {
@@ -101,7 +104,7 @@ final class NamespaceClient {
     return new FileId(id);
   }
 
-  /** Asks an open tail for its length. */
+  /** Converts a status, and asks the primary of an open tail for the length. */
   FileInfo info(FileStatus status) throws OnceFsException {
     return status.openTail()
         ? DirectoryLister.info(
@@ -110,17 +113,17 @@ final class NamespaceClient {
   }
 
   long length(String path) throws OnceFsException {
-    return PathOperation.go(() -> file(path), this::length);
+    return PathOperation.run(() -> file(path), this::length);
   }
 
-  private long length(FileStatus there) throws OnceFsException {
-    return ExceptionMapper.await(session.length(there.file()));
+  private long length(FileStatus status) throws OnceFsException {
+    return ExceptionMapper.await(session.length(status.file()));
   }
 
   /**
-   * Creates a file, and the directories above it.
+   * Creates a file and its missing parent directories.
    *
-   * @param exclusive whether there may be none yet
+   * @param exclusive whether to fail if the file exists
    */
   FileStatus create(String path, FileSettings settings, boolean exclusive) throws OnceFsException {
     String checked = TextChecks.path(path);
@@ -141,7 +144,7 @@ final class NamespaceClient {
     return change(request -> new MasterRequest.Rename(request, source, target, replace));
   }
 
-  /** Says how many files and directories went. */
+  /** Returns the number of trash entries created. */
   long delete(String path, boolean recursive) throws OnceFsException {
     String checked = TextChecks.path(path);
     return ExceptionMapper.await(

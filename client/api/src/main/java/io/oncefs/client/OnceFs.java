@@ -79,12 +79,12 @@ public final class OnceFs implements AutoCloseable {
   private final SecurityClient security;
   private final SnapshotClient snapshots;
   private final Transactions transactions;
-  private final List<AutoCloseable> parts;
+  private final List<AutoCloseable> resources;
 
   /**
-   * @param parts closed behind the session, in this order
+   * @param resources closed after the session, in this order
    */
-  OnceFs(Host host, ClusterSession session, ClientConfig config, List<AutoCloseable> parts) {
+  OnceFs(Host host, ClusterSession session, ClientConfig config, List<AutoCloseable> resources) {
     this.session = session;
     this.namespace = new NamespaceClient(session);
     this.listing = new DirectoryLister(session);
@@ -102,7 +102,7 @@ public final class OnceFs implements AutoCloseable {
         new FileUploader(namespace, security, appenders, shared, editor, temporaries, sealer);
     this.snapshots = new SnapshotClient(session, namespace);
     this.transactions = new Transactions(session, namespace, appenders);
-    this.parts = parts;
+    this.resources = resources;
   }
 
   /**
@@ -315,7 +315,7 @@ public final class OnceFs implements AutoCloseable {
     try {
       namespace.status(path);
       return true;
-    } catch (NotFound nothing) {
+    } catch (NotFound missing) {
       return false;
     }
   }
@@ -945,14 +945,15 @@ public final class OnceFs implements AutoCloseable {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    for (AutoCloseable each : parts) {
+    for (AutoCloseable each : resources) {
       try {
         each.close();
       } catch (Exception failed) {
         LOG.warn("a part of the client did not close", failed);
       }
     }
-    // Not before: without threads of their own callbacks would run on the loop, and wait for it.
+    // The callback threads stop last. Without them, callbacks would run on the event loop and could
+    // deadlock.
     var unused = ended.whenComplete((done, failed) -> appenders.close());
   }
 }

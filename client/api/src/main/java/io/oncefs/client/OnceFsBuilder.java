@@ -112,8 +112,8 @@ public final class OnceFsBuilder {
    * @throws IllegalArgumentException if the certificates or the token cannot be used
    */
   public OnceFs connect() {
-    ClientFaultHandler broken = new ClientFaultHandler();
-    RealHost host = RealHost.suspendProof(broken);
+    ClientFaultHandler faultHandler = new ClientFaultHandler();
+    RealHost host = RealHost.suspendProof(faultHandler);
     Network network = Network.open(host, credentials());
     boolean secure = network.credentials().connectsWithTls();
     ChunkTokens tokens = new ChunkTokens(host.clock());
@@ -128,13 +128,14 @@ public final class OnceFsBuilder {
               handles.onGrant(granted);
             },
             handles::handlesFor);
-    MasterCalls asking = secure ? handles.repeatingWithHandle(masterCalls) : masterCalls;
-    ChunkCalls calls = secure ? tokens.renewingOnRejection(chunkCalls) : chunkCalls;
-    SessionEvents heard = new SessionEventAdapter(events);
+    MasterCalls masterTransport = secure ? handles.repeatingWithHandle(masterCalls) : masterCalls;
+    ChunkCalls chunkTransport = secure ? tokens.renewingOnRejection(chunkCalls) : chunkCalls;
+    SessionEvents sessionEvents = new SessionEventAdapter(events);
     ClusterSession session =
-        new ClusterSession(host, calls, asking, masters, config.session(), heard);
+        new ClusterSession(
+            host, chunkTransport, masterTransport, masters, config.session(), sessionEvents);
     session.use(tokens);
-    broken.closes(session);
+    faultHandler.attach(session);
     return new OnceFs(host, session, config, List.of(chunkCalls, masterCalls, network));
   }
 

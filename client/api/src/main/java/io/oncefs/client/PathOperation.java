@@ -8,30 +8,30 @@ import io.oncefs.protocol.FileStatus;
  * reported as "not found".
  */
 final class PathOperation {
-  /** Each time the file was replaced within one round trip. */
-  private static final int LOOKS_MAX = 8;
+  /** Each further lookup means that the file was replaced within one round trip. */
+  private static final int LOOKUPS_MAX = 8;
 
   private PathOperation() {}
 
-  /** Looks the path up. */
-  interface Look {
-    FileStatus look() throws OnceFsException;
+  /** Looks up the path. */
+  interface Lookup {
+    FileStatus find() throws OnceFsException;
   }
 
-  /** Done again, from the start, if the file has gone. */
+  /** The operation on the file. It is run again from the start if the file has disappeared. */
   interface Step<T> {
-    T with(FileStatus found) throws OnceFsException;
+    T apply(FileStatus found) throws OnceFsException;
   }
 
-  static <T> T go(Look path, Step<T> step) throws OnceFsException {
-    int looks = 0;
+  static <T> T run(Lookup path, Step<T> step) throws OnceFsException {
+    int lookups = 0;
     while (true) {
-      FileStatus found = path.look();
-      looks++;
+      FileStatus found = path.find();
+      lookups++;
       try {
-        return step.with(found);
+        return step.apply(found);
       } catch (NotFound gone) {
-        if (looks == LOOKS_MAX) {
+        if (lookups == LOOKUPS_MAX) {
           throw gone;
         }
       }

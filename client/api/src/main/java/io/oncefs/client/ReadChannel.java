@@ -23,15 +23,15 @@ public final class ReadChannel implements SeekableByteChannel {
   private long position;
 
   /**
-   * So much was once committed, and is read without asking how long the file is; whether a restore
-   * of the masters undid that is for {@link FileReadSession} to notice.
+   * The greatest length seen so far. Reads below it need no length lookup. {@link FileReadSession}
+   * detects a restore of the masters that invalidates it.
    */
   private final AtomicLong knownLength = new AtomicLong();
 
   private volatile boolean closed;
 
   /**
-   * @param readAheadBytes for who follows the file
+   * @param readAheadBytes the read-ahead limit of the streams that this channel opens
    */
   ReadChannel(FileReadSession file, long firstOffset, long readAheadBytes) {
     this.file = file;

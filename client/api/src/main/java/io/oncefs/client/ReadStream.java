@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A file from front to back, up to a length it had; asks ahead. */
+/** Reads a file sequentially up to a fixed length, with read-ahead. */
 final class ReadStream extends SliceStream {
   private final FileReadSession file;
   private final long end;
   private final long readAheadBytes;
 
-  /** None once this is closed. */
-  private final AtomicReference<@Nullable ReadAhead> coming;
+  /** Holds null once the stream is closed. */
+  private final AtomicReference<@Nullable ReadAhead> readAhead;
 
   ReadStream(FileReadSession file, long from, long end, long readAheadBytes) {
     this(
@@ -22,46 +22,46 @@ final class ReadStream extends SliceStream {
         end,
         readAheadBytes,
         new AtomicReference<>(new ReadAhead(file, from, end, readAheadBytes)));
-    jump(from);
+    advancePosition(from);
   }
 
   private ReadStream(
       FileReadSession file,
       long end,
       long readAheadBytes,
-      AtomicReference<@Nullable ReadAhead> coming) {
-    super(() -> replace(coming, null));
+      AtomicReference<@Nullable ReadAhead> readAhead) {
+    super(() -> replace(readAhead, null));
     this.file = file;
     this.end = end;
     this.readAheadBytes = readAheadBytes;
-    this.coming = coming;
+    this.readAhead = readAhead;
   }
 
   @Override
-  List<Slice> more() throws OnceFsException {
+  List<Slice> nextSlices() throws OnceFsException {
     if (position() == end) {
       return List.of();
     }
-    ReadAhead ahead = coming.get();
+    ReadAhead ahead = readAhead.get();
     if (ahead == null) {
       throw closed();
     }
     try {
       return ExceptionMapper.await(ahead.next());
     } catch (OnceFsException failed) {
-      // Whoever reads again gets what failed, not what is behind it.
+      // The next read must start at the piece that failed.
       restart();
       throw failed;
     }
   }
 
   private void restart() {
-    replace(coming, new ReadAhead(file, position(), end, readAheadBytes));
+    replace(readAhead, new ReadAhead(file, position(), end, readAheadBytes));
   }
 
   private static void replace(
-      AtomicReference<@Nullable ReadAhead> coming, @Nullable ReadAhead next) {
-    ReadAhead before = coming.getAndSet(next);
+      AtomicReference<@Nullable ReadAhead> readAhead, @Nullable ReadAhead next) {
+    ReadAhead before = readAhead.getAndSet(next);
     if (before != null) {
       before.end();
     }
@@ -70,9 +70,9 @@ final class ReadStream extends SliceStream {
   @Override
   public long skip(long count) throws ClientClosed {
     long skipped = Math.max(0, Math.min(count, end - position()));
-    long beyond = skipped - pass(skipped);
-    if (beyond > 0) {
-      jump(beyond);
+    long unbuffered = skipped - skipBuffered(skipped);
+    if (unbuffered > 0) {
+      advancePosition(unbuffered);
       restart();
     }
     return skipped;

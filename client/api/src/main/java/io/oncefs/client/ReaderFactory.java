@@ -20,7 +20,7 @@ final class ReaderFactory {
   private final long readAhead;
 
   /**
-   * @param readAhead bytes that a stream may have read ahead
+   * @param readAhead how many bytes a stream may read ahead
    */
   ReaderFactory(ClusterSession session, NamespaceClient namespace, long readAhead) {
     this.session = session;
@@ -29,13 +29,13 @@ final class ReaderFactory {
   }
 
   InputStream stream(String path) throws OnceFsException {
-    return PathOperation.go(() -> namespace.file(path), this::stream);
+    return PathOperation.run(() -> namespace.file(path), this::stream);
   }
 
-  InputStream stream(FileStatus there) throws OnceFsException {
-    FileReadSession reading = reading(there);
-    long length = ExceptionMapper.await(reading.length());
-    return new ReadStream(reading, Math.min(reading.firstOffset(), length), length, readAhead);
+  InputStream stream(FileStatus status) throws OnceFsException {
+    FileReadSession reader = reader(status);
+    long length = ExceptionMapper.await(reader.length());
+    return new ReadStream(reader, Math.min(reader.firstOffset(), length), length, readAhead);
   }
 
   List<ChunkLocation> locations(String path, long offset, long length) throws OnceFsException {
@@ -48,10 +48,10 @@ final class ReaderFactory {
     List<ChunkLocation> locations = new ArrayList<>();
     for (long at = Math.max(offset, file.firstOffset()), before = -1; at < end && at > before; ) {
       before = at;
-      MasterRequest.ListChunks question =
+      MasterRequest.ListChunks request =
           new MasterRequest.ListChunks(new FileId(file.id()), at, Limits.PAGE_MAX, true);
       for (ChunkInfo each :
-          ExceptionMapper.await(session.ask(question, MasterReply.Chunks.class)).chunks()) {
+          ExceptionMapper.await(session.ask(request, MasterReply.Chunks.class)).chunks()) {
         long from = Math.max(each.start(), file.firstOffset());
         long to = each.isOpen() ? file.length() : Math.min(each.end(), file.length());
         if (from < end && to > Math.max(at, from)) {
@@ -72,17 +72,17 @@ final class ReaderFactory {
   }
 
   InputStream tail(String path, long from) throws OnceFsException {
-    return PathOperation.go(() -> namespace.file(path), there -> channel(there).tail(from));
+    return PathOperation.run(() -> namespace.file(path), status -> channel(status).tail(from));
   }
 
-  ReadChannel channel(FileStatus there) throws OnceFsException {
-    return new ReadChannel(reading(there), there.firstOffset(), readAhead);
+  ReadChannel channel(FileStatus status) throws OnceFsException {
+    return new ReadChannel(reader(status), status.firstOffset(), readAhead);
   }
 
-  private FileReadSession reading(FileStatus there) throws OnceFsException {
-    if (there.directory()) {
-      throw new IsADirectory(there.path() + " is a directory");
+  private FileReadSession reader(FileStatus status) throws OnceFsException {
+    if (status.directory()) {
+      throw new IsADirectory(status.path() + " is a directory");
     }
-    return ExceptionMapper.await(session.reader(there.file()));
+    return ExceptionMapper.await(session.reader(status.file()));
   }
 }

@@ -13,7 +13,7 @@ final class SessionEventAdapter implements SessionEvents {
   private static final Logger LOG = LoggerFactory.getLogger(SessionEventAdapter.class);
 
   private final ClientEvents listener;
-  private final AtomicBoolean complained = new AtomicBoolean();
+  private final AtomicBoolean loggedFailure = new AtomicBoolean();
 
   SessionEventAdapter(ClientEvents listener) {
     this.listener = listener;
@@ -21,37 +21,37 @@ final class SessionEventAdapter implements SessionEvents {
 
   @Override
   public void appended(long nanos, int bytes, boolean duplicate) {
-    tell(() -> listener.appended(nanos, bytes, duplicate));
+    dispatch(() -> listener.appended(nanos, bytes, duplicate));
   }
 
   @Override
   public void appendFailed() {
-    tell(listener::appendFailed);
+    dispatch(listener::appendFailed);
   }
 
   @Override
   public void requestRepeated() {
-    tell(listener::requestRepeated);
+    dispatch(listener::requestRepeated);
   }
 
   @Override
   public void tailChanged() {
-    tell(listener::tailChanged);
+    dispatch(listener::tailChanged);
   }
 
   @Override
   public void stalled(String problem) {
     LOG.warn("waiting for the cluster, and trying again: {}", problem);
-    tell(() -> listener.stalled(problem));
+    dispatch(() -> listener.stalled(problem));
   }
 
-  private void tell(Runnable event) {
+  private void dispatch(Runnable event) {
     try {
       event.run();
-    } catch (RuntimeException | Error broken) {
-      if (complained.compareAndSet(false, true)) {
+    } catch (RuntimeException | Error thrown) {
+      if (loggedFailure.compareAndSet(false, true)) {
         LOG.warn(
-            "the client's event listener threw an exception; later ones are not logged", broken);
+            "the client's event listener threw an exception; later ones are not logged", thrown);
       }
     }
   }

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The appender that the calls for one path share, as long as the path leads to the same file. */
+/**
+ * Holds the appender that all calls for one path share, for as long as the path names the same
+ * file.
+ */
 final class SharedAppender {
   private final AppenderFactory appenders;
   private final NamespaceClient namespace;
@@ -15,15 +18,18 @@ final class SharedAppender {
   private final Map<Appender, Integer> users = new HashMap<>();
   private @Nullable Appender current;
   private long boundNanos;
-  private long takenNanos;
-  private @Nullable Look look;
+  private long lastUsedNanos;
+  private @Nullable Lookup lookup;
   private boolean ended;
 
-  /** Whoever holds the monitor waits for the masters. */
+  /** Whether the thread that holds the monitor is waiting for the masters. */
   private volatile boolean opening;
 
-  /** A question where the path leads, since then, for an appender that was bound. */
-  private record Look(Appender bound, long sinceNanos, CompletableFuture<Optional<FileId>> found) {}
+  /**
+   * A lookup of the path that started at {@code sinceNanos}, while {@code bound} was the appender.
+   */
+  private record Lookup(
+      Appender bound, long sinceNanos, CompletableFuture<Optional<FileId>> found) {}
 
   SharedAppender(AppenderFactory appenders, NamespaceClient namespace, String path) {
     this.appenders = appenders;
@@ -32,47 +38,47 @@ final class SharedAppender {
   }
 
   /**
-   * Takes the appender, to be given back; looks the path up if that was not done lately. While it
-   * is used all the time nobody waits for the answer: the masters may be without a leader, and
-   * appends need none.
+   * Returns the appender, which the caller must release. Starts a lookup of the path if the last
+   * one is old. While the appender is in constant use, no caller waits for that lookup, because
+   * appends must continue when the masters have no leader.
    *
-   * @param rebindNanos how old what is known of the path may become
-   * @return null if this has ended and another one must be made
+   * @param rebindNanos how old the last lookup may become
+   * @return null if this object has ended and the caller must create another
    */
-  @Nullable Appender take(long nowNanos, long rebindNanos) throws OnceFsException {
-    Look first = lookFirst(nowNanos, rebindNanos);
-    if (first != null) {
-      ExceptionMapper.await(first.found());
+  @Nullable Appender acquire(long nowNanos, long rebindNanos) throws OnceFsException {
+    Lookup awaited = startLookupIfDue(nowNanos, rebindNanos);
+    if (awaited != null) {
+      ExceptionMapper.await(awaited.found());
     }
-    return take(nowNanos);
+    return acquire(nowNanos);
   }
 
-  /** Has the path looked up, if it is time; returns what the caller has to wait for. */
-  private synchronized @Nullable Look lookFirst(long nowNanos, long rebindNanos) {
-    follow();
+  /** Starts a lookup if one is due. Returns it if the caller has to wait for it. */
+  private synchronized @Nullable Lookup startLookupIfDue(long nowNanos, long rebindNanos) {
+    applyLookup();
     if (current == null || nowNanos - boundNanos <= rebindNanos) {
       return null;
     }
-    if (look == null) {
-      look = new Look(current, nowNanos, namespace.find(path));
+    if (lookup == null) {
+      lookup = new Lookup(current, nowNanos, namespace.find(path));
     }
-    return nowNanos - takenNanos > 2 * rebindNanos ? look : null;
+    return nowNanos - lastUsedNanos > 2 * rebindNanos ? lookup : null;
   }
 
-  private synchronized @Nullable Appender take(long nowNanos) throws OnceFsException {
+  private synchronized @Nullable Appender acquire(long nowNanos) throws OnceFsException {
     if (ended) {
       return null;
     }
-    follow();
-    Appender taken = current;
-    if (taken == null) {
-      taken = open();
-      current = taken;
+    applyLookup();
+    Appender acquired = current;
+    if (acquired == null) {
+      acquired = open();
+      current = acquired;
       boundNanos = nowNanos;
     }
-    takenNanos = nowNanos;
-    users.merge(taken, 1, Integer::sum);
-    return taken;
+    lastUsedNanos = nowNanos;
+    users.merge(acquired, 1, Integer::sum);
+    return acquired;
   }
 
   private Appender open() throws OnceFsException {
@@ -84,13 +90,13 @@ final class SharedAppender {
     }
   }
 
-  /** Hears of the last look, and retires the bound appender if the path leads somewhere else. */
-  private void follow() {
-    Look last = look;
+  /** Applies a finished lookup, and retires the appender if the path now names another file. */
+  private void applyLookup() {
+    Lookup last = lookup;
     if (last == null || !last.found().isDone()) {
       return;
     }
-    look = null;
+    lookup = null;
     if (last.bound() != current || last.found().isCompletedExceptionally()) {
       return;
     }
@@ -101,16 +107,17 @@ final class SharedAppender {
     }
   }
 
-  /** Gives it back; the last user of a retired one closes it. */
-  synchronized void give(Appender taken) {
+  /** Releases the appender. The last user of a retired appender closes it. */
+  synchronized void release(Appender acquired) {
     boolean stillUsed =
-        users.computeIfPresent(taken, (appender, count) -> count == 1 ? null : count - 1) != null;
-    if (!stillUsed && taken != current) {
-      taken.end();
+        users.computeIfPresent(acquired, (appender, count) -> count == 1 ? null : count - 1)
+            != null;
+    if (!stillUsed && acquired != current) {
+      acquired.end();
     }
   }
 
-  /** The next call looks the path up and begins with a new writer. */
+  /** Retires the appender, so that the next call looks up the path and starts a new writer. */
   synchronized void retire() {
     Appender old = current;
     current = null;
@@ -119,13 +126,16 @@ final class SharedAppender {
     }
   }
 
-  /** Ends this if nobody used it since; whether it has ended. Waits for nobody who opens it. */
+  /**
+   * Ends this object if it was not used since the given time, and returns whether it has ended. It
+   * does not wait for a thread that is opening the appender.
+   */
   boolean endIfIdle(long sinceNanos) {
     return !opening && endIfUnused(sinceNanos);
   }
 
   private synchronized boolean endIfUnused(long sinceNanos) {
-    if (users.isEmpty() && takenNanos < sinceNanos) {
+    if (users.isEmpty() && lastUsedNanos < sinceNanos) {
       ended = true;
       retire();
     }

@@ -39,7 +39,7 @@ final class SharedAppenderCache {
     try {
       return appendOnce(path, bytes);
     } catch (AppenderStopped | WriterExpired | NotFound stopped) {
-      // Each of them says that it was not written, and never will be.
+      // Each of these means that the record was not written and never will be.
       forget(path);
       return appendOnce(path, bytes);
     }
@@ -54,7 +54,7 @@ final class SharedAppenderCache {
         shared =
             byPath.computeIfAbsent(path, absent -> new SharedAppender(appenders, namespace, path));
       }
-      Appender appender = shared.take(now, rebindNanos);
+      Appender appender = shared.acquire(now, rebindNanos);
       if (appender == null) {
         byPath.remove(path, shared);
         continue;
@@ -62,7 +62,7 @@ final class SharedAppenderCache {
       try {
         return appender.append(bytes);
       } finally {
-        shared.give(appender);
+        shared.release(appender);
       }
     }
   }
@@ -71,28 +71,28 @@ final class SharedAppenderCache {
     byPath.values().removeIf(each -> each.endIfIdle(nowNanos - rebindNanos));
   }
 
-  /** Changes where paths lead. */
+  /** A change after which paths may name other files. */
   interface PathChange<T> {
     T run() throws OnceFsException;
   }
 
   /**
-   * Makes the change, then forgets what these paths led to, also if nobody knows whether it was
-   * made: the next append looks.
+   * Makes the change, and then drops the appenders of these paths, so that the next append looks
+   * them up. They are also dropped if the outcome is unknown.
    */
   <T> T forgetAfter(PathChange<T> change, String... paths) throws OnceFsException {
-    T done;
+    T result;
     try {
-      done = change.run();
+      result = change.run();
     } catch (DeadlineExceeded | OutcomeUnknown | Interrupted mayHaveHappened) {
       List.of(paths).forEach(this::forget);
       throw mayHaveHappened;
     }
     List.of(paths).forEach(this::forget);
-    return done;
+    return result;
   }
 
-  /** The path, and whatever lies under it, leads somewhere else from now on. */
+  /** Retires the appenders of the path and of all paths below it. */
   private void forget(String path) {
     byPath.forEach(
         (each, shared) -> {

@@ -10,51 +10,54 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that come in slices. For one thread; any other may close it. For one that is dropped
- * without that the garbage collector ends what it reads from: that may have taken room for reading
- * ahead, which all streams of a client share.
+ * An input stream over bytes that arrive in slices. One thread reads, and any thread may close it.
+ * If it is dropped without being closed, the garbage collector closes its source, which may hold
+ * part of the client's read-ahead budget.
  */
 abstract class SliceStream extends InputStream {
-  private static final Cleaner DROPPED = Cleaner.create();
+  private static final Cleaner CLEANER = Cleaner.create();
 
   private final Cleaner.Cleanable source;
 
-  /** Null once this is closed: what was not read is not kept. */
-  private volatile @Nullable Deque<Slice> here = new ArrayDeque<>();
+  /** The unread slices. Null once the stream is closed, so that they can be collected. */
+  private volatile @Nullable Deque<Slice> buffer = new ArrayDeque<>();
 
-  private int used;
+  private int offsetInSlice;
   private long position;
 
   /**
-   * @param end of what the slices come from; must not lead to this stream, or it never becomes
-   *     garbage
+   * @param closeSource closes the source of the slices. It must not refer to this stream, or the
+   *     stream is never collected.
    */
-  SliceStream(Runnable end) {
-    this.source = DROPPED.register(this, end);
+  SliceStream(Runnable closeSource) {
+    this.source = CLEANER.register(this, closeSource);
   }
 
-  /** The next slices, at least one byte; none at the end. Asked for when all before are read. */
-  abstract List<Slice> more() throws OnceFsException;
+  /**
+   * Returns the next slices, with at least one byte, or none at the end. Called when the buffer is
+   * empty.
+   */
+  abstract List<Slice> nextSlices() throws OnceFsException;
 
-  /** How many bytes were read or skipped. */
+  /** Returns how many bytes were read or skipped. */
   final long position() {
     return position;
   }
 
-  /** Passes over bytes that are here; returns how many. */
-  final long pass(long count) throws ClientClosed {
-    Deque<Slice> waiting = waiting();
+  /** Skips up to {@code count} buffered bytes, and returns how many it skipped. */
+  final long skipBuffered(long count) throws ClientClosed {
+    Deque<Slice> slices = slices();
     long left = count;
-    for (Slice first = waiting.peek(); first != null && left > 0; first = waiting.peek()) {
-      int step = (int) Math.min(left, first.length() - used);
-      use(waiting, step);
+    for (Slice first = slices.peek(); first != null && left > 0; first = slices.peek()) {
+      int step = (int) Math.min(left, first.length() - offsetInSlice);
+      consume(slices, step);
       left -= step;
     }
     return count - left;
   }
 
-  /** Goes on so many bytes behind where it is, when all that was here has been passed. */
-  final void jump(long count) {
+  /** Advances the position without reading. The buffer must be empty. */
+  final void advancePosition(long count) {
     position += count;
   }
 
@@ -67,38 +70,38 @@ abstract class SliceStream extends InputStream {
   @Override
   public final int read(byte[] target, int offset, int length) throws OnceFsException {
     Objects.checkFromIndexSize(offset, length, target.length);
-    Deque<Slice> waiting = waiting();
+    Deque<Slice> slices = slices();
     if (length == 0) {
       return 0;
     }
-    if (waiting.isEmpty()) {
-      waiting.addAll(more());
+    if (slices.isEmpty()) {
+      slices.addAll(nextSlices());
     }
-    Slice first = waiting.peek();
+    Slice first = slices.peek();
     if (first == null) {
       return -1;
     }
-    int count = Math.min(length, first.length() - used);
-    first.slice(used, count).copyTo(target, offset);
-    use(waiting, count);
+    int count = Math.min(length, first.length() - offsetInSlice);
+    first.slice(offsetInSlice, count).copyTo(target, offset);
+    consume(slices, count);
     return count;
   }
 
-  private void use(Deque<Slice> waiting, int count) {
-    used += count;
+  private void consume(Deque<Slice> slices, int count) {
+    offsetInSlice += count;
     position += count;
-    if (used == waiting.element().length()) {
-      waiting.remove();
-      used = 0;
+    if (offsetInSlice == slices.element().length()) {
+      slices.remove();
+      offsetInSlice = 0;
     }
   }
 
-  private Deque<Slice> waiting() throws ClientClosed {
-    Deque<Slice> waiting = here;
-    if (waiting == null) {
+  private Deque<Slice> slices() throws ClientClosed {
+    Deque<Slice> slices = buffer;
+    if (slices == null) {
       throw closed();
     }
-    return waiting;
+    return slices;
   }
 
   static ClientClosed closed() {
@@ -107,12 +110,12 @@ abstract class SliceStream extends InputStream {
 
   @Override
   public final int available() {
-    Deque<Slice> waiting = here;
-    if (waiting == null) {
+    Deque<Slice> slices = buffer;
+    if (slices == null) {
       return 0;
     }
-    int bytes = -used;
-    for (Slice each : waiting) {
+    int bytes = -offsetInSlice;
+    for (Slice each : slices) {
       bytes += each.length();
     }
     return bytes;
@@ -120,7 +123,7 @@ abstract class SliceStream extends InputStream {
 
   @Override
   public final void close() {
-    here = null;
+    buffer = null;
     source.clean();
   }
 }

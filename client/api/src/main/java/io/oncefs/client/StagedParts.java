@@ -66,7 +66,7 @@ final class StagedParts {
             "a transaction can append to at most " + Limits.TRANSACTION_PARTS_MAX + " files",
             Limits.TRANSACTION_PARTS_MAX);
       }
-      FileStatus target = namespace.existingOrNew(path);
+      FileStatus target = namespace.getOrCreate(path);
       AppenderFactory.requireWritable(target);
       part = byFile.computeIfAbsent(target.file(), file -> new Part(target));
       byPath.put(path, part);

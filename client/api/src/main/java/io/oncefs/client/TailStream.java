@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A file that is followed. */
+/** An input stream that follows a growing file. */
 final class TailStream extends SliceStream {
   private final TailSession file;
-  private @Nullable CompletableFuture<List<Slice>> coming;
+  private @Nullable CompletableFuture<List<Slice>> pending;
 
   TailStream(TailSession file) {
     super(file::end);
@@ -17,20 +17,20 @@ final class TailStream extends SliceStream {
   }
 
   @Override
-  List<Slice> more() throws OnceFsException {
-    CompletableFuture<List<Slice>> next = coming == null ? file.next() : coming;
-    coming = next;
-    List<Slice> runs;
+  List<Slice> nextSlices() throws OnceFsException {
+    CompletableFuture<List<Slice>> next = pending == null ? file.next() : pending;
+    pending = next;
+    List<Slice> slices;
     try {
-      runs = ExceptionMapper.await(next);
-    } catch (Interrupted again) {
-      // Whoever reads again gets what was waited for.
-      throw again;
+      slices = ExceptionMapper.await(next);
+    } catch (Interrupted interrupted) {
+      // The pending read is kept, so that the next call gets its bytes.
+      throw interrupted;
     } catch (OnceFsException failed) {
-      coming = null;
+      pending = null;
       throw failed;
     }
-    coming = null;
-    return runs;
+    pending = null;
+    return slices;
   }
 }

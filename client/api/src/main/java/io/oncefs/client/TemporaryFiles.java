@@ -29,7 +29,7 @@ final class TemporaryFiles {
     FileStatus existing;
     try {
       existing = namespace.status(path);
-    } catch (NotFound free) {
+    } catch (NotFound missing) {
       return;
     }
     refuseSnapshot(existing);
@@ -52,7 +52,7 @@ final class TemporaryFiles {
         + String.format(Locale.ROOT, ".put-%016x", entropy.nextLong());
   }
 
-  /** Closes a new, empty file to other users, unless a file with the limit would be as open. */
+  /** Makes a new, empty file private, unless its permissions are already within the limit. */
   void protect(String temporary, @Nullable FilePermissions limit) throws OnceFsException {
     FilePermissions fresh = limit == null ? null : security.find(temporary);
     if (limit != null && fresh != null && !fresh.limitedBy(limit).equals(fresh)) {
@@ -63,8 +63,8 @@ final class TemporaryFiles {
   void discard(String temporary, Exception failed) {
     try {
       remove(temporary);
-    } catch (OnceFsException leftBehind) {
-      failed.addSuppressed(leftBehind);
+    } catch (OnceFsException cleanupFailure) {
+      failed.addSuppressed(cleanupFailure);
     }
   }
 

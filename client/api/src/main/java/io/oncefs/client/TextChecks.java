@@ -7,29 +7,29 @@ final class TextChecks {
   private TextChecks() {}
 
   /**
-   * The path, which has a form in UTF-8. Half a surrogate pair has none: it would become a question
-   * mark on its way, and the path that of another file.
+   * Returns the path if UTF-8 can encode it. An unpaired surrogate would be sent as a question
+   * mark, and so name another file.
    */
   static String path(String path) throws InvalidArgument {
-    boolean whole =
+    boolean wellFormed =
         Objects.requireNonNull(path, "path")
             .codePoints()
             .noneMatch(each -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE);
-    if (!whole) {
+    if (!wellFormed) {
       throw new InvalidArgument(
           "the path is not valid Unicode: it has an unpaired surrogate where '?' is shown: '"
-              + shown(path)
+              + printable(path)
               + "'");
     }
     return path;
   }
 
-  private static String shown(String path) {
-    StringBuilder shown = new StringBuilder();
+  private static String printable(String path) {
+    StringBuilder printable = new StringBuilder();
     path.codePoints()
         .limit(80)
         .map(each -> Character.getType(each) == Character.SURROGATE ? '?' : each)
-        .forEach(shown::appendCodePoint);
-    return shown.toString();
+        .forEach(printable::appendCodePoint);
+    return printable.toString();
   }
 }

@@ -17,7 +17,7 @@ final class TrashClient {
     this.session = session;
   }
 
-  /** Hands on what was deleted at a path or below it, by path. */
+  /** Visits the entries that were deleted at or below a path, sorted by path. */
   void forEach(String path, Consumer<DeletedInfo> visitor) throws OnceFsException {
     TrashPager pages = new TrashPager(session, path);
     while (pages.hasNext()) {
@@ -26,11 +26,11 @@ final class TrashClient {
   }
 
   /**
-   * Gives it up; says how many deletions there were. Each is named, so nothing goes that was taken
-   * back and deleted again.
+   * Removes those entries permanently, and returns their number. Each deletion is named by its id,
+   * so an entry that is restored and deleted again meanwhile stays.
    */
   long empty(String path) throws OnceFsException {
-    long gone = 0;
+    long removed = 0;
     TrashPager pages = new TrashPager(session, path);
     PermissionDenied denied = null;
     while (pages.hasNext()) {
@@ -38,9 +38,9 @@ final class TrashClient {
       while (!batches.isEmpty()) {
         List<TrashEntry> batch = batches.pop();
         try {
-          gone += expunge(batch);
+          removed += expunge(batch);
         } catch (PermissionDenied refused) {
-          // One entry refuses its whole batch, and so do too many files in all of them.
+          // One forbidden entry fails its whole batch, as does a batch with too many files.
           if (batch.size() > 1) {
             batches.push(batch.subList(batch.size() / 2, batch.size()));
             batches.push(batch.subList(0, batch.size() / 2));
@@ -53,7 +53,7 @@ final class TrashClient {
     if (denied != null) {
       throw denied;
     }
-    return gone;
+    return removed;
   }
 
   private long expunge(List<TrashEntry> page) throws OnceFsException {

@@ -29,7 +29,9 @@ final class TrashPager {
     return !complete && last.path().startsWith(path);
   }
 
-  /** The next ones; there may be none of these among what begins alike. */
+  /**
+   * Returns the next page. It may be empty, because siblings such as {@code /a-b} are filtered out.
+   */
   List<TrashEntry> next() throws OnceFsException {
     MasterReply.Trash page =
         ExceptionMapper.await(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What hangs on the futures of appends may block, and wait for others, as it likes. */
+/** Checks that the callbacks of appends may block, and may wait for other appends. */
 @Timeout(60)
 class AppendFuturesTest {
   @RegisterExtension private final MemoryClient client = new MemoryClient();
@@ -29,7 +29,7 @@ class AppendFuturesTest {
   private final OnceFs fs = client.fs;
 
   @Test
-  void whatHangsOnAnAppendHasRunWhenAFlushReturns() throws Exception {
+  void flushWaitsForCallbacks() throws Exception {
     CountDownLatch flushed = new CountDownLatch(1);
     try (Appender log = fs.appender(LOG).open()) {
       CompletableFuture<Boolean> flushedMeanwhile =
@@ -46,12 +46,13 @@ class AppendFuturesTest {
       log.flush();
       flushed.countDown();
       assertTrue(second.isDone());
-      assertFalse(flushedMeanwhile.join(), "the flush returned while the first was being told");
+      assertFalse(
+          flushedMeanwhile.join(), "the flush returned while the first callback was running");
     }
   }
 
   @Test
-  void whatHangsOnAnAppendMayFlush() throws Exception {
+  void aCallbackMayFlush() throws Exception {
     try (Appender log = fs.appender(LOG).open()) {
       CompletableFuture<Boolean> flushed =
           log.appendAsync(bytes("abc"))
@@ -69,7 +70,7 @@ class AppendFuturesTest {
   }
 
   @Test
-  void futuresAreToldAfterTheClientIsClosed() throws Exception {
+  void futuresFailAfterTheClientIsClosed() throws Exception {
     Appender log = fs.appender(LOG).open();
     log.appendAsync(bytes("a")).get(20, TimeUnit.SECONDS);
     fs.close();
@@ -82,9 +83,9 @@ class AppendFuturesTest {
     assertEquals("a", client.content());
   }
 
-  /** On the client's loop, a callback that asks the client anything would wait for itself. */
+  /** On the client's event loop, a callback that calls the client would deadlock. */
   @Test
-  void aCloseThatIsInterruptedLeavesCallbacksTheirThreads() throws Exception {
+  void callbacksKeepTheirThreadsAfterAnInterruptedClose() throws Exception {
     Appender log = fs.appender(LOG).open();
     Appender other = fs.appender(LOG).open();
     calls.hold();
@@ -100,58 +101,58 @@ class AppendFuturesTest {
   }
 
   @Test
-  void whatBlocksOnAFutureHoldsUpNobodyWhoAppendsWithoutAny() throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
+  void aBlockedCallbackDoesNotDelayBlockingAppends() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     Appender log = fs.appender(LOG).open();
-    blockOnAFuture(log, never);
+    blockACallback(log, release);
     try (Appender other = fs.appender(LOG).open()) {
       other.append(bytes("b"));
     }
     fs.append(LOG, bytes("c"));
     fs.close();
-    never.countDown();
+    release.countDown();
     assertEquals(3, client.content().length());
   }
 
   @Test
-  void whatBlocksOnAFutureOfOneAppenderHoldsUpNoOther() throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
+  void aBlockedCallbackDoesNotDelayOtherAppenders() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     try (Appender slow = fs.appender(LOG).open();
         Appender other = fs.appender(LOG).open()) {
       calls.hold();
       CompletableFuture<Void> blocked =
-          slow.appendAsync(bytes("a")).thenAccept(done -> awaitQuietly(never));
-      CompletableFuture<AppendResult> told = other.appendAsync(bytes("b"));
-      calls.letGo();
-      assertEquals(1, told.get(20, TimeUnit.SECONDS).length());
+          slow.appendAsync(bytes("a")).thenAccept(done -> awaitQuietly(release));
+      CompletableFuture<AppendResult> unblocked = other.appendAsync(bytes("b"));
+      calls.release();
+      assertEquals(1, unblocked.get(20, TimeUnit.SECONDS).length());
       other.flush();
       assertFalse(blocked.isDone());
-      never.countDown();
+      release.countDown();
     }
   }
 
-  /** It waits for what is behind it. */
+  /** The flush waits for a callback that never returns. */
   @Test
-  void whoFlushesBehindACallbackThatNeverEndsHearsThatTheClientIsClosed() throws Exception {
-    CountDownLatch never = new CountDownLatch(1);
+  void closeFailsAFlushThatWaitsForABlockedCallback() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
     Appender log = fs.appender(LOG).open();
     Appender other = fs.appender(LOG).open();
-    blockOnAFuture(log, never);
+    blockACallback(log, release);
     FutureTask<ClientClosed> flushing =
         new FutureTask<>(() -> assertThrows(ClientClosed.class, log::flush));
     Thread flusher = Threads.start("flusher", flushing);
     while (flusher.getState() != Thread.State.WAITING) {
       Thread.onSpinWait();
     }
-    // The client answers one after the other: now the first one waits for the callback alone.
+    // The client serves flushes in order, so the first one now waits only for the callback.
     other.flush();
     fs.close();
     assertNotNull(flushing.get(20, TimeUnit.SECONDS));
-    never.countDown();
+    release.countDown();
   }
 
   @Test
-  void aRepetitionThatIsStillLookedForHearsThatTheClientIsClosed() throws Exception {
+  void closeFailsARepeatThatIsStillBeingSearchedFor() throws Exception {
     Appender log = fs.appender(LOG).writer("w").open();
     log.append(10, bytes("a"));
     calls.hold();
@@ -163,7 +164,7 @@ class AppendFuturesTest {
   }
 
   @Test
-  void aFutureMayAppendAgainAndBlock() throws Exception {
+  void aCallbackMayMakeABlockingAppend() throws Exception {
     try (Appender log = fs.appender(LOG).open()) {
       CompletableFuture<AppendResult> second =
           log.appendAsync(bytes("a"))
@@ -180,7 +181,7 @@ class AppendFuturesTest {
   }
 
   @Test
-  void whatHangsOnAFutureMayWaitForOthersThatItAsksFor() throws Exception {
+  void aCallbackMayWaitForFuturesThatItCreates() throws Exception {
     try (Appender log = fs.appender(LOG).open()) {
       calls.hold();
       CompletableFuture<AppendResult> last =
@@ -191,13 +192,13 @@ class AppendFuturesTest {
                           .thenApply(second -> appendAsync(log, "c").join())
                           .thenCompose(third -> appendAsync(log, "d"))
                           .join());
-      calls.letGo();
+      calls.release();
       assertEquals(4, last.get(20, TimeUnit.SECONDS).sequence());
     }
   }
 
   @Test
-  void whatHangsOnFuturesOfManyAppendersMayWaitForThoseOfOthers() throws Exception {
+  void callbacksOfManyAppendersMayWaitForEachOther() throws Exception {
     List<Appender> logs = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       logs.add(fs.appender(LOG).open());
@@ -208,7 +209,7 @@ class AppendFuturesTest {
       Appender other = logs.get((i + 1) % logs.size());
       waiting.add(appendAsync(logs.get(i), "a").thenApply(first -> appendAsync(other, "b").join()));
     }
-    calls.letGo();
+    calls.release();
     for (CompletableFuture<AppendResult> each : waiting) {
       assertEquals(2, each.get(20, TimeUnit.SECONDS).sequence());
     }
@@ -222,10 +223,10 @@ class AppendFuturesTest {
     }
   }
 
-  /** Returns once something that hangs on an append waits for the latch. */
-  private void blockOnAFuture(Appender log, CountDownLatch latch) throws Exception {
+  /** Returns once the callback of an append is waiting for the latch. */
+  private void blockACallback(Appender log, CountDownLatch latch) throws Exception {
     CountDownLatch blocked = new CountDownLatch(1);
-    // What hangs on a future that has its outcome already would run here.
+    // The callback of an already completed future would run on this thread.
     calls.hold();
     CompletableFuture<Void> unused =
         log.appendAsync(bytes("a"))
@@ -234,7 +235,7 @@ class AppendFuturesTest {
                   blocked.countDown();
                   awaitQuietly(latch);
                 });
-    calls.letGo();
+    calls.release();
     blocked.await();
   }
 

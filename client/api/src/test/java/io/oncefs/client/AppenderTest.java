@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
-/** What one writer may rely on. */
+/** Checks the guarantees of one appender. */
 @Timeout(60)
 class AppenderTest {
   @RegisterExtension private final MemoryClient client = new MemoryClient();
@@ -27,7 +27,7 @@ class AppenderTest {
   private final OnceFs fs = client.fs;
 
   @Test
-  void aNamedWriterGoesOnWhereItStopped() throws Exception {
+  void aNamedWriterResumesWhereItStopped() throws Exception {
     try (Appender log = fs.appender(LOG).writer("ingest-7").open()) {
       assertEquals(0, log.lastSequence());
       CompletableFuture<AppendResult> a = log.appendAsync(100, bytes("a"));
@@ -58,7 +58,7 @@ class AppenderTest {
   }
 
   @Test
-  void aRecordLargerThanTheChunkSizeIsRefusedAndTheAppenderGoesOn() throws Exception {
+  void refusesARecordLargerThanTheChunkSizeAndContinues() throws Exception {
     int chunkBytes = 1 << 20;
     byte[] oversized = new byte[chunkBytes + 1];
     try (Appender log = fs.appender(LOG).open()) {
@@ -80,7 +80,7 @@ class AppenderTest {
   }
 
   @Test
-  void thereIsASequenceAfterEveryOther() throws Exception {
+  void theHighestExplicitSequenceHasASuccessor() throws Exception {
     try (Appender log = fs.appender(LOG).open()) {
       long highest = Appender.SEQUENCE_MAX;
       assertEquals(highest, log.append(highest, bytes("a")).sequence());
@@ -102,14 +102,14 @@ class AppenderTest {
   }
 
   @Test
-  void appendersAreHeldBackByWhatIsUnacknowledged() throws Exception {
+  void unacknowledgedBytesApplyBackPressure() throws Exception {
     try (Appender log = fs.appender(LOG).maxUnacked(1_000).maxBlock(Duration.ofMillis(50)).open()) {
       log.append(bytes("first"));
       calls.hold();
       CompletableFuture<AppendResult> one = log.appendAsync(new byte[800]);
       assertThrows(Unavailable.class, () -> log.appendAsync(new byte[800]));
       assertFalse(log.tryAppend(new byte[800]).isPresent());
-      calls.letGo();
+      calls.release();
       one.get(20, TimeUnit.SECONDS);
       assertTrue(log.tryAppend(new byte[800]).isPresent());
     }
@@ -125,11 +125,11 @@ class AppenderTest {
     log.abort();
     assertThrows(ExecutionException.class, () -> pending.get(20, TimeUnit.SECONDS));
     assertThrows(ClientClosed.class, () -> log.append(bytes("c")));
-    calls.letGo();
+    calls.release();
   }
 
   @Test
-  void nobodyBlocksForLessThanNoTime() throws Exception {
+  void maxBlockMayBeZeroButNotNegative() throws Exception {
     assertThrows(
         IllegalArgumentException.class, () -> fs.appender(LOG).maxBlock(Duration.ofNanos(-1)));
     try (Appender log = fs.appender(LOG).maxBlock(Duration.ZERO).open()) {
@@ -138,22 +138,22 @@ class AppenderTest {
   }
 
   @Test
-  void theEarlierIncarnationHearsThatItIsFenced() throws Exception {
+  void theEarlierIncarnationIsFenced() throws Exception {
     Appender old = fs.appender(LOG).writer("w").open();
-    try (Appender young = fs.appender(LOG).writer("w").open()) {
+    try (Appender newer = fs.appender(LOG).writer("w").open()) {
       ExecutionException failed =
           assertThrows(ExecutionException.class, () -> old.appendAsync(bytes("x")).get());
       assertInstanceOf(WriterFenced.class, failed.getCause());
       assertThrows(WriterFenced.class, old::flush);
       assertThrows(AppenderStopped.class, () -> old.append(bytes("y")));
-      young.append(bytes("z"));
+      newer.append(bytes("z"));
     }
     assertEquals("z", client.content());
   }
 
-  /** Each thread that shares it relies on its own flush, and so does who closes it. */
+  /** Each thread that shares the appender relies on its own flush or close. */
   @Test
-  void everyFlushAfterALostAppendSaysSo() throws Exception {
+  void everyFlushAfterAFailedAppendFails() throws Exception {
     Appender log = fs.appender(LOG).writer("w").open();
     try (Appender other = fs.appender(LOG).writer("w").open()) {
       CompletableFuture<WriterFenced> flushedInside =

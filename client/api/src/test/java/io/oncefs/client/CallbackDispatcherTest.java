@@ -17,70 +17,70 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When an application hears of its futures, and how many it may have that it does not hear of. */
+/** Checks when futures complete, and how many may be pending. */
 class CallbackDispatcherTest {
   private final Queue<Runnable> threads = new ArrayDeque<>();
-  private final Queue<Runnable> besideThreads = new ArrayDeque<>();
+  private final Queue<Runnable> nestedThreads = new ArrayDeque<>();
   private final CallbackDispatcher callbacks =
-      new CallbackDispatcher(threads::add, besideThreads::add, new FailOnFault(), 2);
+      new CallbackDispatcher(threads::add, nestedThreads::add, new FailOnFault(), 2);
 
-  private CompletableFuture<String> follow() {
-    return follow(CompletableFuture.completedFuture("done"));
+  private CompletableFuture<String> track() {
+    return track(CompletableFuture.completedFuture("done"));
   }
 
-  private CompletableFuture<String> follow(CompletableFuture<String> session) {
-    return callbacks.follow(session, failed -> {}, Function.identity());
+  private CompletableFuture<String> track(CompletableFuture<String> session) {
+    return callbacks.track(session, failed -> {}, Function.identity());
   }
 
   @Test
-  void thereIsRoomForAnotherWhenOneWasHeardOf() throws Exception {
-    assertTrue(callbacks.tryTake());
-    assertTrue(callbacks.take(0));
-    List<CompletableFuture<String>> futures = List.of(follow(), follow());
-    assertFalse(callbacks.tryTake());
-    assertFalse(callbacks.take(1_000_000));
+  void completingAFutureFreesItsSlot() throws Exception {
+    assertTrue(callbacks.tryAcquire());
+    assertTrue(callbacks.acquire(0));
+    List<CompletableFuture<String>> futures = List.of(track(), track());
+    assertFalse(callbacks.tryAcquire());
+    assertFalse(callbacks.acquire(1_000_000));
     threads.remove().run();
-    assertTrue(callbacks.tryTake());
+    assertTrue(callbacks.tryAcquire());
     assertTrue(futures.get(1).isDone());
   }
 
-  /** Nobody else would make room for it. */
+  /** Only the callback's own thread could free a slot. */
   @Test
-  void whoIsBeingToldDoesNotWait() {
-    assertTrue(callbacks.tryTake());
+  void aCallbackAlwaysGetsASlot() {
+    assertTrue(callbacks.tryAcquire());
     boolean[] taken = new boolean[3];
     CompletableFuture<Void> unused =
-        follow()
+        track()
             .thenAccept(
-                told -> {
+                value -> {
                   for (int i = 0; i < taken.length; i++) {
-                    taken[i] = callbacks.tryTake();
+                    taken[i] = callbacks.tryAcquire();
                   }
                 });
     threads.remove().run();
     for (boolean each : taken) {
       assertTrue(each);
     }
-    assertFalse(callbacks.tryTake(), "it counts all the same");
+    assertFalse(callbacks.tryAcquire(), "the callback's slots still count");
   }
 
-  /** If each looked at all that are untold, it would take an hour. */
+  /** This would take an hour if each future scanned all pending ones. */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void aCallbackMayAskForVeryMany() {
-    List<CompletableFuture<String>> asked = new ArrayList<>();
+  void aCallbackMayCreateManyFutures() {
+    List<CompletableFuture<String>> created = new ArrayList<>();
     CompletableFuture<Void> unused =
-        follow().thenRun(() -> IntStream.range(0, 400_000).forEach(i -> asked.add(follow())));
+        track().thenRun(() -> IntStream.range(0, 400_000).forEach(i -> created.add(track())));
     threads.remove().run();
-    while (!besideThreads.isEmpty()) {
-      besideThreads.remove().run();
+    while (!nestedThreads.isEmpty()) {
+      nestedThreads.remove().run();
     }
-    assertTrue(asked.stream().allMatch(CompletableFuture::isDone));
+    assertTrue(created.stream().allMatch(CompletableFuture::isDone));
   }
 
   @Test
-  void aBusyAppenderLetsOthersHaveItsThread() {
-    List<CompletableFuture<String>> many = Stream.generate(this::follow).limit(5_000).toList();
+  void aBusyAppenderYieldsItsThread() {
+    List<CompletableFuture<String>> many = Stream.generate(this::track).limit(5_000).toList();
     threads.remove().run();
     assertFalse(many.get(4_999).isDone());
     while (!threads.isEmpty()) {
@@ -90,83 +90,84 @@ class CallbackDispatcherTest {
   }
 
   @Test
-  void aThreadThatCannotBeStartedIsAFaultAndTheNextOneTellsAll() {
-    List<String> heard = new ArrayList<>();
-    CompletionQueue turns =
+  void reportsAThreadThatCannotStartAndLosesNoCompletion() {
+    List<String> observed = new ArrayList<>();
+    CompletionQueue queue =
         new CompletionQueue(
             task -> {
-              if (heard.isEmpty()) {
+              if (observed.isEmpty()) {
                 throw new OutOfMemoryError("unable to create native thread");
               }
               task.run();
             },
-            (what, cause) -> heard.add("fault"),
+            (what, cause) -> observed.add("fault"),
             null);
-    turns.add(() -> heard.add("1"));
-    turns.add(() -> heard.add("2"));
-    assertEquals(List.of("fault", "1", "2"), heard);
+    queue.add(() -> observed.add("1"));
+    queue.add(() -> observed.add("2"));
+    assertEquals(List.of("fault", "1", "2"), observed);
   }
 
-  /** It may wait for them, and nobody else completes what is behind it. */
+  /** The callback may wait for them, and nothing else in its own queue runs meanwhile. */
   @Test
-  void whatACallbackAsksForCompletesWhileItRuns() {
-    List<String> heard = new ArrayList<>();
+  void nestedFuturesCompleteWhileTheirCallbackRuns() {
+    List<String> observed = new ArrayList<>();
     CompletableFuture<Void> unused =
-        follow()
+        track()
             .thenAccept(
                 first -> {
-                  CompletableFuture<Boolean> second = follow().thenApply(told -> heard.add("2"));
-                  CompletableFuture<Boolean> third = follow().thenApply(told -> heard.add("3"));
-                  besideThreads.remove().run();
-                  heard.add("1 ends after " + (second.isDone() && third.isDone()));
+                  CompletableFuture<Boolean> second = track().thenApply(value -> observed.add("2"));
+                  CompletableFuture<Boolean> third = track().thenApply(value -> observed.add("3"));
+                  nestedThreads.remove().run();
+                  observed.add("1 ends after " + (second.isDone() && third.isDone()));
                 });
     threads.remove().run();
-    assertEquals(List.of("2", "3", "1 ends after true"), heard);
+    assertEquals(List.of("2", "3", "1 ends after true"), observed);
   }
 
-  /** As one does that waits for what it composed. */
+  /** This is what a callback needs that waits for a composed future. */
   @Test
-  void soDoesWhatIsAskedForByWhatHangsOnThat() {
+  void doublyNestedFuturesCompleteWhileTheOuterCallbackRuns() {
     CompletableFuture<String> last = new CompletableFuture<>();
-    CompletableFuture<Boolean> heard =
-        follow()
+    CompletableFuture<Boolean> observed =
+        track()
             .thenApply(
                 first -> {
-                  CompletableFuture<String> composed = follow().thenCompose(told -> follow(last));
-                  besideThreads.remove().run();
+                  CompletableFuture<String> composed = track().thenCompose(value -> track(last));
+                  nestedThreads.remove().run();
                   last.complete("done");
-                  besideThreads.remove().run();
+                  nestedThreads.remove().run();
                   return composed.isDone();
                 });
     threads.remove().run();
-    assertTrue(heard.join());
+    assertTrue(observed.join());
   }
 
   @Test
-  void whatACallbackAskedForCompletesInItsTurnOnceThatIsOver() {
-    List<String> heard = new ArrayList<>();
+  void aNestedFutureCompletesInOrderAfterItsCallbackHasEnded() {
+    List<String> observed = new ArrayList<>();
     CompletableFuture<String> session = new CompletableFuture<>();
-    List<CompletableFuture<Boolean>> told = new ArrayList<>();
-    told.add(
-        follow()
-            .thenApply(first -> told.add(follow(session).thenApply(done -> heard.add("inner")))));
+    List<CompletableFuture<Boolean>> results = new ArrayList<>();
+    results.add(
+        track()
+            .thenApply(
+                first -> results.add(track(session).thenApply(done -> observed.add("inner")))));
     threads.remove().run();
-    told.add(follow().thenApply(done -> heard.add("earlier")));
+    results.add(track().thenApply(done -> observed.add("earlier")));
     session.complete("done");
     threads.remove().run();
-    assertEquals(List.of("earlier", "inner"), heard);
-    assertTrue(threads.isEmpty() && besideThreads.isEmpty());
+    assertEquals(List.of("earlier", "inner"), observed);
+    assertTrue(threads.isEmpty() && nestedThreads.isEmpty());
   }
 
   @Test
-  void notAllIsToldBeforeWhatCompletesBesideACallbackIs() {
+  void drainingWaitsForNestedFutures() {
     List<CompletableFuture<String>> inner = new ArrayList<>();
-    CompletableFuture<Boolean> unused = follow().thenApply(first -> inner.add(follow()));
+    CompletableFuture<Boolean> unused = track().thenApply(first -> inner.add(track()));
     threads.remove().run();
-    CompletableFuture<Void> all = callbacks.told();
+    CompletableFuture<Void> all = callbacks.drained();
     threads.remove().run();
     assertFalse(all.isDone());
-    besideThreads.remove().run();
+    nestedThreads.remove().run();
     assertTrue(all.isDone());
     assertTrue(inner.get(0).isDone());
   }

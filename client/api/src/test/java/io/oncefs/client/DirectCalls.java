@@ -26,8 +26,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Carries calls to a cluster in memory at once, on the caller's thread: real threads, no network.
- * One file may have content, {@code /logs/app.log} or whatever it is renamed to.
+ * Delivers calls to an in-memory cluster on the caller's thread, without a network. Only one file
+ * can have content: {@code /logs/app.log}, under any later name.
  */
 final class DirectCalls implements ChunkCalls, MasterCalls {
   static final Host HOST = new RealHost(new FailOnFault());
@@ -40,8 +40,8 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
   private long chunkBytes = 1 << 20;
   private boolean holding;
   private boolean unreachable;
-  private boolean losing;
-  private Runnable afterLook = () -> {};
+  private boolean dropping;
+  private Runnable afterLookup = () -> {};
 
   DirectCalls(
       BiFunction<String, ChunkRequest, ChunkReply> chunkServers,
@@ -50,7 +50,7 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
     this.chunkTable = chunkTable;
   }
 
-  /** A client of this cluster. */
+  /** Creates a client of this cluster. */
   OnceFs connect(Duration requestTimeout, SessionEvents events) {
     ClientConfig config =
         ClientConfig.load(ClientConfig.sources(Map.of())).withRequestTimeout(requestTimeout);
@@ -61,34 +61,34 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
     return new ClusterSession(HOST, this, this, List.of("m1"), config.session(), events);
   }
 
-  /** From now on answers of chunkservers wait until they are let go. */
+  /** Holds back the chunkservers' replies until {@link #release}. */
   synchronized void hold() {
     holding = true;
   }
 
-  synchronized void letGo() {
+  synchronized void release() {
     holding = false;
     held.forEach(Runnable::run);
     held.clear();
   }
 
-  /** The chunk size that the masters report for files created from now on. */
+  /** Sets the chunk size that the masters report for files created from now on. */
   synchronized void setChunkBytes(long bytes) {
     chunkBytes = bytes;
   }
 
-  synchronized void cutOff() {
+  synchronized void disconnectMasters() {
     unreachable = true;
   }
 
-  /** The next answer of a master does not arrive. */
-  synchronized void loseAnswer() {
-    losing = true;
+  /** Drops the next reply of a master. */
+  synchronized void dropNextReply() {
+    dropping = true;
   }
 
-  /** Moves a file when the next path was looked up, before whoever asked goes on. */
-  synchronized void moveAfterLook(String from, String to) {
-    afterLook = () -> move(from, to);
+  /** Moves a file right after the next lookup, before its caller gets the reply. */
+  synchronized void moveAfterLookup(String from, String to) {
+    afterLookup = () -> move(from, to);
   }
 
   @Override
@@ -113,8 +113,8 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
       return;
     }
     MasterReply reply = answer(request);
-    if (losing) {
-      losing = false;
+    if (dropping) {
+      dropping = false;
     } else {
       listener.onReply(reply);
     }
@@ -131,8 +131,8 @@ final class DirectCalls implements ChunkCalls, MasterCalls {
     if (request instanceof MasterRequest.Stat stat) {
       MasterReply found =
           stat.path().equals("/logs") ? new MasterReply.Status(directory()) : status(stat.path());
-      Runnable then = afterLook;
-      afterLook = () -> {};
+      Runnable then = afterLookup;
+      afterLookup = () -> {};
       then.run();
       return found;
     }

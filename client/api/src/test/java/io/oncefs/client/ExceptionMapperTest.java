@@ -10,23 +10,23 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ExceptionMapperTest {
-  private final List<String> ended = new ArrayList<>();
+  private final List<String> closed = new ArrayList<>();
 
   @Test
-  void whatIsOpenedForAThreadThatWasInterruptedIsEnded() {
+  void closesAResourceThatArrivesAfterAnInterrupt() {
     CompletableFuture<String> opened = new CompletableFuture<>();
     Thread.currentThread().interrupt();
-    assertThrows(Interrupted.class, () -> ExceptionMapper.await(opened, ended::add));
+    assertThrows(Interrupted.class, () -> ExceptionMapper.await(opened, closed::add));
     assertTrue(Thread.interrupted());
-    assertEquals(List.of(), ended);
+    assertEquals(List.of(), closed);
     opened.complete("a writer's session");
-    assertEquals(List.of("a writer's session"), ended);
+    assertEquals(List.of("a writer's session"), closed);
   }
 
   @Test
-  void whatIsWaitedForToTheEndIsNot() throws Exception {
+  void keepsAResourceThatIsReturned() throws Exception {
     CompletableFuture<String> opened = CompletableFuture.completedFuture("a writer's session");
-    assertEquals("a writer's session", ExceptionMapper.await(opened, ended::add));
-    assertEquals(List.of(), ended);
+    assertEquals("a writer's session", ExceptionMapper.await(opened, closed::add));
+    assertEquals(List.of(), closed);
   }
 }

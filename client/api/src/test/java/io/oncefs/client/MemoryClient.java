@@ -11,18 +11,25 @@ import java.time.Duration;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A client on real threads, over a cluster in memory; each test has its own, closed behind it. */
+/**
+ * Gives each test its own client, on real threads and an in-memory cluster, and closes it
+ * afterwards.
+ */
 final class MemoryClient implements AfterEachCallback {
-  /** The first file that a test creates, which alone has chunks; of every other nothing is left. */
+  /**
+   * The first file that a test creates. The masters report the chunks of all others as not found.
+   */
   static final String LOG = "/logs/app.log";
 
-  /** Nothing is lost here: a request that is asked again after a pause would be a duplicate. */
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  /**
+   * No request is lost here. The timeout is long, because a retry would be reported as a duplicate.
+   */
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   final FakeCluster cluster = new FakeCluster();
   final DirectCalls calls = new DirectCalls(cluster::chunkServer, this::master);
 
-  final OnceFs fs = calls.connect(PATIENCE, SessionEvents.NONE);
+  final OnceFs fs = calls.connect(TIMEOUT, SessionEvents.NONE);
 
   private MasterReply master(MasterRequest request) {
     return request instanceof MasterRequest.ListChunks list && !list.file().equals(new FileId(1))
@@ -30,7 +37,7 @@ final class MemoryClient implements AfterEachCallback {
         : cluster.master(request);
   }
 
-  /** What was appended to the file. */
+  /** Returns the file's content. */
   String content() {
     return new String(cluster.content(), UTF_8);
   }

@@ -1,7 +1,7 @@
 package io.oncefs.client;
 
 import static io.oncefs.client.MemoryClient.LOG;
-import static io.oncefs.client.MemoryClient.PATIENCE;
+import static io.oncefs.client.MemoryClient.TIMEOUT;
 import static io.oncefs.client.MemoryClient.bytes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
-/** The public API on real threads, over a cluster in memory. */
+/** Checks the public API on real threads, over an in-memory cluster. */
 @Timeout(60)
 class OnceFsTest {
   @RegisterExtension private final MemoryClient client = new MemoryClient();
@@ -41,7 +41,7 @@ class OnceFsTest {
   }
 
   @Test
-  void halfASurrogatePairInAPathIsRefusedAndNotTakenForAQuestionMark() throws Exception {
+  void refusesAPathWithAnUnpairedSurrogate() throws Exception {
     fs.append("/a?", bytes("x"));
     String half = "/a\uD83D";
     assertThrows(InvalidArgument.class, () -> fs.append(half, bytes("y")));
@@ -52,7 +52,7 @@ class OnceFsTest {
   }
 
   @Test
-  void aListenerThatThrowsCostsNoOutcome() throws Exception {
+  void aThrowingListenerDoesNotFailAppends() throws Exception {
     ClientEvents broken =
         new ClientEvents() {
           @Override
@@ -60,14 +60,14 @@ class OnceFsTest {
             throw new AssertionError("a listener's own defect");
           }
         };
-    try (OnceFs heard = calls.connect(PATIENCE, new SessionEventAdapter(broken))) {
-      assertEquals(0, heard.append(LOG, bytes("a")).offset());
-      assertEquals(1, heard.append(LOG, bytes("b")).offset());
+    try (OnceFs observed = calls.connect(TIMEOUT, new SessionEventAdapter(broken))) {
+      assertEquals(0, observed.append(LOG, bytes("a")).offset());
+      assertEquals(1, observed.append(LOG, bytes("b")).offset());
     }
   }
 
   @Test
-  void nobodyWaitsForAnAppendThatWasInterrupted() throws Exception {
+  void anInterruptedAppendBlocksNeitherRenameNorClose() throws Exception {
     fs.append(LOG, bytes("a"));
     calls.hold();
     Thread.currentThread().interrupt();
@@ -77,11 +77,11 @@ class OnceFsTest {
     assertTimeoutPreemptively(Duration.ofSeconds(20), fs::close);
   }
 
-  /** It does not wait for goodbyes then, and nobody brings them any more. */
+  /** The interrupted close does not wait for the servers' confirmations, which never arrive. */
   @Test
-  void whoClosesWhileInterruptedLeavesNoThread() throws Exception {
+  void anInterruptedCloseLeaksNoThread() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
-    OnceFs closed = calls.connect(PATIENCE, SessionEvents.NONE);
+    OnceFs closed = calls.connect(TIMEOUT, SessionEvents.NONE);
     closed.append(LOG, bytes("a"));
     Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
     threads.removeAll(before);
@@ -98,7 +98,7 @@ class OnceFsTest {
   }
 
   @Test
-  void whatIsNullIsNamed() throws Exception {
+  void namesANullArgument() throws Exception {
     List<Executable> calls =
         List.of(() -> fs.append(null, bytes("a")), () -> fs.stat(null), () -> fs.appender(null));
     for (Executable each : calls) {
@@ -128,7 +128,7 @@ class OnceFsTest {
   }
 
   @Test
-  void failuresAreNamed() {
+  void failuresHaveTheirOwnTypes() {
     client.calls.setChunkBytes(64 << 20);
     assertThrows(NotFound.class, () -> fs.open("/logs/none"));
     assertThrows(IsADirectory.class, () -> fs.open("/logs"));
@@ -141,29 +141,29 @@ class OnceFsTest {
   }
 
   @Test
-  void mastersThatDoNotAnswerAreNamed() {
-    calls.cutOff();
+  void namesUnreachableMasters() {
+    calls.disconnectMasters();
     try (OnceFs impatient = calls.connect(Duration.ofMillis(300), SessionEvents.NONE)) {
-      Unavailable nobody = assertThrows(Unavailable.class, () -> impatient.stat(LOG));
-      assertTrue(nobody.getMessage().contains("m1"), nobody.getMessage());
-      assertTrue(nobody.isRetriable());
+      Unavailable unavailable = assertThrows(Unavailable.class, () -> impatient.stat(LOG));
+      assertTrue(unavailable.getMessage().contains("m1"), unavailable.getMessage());
+      assertTrue(unavailable.isRetriable());
       assertThrows(Unavailable.class, () -> impatient.create(LOG));
     }
   }
 
-  /** The masters forget the result of a change after an hour, and would carry it out again. */
+  /** The masters forget the result of a change after an hour, and would then apply it again. */
   @Test
-  void nothingIsRepeatedForLongerThanItIsRemembered() {
-    OnceFsBuilder patient = OnceFs.builder("m1").requestTimeout(Duration.ofMinutes(10));
+  void limitsTheRequestTimeoutToTenMinutes() {
+    OnceFsBuilder builder = OnceFs.builder("m1").requestTimeout(Duration.ofMinutes(10));
     for (Duration longer : List.of(Duration.ofMinutes(10).plusNanos(1), Duration.ofDays(1 << 20))) {
       IllegalArgumentException refused =
-          assertThrows(IllegalArgumentException.class, () -> patient.requestTimeout(longer));
+          assertThrows(IllegalArgumentException.class, () -> builder.requestTimeout(longer));
       assertTrue(refused.getMessage().contains("at most 10 minutes"), refused.getMessage());
     }
   }
 
   @Test
-  void aClosedClientSaysSo() throws Exception {
+  void aClosedClientThrowsClientClosed() throws Exception {
     Appender log = fs.appender(LOG).open();
     fs.close();
     assertThrows(ClientClosed.class, () -> log.append(bytes("x")));

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.session.ClusterSession;
 import io.oncefs.client.session.common.SessionEvents;
 import io.oncefs.client.session.read.FileReadSession;
-import io.oncefs.client.session.read.RoomAhead;
+import io.oncefs.client.session.read.ReadAheadBudget;
 import io.oncefs.common.FileId;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Streams and channels. */
+/** Checks streams and channels. */
 @Timeout(60)
 class ReaderFactoryTest {
   @RegisterExtension private final MemoryClient client = new MemoryClient();
@@ -31,7 +31,7 @@ class ReaderFactoryTest {
   private final OnceFs fs = client.fs;
 
   @Test
-  void aClosedStreamKeepsNothing() throws Exception {
+  void aClosedStreamDropsItsBuffer() throws Exception {
     fs.append(LOG, bytes("0123456789"));
     InputStream in = fs.open(LOG);
     assertEquals('0', in.read());
@@ -67,43 +67,43 @@ class ReaderFactoryTest {
   }
 
   @Test
-  void aStreamThatIsDroppedHalfWayGivesItsRoomForReadingAheadBack() throws Exception {
+  void anAbandonedStreamReleasesItsReadAheadBudget() throws Exception {
     client.calls.setChunkBytes(4 << 20);
     fs.append(LOG, new byte[4 << 20]);
     try (ClusterSession session =
         calls.session(ClientConfig.load(ClientConfig.sources(Map.of())), SessionEvents.NONE)) {
       FileReadSession file = session.reader(new FileId(1)).get();
-      int room = RoomAhead.pieces(file);
+      int permits = ReadAheadBudget.availablePieces(file);
       readHalf(file);
-      assertTrue(RoomAhead.pieces(file) < room);
-      while (RoomAhead.pieces(file) < room) {
-        assertFalse(Thread.interrupted(), "it is kept for ever");
+      assertTrue(ReadAheadBudget.availablePieces(file) < permits);
+      while (ReadAheadBudget.availablePieces(file) < permits) {
+        assertFalse(Thread.interrupted(), "the budget was never released");
         System.gc();
       }
     }
   }
 
-  /** In a method of its own: nobody has the stream when it returns. */
+  /** This is a separate method, so that the stream is unreachable when it returns. */
   private static void readHalf(FileReadSession file) throws Exception {
     InputStream dropped = new ReadStream(file, 0, 4 << 20, 16 << 20);
     assertEquals(2 << 20, dropped.readNBytes(2 << 20).length);
   }
 
   @Test
-  void whoReadsAgainAfterAnInterruptMissesNothing() throws Exception {
+  void aReadAfterAnInterruptMissesNoBytes() throws Exception {
     fs.append(LOG, bytes("0123456789"));
     try (InputStream in = fs.open(LOG)) {
       calls.hold();
       Thread.currentThread().interrupt();
       assertThrows(Interrupted.class, in::read);
       assertTrue(Thread.interrupted());
-      calls.letGo();
+      calls.release();
       assertEquals("0123456789", new String(in.readAllBytes(), UTF_8));
     }
   }
 
   @Test
-  void whatAChannelReadsIsFollowedAlthoughThePathLeadsToAnotherFile() throws Exception {
+  void aChannelTailsItsOwnFileAfterThePathIsReplaced() throws Exception {
     fs.append(LOG, bytes("0123456789"));
     try (ReadChannel channel = fs.channel(LOG)) {
       fs.rename(LOG, "/logs/old.log");
@@ -117,7 +117,7 @@ class ReaderFactoryTest {
   }
 
   @Test
-  void aChannelReadsAnywhereAndSeesWhatIsAdded() throws Exception {
+  void aChannelSeeksAndSeesNewAppends() throws Exception {
     fs.append(LOG, bytes("0123456789"));
     try (SeekableByteChannel channel = fs.channel(LOG)) {
       ByteBuffer some = ByteBuffer.allocate(4);
@@ -133,7 +133,7 @@ class ReaderFactoryTest {
   }
 
   @Test
-  void aChannelFarBeyondTheEndIsAtTheEnd() throws Exception {
+  void aReadBeyondTheEndReturnsEndOfFile() throws Exception {
     fs.append(LOG, bytes("0123456789"));
     try (SeekableByteChannel channel = fs.channel(LOG)) {
       for (long position : new long[] {10, 4_294_967_291L, Long.MAX_VALUE}) {
@@ -142,36 +142,36 @@ class ReaderFactoryTest {
     }
   }
 
-  /** What it led to first is not even in the trash any more. */
+  /** The file that the first lookup finds has already left the trash. */
   @Test
-  void aPathWhoseFileIsBeingReplacedLeadsToTheNewOne() throws Exception {
+  void opensTheNewFileIfItIsReplacedDuringTheLookup() throws Exception {
     fs.append(LOG, bytes("new"));
-    replaceWhileLookedFor();
+    replaceDuringLookup();
     try (InputStream in = fs.open(LOG)) {
       assertEquals("new", new String(in.readAllBytes(), UTF_8));
     }
-    replaceWhileLookedFor();
+    replaceDuringLookup();
     assertEquals(3, fs.length(LOG));
-    replaceWhileLookedFor();
+    replaceDuringLookup();
     fs.tail(LOG, 3).close();
-    replaceWhileLookedFor();
+    replaceDuringLookup();
     try (Appender log = fs.appender(LOG).writer("w").open()) {
       assertEquals(3, log.append(bytes("er")).offset());
     }
   }
 
-  private void replaceWhileLookedFor() throws OnceFsException {
+  private void replaceDuringLookup() throws OnceFsException {
     fs.rename(LOG, "/logs/new");
     fs.create(LOG);
-    calls.moveAfterLook("/logs/new", LOG);
+    calls.moveAfterLookup("/logs/new", LOG);
   }
 
   @Test
-  void aPathWhoseFileIsTakenAwayIsNamedAsNotFound() throws Exception {
+  void namesThePathIfItsFileDisappearsDuringTheLookup() throws Exception {
     fs.append(LOG, bytes("x"));
     fs.rename(LOG, "/logs/new");
     fs.create(LOG);
-    calls.moveAfterLook(LOG, "/logs/old");
+    calls.moveAfterLookup(LOG, "/logs/old");
     NotFound gone = assertThrows(NotFound.class, () -> fs.open(LOG));
     assertTrue(gone.getMessage().contains(LOG), gone.getMessage());
   }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Appends by path whose file somebody else deletes. It may be taken back beside the one that
- * follows it, so nothing may be in both.
+ * Checks appends by path when another client deletes the file. The file may be restored next to its
+ * successor, so no record may be in both.
  */
 @Timeout(60)
 class SharedAppenderCacheTest {
@@ -39,10 +39,13 @@ class SharedAppenderCacheTest {
   private final DirectCalls calls = new DirectCalls(this::chunkServer, this::master);
   private final OnceFs fs = calls.connect(Duration.ofSeconds(2), SessionEvents.NONE);
 
-  /** The next append is recorded, but nobody hears of it: its file is deleted at that moment. */
+  /**
+   * Whether to delete the file right after the next append is recorded, and withhold the
+   * acknowledgement.
+   */
   private boolean deletesAtAppend;
 
-  /** No replica of a chunk in the trash answers. */
+  /** Whether the replicas of chunks in the trash are unreachable. */
   private boolean isTrashLost;
 
   private ChunkReply chunkServer(String server, ChunkRequest request) {
@@ -65,7 +68,7 @@ class SharedAppenderCacheTest {
           ? new MasterReply.Failed(MasterReply.Failed.Code.UNAVAILABLE, "no replica answers")
           : of(seal.chunk()).master(seal);
     }
-    throw new IllegalStateException("not asked for here: " + request);
+    throw new IllegalStateException("unexpected request: " + request);
   }
 
   private FakeCluster of(FileId file) {
@@ -78,11 +81,11 @@ class SharedAppenderCacheTest {
 
   private void delete() {
     deleted.delete();
-    elsewhere(new MasterRequest.Delete(REQUEST, LOG, false));
+    changeAsOtherClient(new MasterRequest.Delete(REQUEST, LOG, false));
   }
 
-  /** Another client has something changed. */
-  private void elsewhere(MasterRequest change) {
+  /** Makes a change as another client. */
+  private void changeAsOtherClient(MasterRequest change) {
     calls.call(
         "m1",
         change,
@@ -116,14 +119,14 @@ class SharedAppenderCacheTest {
   }
 
   @Test
-  void whatADeletedFileDoesNotHaveGoesIntoTheNextOne() throws Exception {
+  void anAppendAfterADeletionGoesToTheNewFile() throws Exception {
     delete();
     assertEquals(0, append("b").offset());
     assertContents("a", "b");
   }
 
   @Test
-  void whatADeletedFileHasOnRecordIsNotAppendedAgain() throws Exception {
+  void doesNotRepeatAnAppendThatTheDeletedFileRecorded() throws Exception {
     deletesAtAppend = true;
     assertEquals(new AppendResult(1, 1, 2, true), append("b"));
     assertEquals(0, append("c").offset());
@@ -132,53 +135,53 @@ class SharedAppenderCacheTest {
 
   @Test
   void afterADeletionInDoubtThePathIsLookedUp() throws Exception {
-    loseAnswerTo(() -> fs.delete(LOG, false));
+    dropReplyTo(() -> fs.delete(LOG, false));
     assertEquals(0, append("b").offset());
     assertContents("a", "b");
   }
 
   @Test
   void afterARenameInDoubtThePathIsLookedUp() throws Exception {
-    loseAnswerTo(() -> fs.rename(LOG, "/logs/old.log"));
+    dropReplyTo(() -> fs.rename(LOG, "/logs/old.log"));
     assertEquals(0, append("b").offset());
     assertContents("a", "b");
   }
 
   @Test
-  void whatIsCreatedInPlaceOfAFileThatOthersMovedIsAppendedTo() throws Exception {
-    elsewhere(new MasterRequest.Rename(REQUEST, LOG, "/logs/old.log", false));
+  void appendsToAFileCreatedInPlaceOfAMovedOne() throws Exception {
+    changeAsOtherClient(new MasterRequest.Rename(REQUEST, LOG, "/logs/old.log", false));
     fs.create(LOG);
     assertEquals(0, append("b").offset());
     assertContents("a", "b");
   }
 
   @Test
-  void soIsWhatIsTakenBackThere() throws Exception {
-    elsewhere(new MasterRequest.Rename(REQUEST, LOG, "/logs/old.log", false));
+  void appendsToAFileRestoredInPlaceOfAMovedOne() throws Exception {
+    changeAsOtherClient(new MasterRequest.Rename(REQUEST, LOG, "/logs/old.log", false));
     fs.undelete("/logs/deleted.log", LOG);
     assertEquals(0, append("b").offset());
     assertContents("a", "b");
   }
 
-  /** Appends need no master, and go on. */
+  /** Appends continue, because they need no master. */
   @Test
   void aRenameThatDidNotHappenChangesNothing() throws Exception {
-    calls.cutOff();
+    calls.disconnectMasters();
     assertThrows(Unavailable.class, () -> fs.rename(LOG, "/logs/old.log"));
     assertEquals(1, append("b").offset());
     assertContents("ab", "");
   }
 
-  /** It happens all the same. */
-  private void loseAnswerTo(Executable change) {
-    calls.loseAnswer();
+  /** Runs a change that takes effect, although its caller gets no reply. */
+  private void dropReplyTo(Executable change) {
+    calls.dropNextReply();
     Thread.currentThread().interrupt();
     assertThrows(Interrupted.class, change);
     assertTrue(Thread.interrupted());
   }
 
   @Test
-  void whatMayBeInADeletedFileIsNotAppendedAgain() throws Exception {
+  void doesNotRepeatAnAppendThatMayBeInTheDeletedFile() throws Exception {
     deletesAtAppend = true;
     isTrashLost = true;
     assertThrows(OutcomeUnknown.class, () -> append("b"));

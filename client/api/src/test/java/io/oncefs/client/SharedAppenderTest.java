@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How appends that name only a path follow it; here time is what the test says. */
+/** Checks how a shared appender follows its path. Each test passes in the time. */
 @Timeout(20)
 class SharedAppenderTest {
   private static final String LOG = "/logs/app.log";
@@ -39,84 +39,84 @@ class SharedAppenderTest {
     appenders.close();
   }
 
-  private Appender take(long nowNanos) throws OnceFsException {
-    Appender taken = shared.take(nowNanos, REBIND);
-    assertNotNull(taken);
-    shared.give(taken);
-    return taken;
+  private Appender acquire(long nowNanos) throws OnceFsException {
+    Appender acquired = shared.acquire(nowNanos, REBIND);
+    assertNotNull(acquired);
+    shared.release(acquired);
+    return acquired;
   }
 
   @Test
-  void nobodyWaitsForMastersWithoutALeaderWhileItIsUsed() throws Exception {
-    Appender bound = take(0);
-    calls.cutOff();
-    assertSame(bound, take(150));
-    assertSame(bound, take(160));
+  void aBusyAppenderDoesNotWaitForTheMasters() throws Exception {
+    Appender bound = acquire(0);
+    calls.disconnectMasters();
+    assertSame(bound, acquire(150));
+    assertSame(bound, acquire(160));
     assertEquals(1, bound.file().value());
   }
 
-  /** Not after it was heard that none answers, either. */
+  /** The appender also stays after a lookup has failed. */
   @Test
-  void itStaysWhileMastersAreAwayForLonger() throws Exception {
-    Appender bound = take(0);
-    calls.cutOff();
+  void keepsTheAppenderThroughALongMasterOutage() throws Exception {
+    Appender bound = acquire(0);
+    calls.disconnectMasters();
     for (long now = 150; now < 1_000; now += 150) {
-      assertSame(bound, take(now));
+      assertSame(bound, acquire(now));
       assertThrows(Unavailable.class, () -> namespace.status(LOG));
       assertFalse(shared.endIfIdle(now - REBIND));
     }
   }
 
   @Test
-  void whoComesBackAfterLongerLooksFirst() throws Exception {
-    take(0);
-    calls.cutOff();
-    assertThrows(Unavailable.class, () -> take(201));
+  void waitsForTheLookupAfterAnIdlePeriod() throws Exception {
+    acquire(0);
+    calls.disconnectMasters();
+    assertThrows(Unavailable.class, () -> acquire(201));
   }
 
-  /** Whoever begins another path looks for idle ones first. */
+  /** The cache checks for idle appenders whenever it opens another path. */
   @Test
-  void nobodyElseWaitsForOneThatIsBeingOpened() throws Exception {
-    calls.cutOff();
-    Thread opens = new Thread(() -> assertThrows(OnceFsException.class, () -> take(0)));
-    opens.start();
-    while (opens.getState() != Thread.State.WAITING
-        && opens.getState() != Thread.State.TIMED_WAITING) {
+  void theIdleCheckDoesNotWaitForAnOpen() throws Exception {
+    calls.disconnectMasters();
+    Thread opener = new Thread(() -> assertThrows(OnceFsException.class, () -> acquire(0)));
+    opener.start();
+    while (opener.getState() != Thread.State.WAITING
+        && opener.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
     }
     assertFalse(shared.endIfIdle(1));
-    assertTrue(opens.isAlive(), "it still waits for a master");
-    opens.join();
+    assertTrue(opener.isAlive(), "it still waits for a master");
+    opener.join();
   }
 
   @Test
   void aRenameByOthersIsNoticed() throws Exception {
-    Appender bound = take(0);
+    Appender bound = acquire(0);
     namespace.move(LOG, "/logs/old.log", false);
-    assertNotSame(bound, takeAfterLook());
+    assertNotSame(bound, acquireAfterLookup());
   }
 
   @Test
   void aFileInPlaceOfTheDirectoryIsNoticed() throws Exception {
-    take(0);
+    acquire(0);
     namespace.move(LOG, "/old.log", false);
     namespace.create("/logs", FileSettings.DEFAULT, true);
-    assertThrows(NotADirectory.class, this::takeAfterLook);
+    assertThrows(NotADirectory.class, this::acquireAfterLookup);
   }
 
-  /** It may, or may not, be noticed by the first call already. */
-  private Appender takeAfterLook() throws OnceFsException {
-    take(150);
-    // The answer to that look has come by the time the next question has had its own.
+  /** Returns the appender after a lookup. The first call may or may not see its result. */
+  private Appender acquireAfterLookup() throws OnceFsException {
+    acquire(150);
+    // The lookup has completed by the time a later request has.
     namespace.find("/none").join();
-    return take(151);
+    return acquire(151);
   }
 
   @Test
-  void nothingIsOpenedAnewWhileThePathStays() throws Exception {
-    Appender bound = take(0);
+  void keepsTheAppenderWhileThePathIsUnchanged() throws Exception {
+    Appender bound = acquire(0);
     for (long now = 50; now < 2_000; now += 50) {
-      assertSame(bound, take(now));
+      assertSame(bound, acquire(now));
       namespace.status(LOG);
     }
   }

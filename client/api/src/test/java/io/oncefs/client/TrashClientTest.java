@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What is given up cannot be taken back, so it is exactly what was there and was named; and nobody
- * keeps all of it to look at it.
+ * Checks that emptying the trash, which is irreversible, removes exactly the requested entries, and
+ * that only one page is held in memory.
  */
 @Timeout(60)
 class TrashClientTest {
@@ -33,30 +33,32 @@ class TrashClientTest {
   private long deletions;
   private int listed;
 
-  /** Deleted while the trash is emptied. */
-  private List<String> meanwhile = List.of();
+  /** The paths that are deleted while the trash is being emptied. */
+  private List<String> deletedMeanwhile = List.of();
 
   private MasterReply master(MasterRequest request) {
     if (request instanceof MasterRequest.Expunge expunge) {
       long before = trash.size();
       trash.removeIf(each -> expunge.deletions().contains(each.order()));
-      MasterReply gone = new MasterReply.Deleted(before - trash.size());
-      delete(meanwhile);
-      return gone;
+      MasterReply reply = new MasterReply.Deleted(before - trash.size());
+      delete(deletedMeanwhile);
+      return reply;
     } else if (request instanceof MasterRequest.ListTrash list) {
-      List<TrashEntry> behind =
+      List<TrashEntry> remaining =
           trash.stream()
               .filter(each -> ORDER.compare(each, list.startAfter()) > 0)
               .sorted(ORDER)
               .map(each -> new TrashEntry(each, false, 1, 1, 1))
               .toList();
       return new MasterReply.Trash(
-          given(behind.stream().limit(PAGE).toList()), behind.size() <= PAGE, deletions + 1);
+          countListed(remaining.stream().limit(PAGE).toList()),
+          remaining.size() <= PAGE,
+          deletions + 1);
     }
-    throw new IllegalStateException("not asked for here: " + request);
+    throw new IllegalStateException("unexpected request: " + request);
   }
 
-  private List<TrashEntry> given(List<TrashEntry> page) {
+  private List<TrashEntry> countListed(List<TrashEntry> page) {
     listed += page.size();
     return page;
   }
@@ -68,7 +70,7 @@ class TrashClientTest {
     }
   }
 
-  private List<String> left() {
+  private List<String> remainingPaths() {
     return trash.stream().map(TrashMark::path).sorted().toList();
   }
 
@@ -78,39 +80,39 @@ class TrashClientTest {
   }
 
   @Test
-  void whatWasDeletedAtThePathOrBelowGoes() throws Exception {
+  void removesEntriesAtOrBelowThePath() throws Exception {
     delete(List.of("/b", "/a/d", "/a", "/a-b", "/a/c/e", "/A", "/a", "/a/d", "/ab"));
     assertEquals(5, fs.emptyTrash("/a"));
-    assertEquals(List.of("/A", "/a-b", "/ab", "/b"), left());
+    assertEquals(List.of("/A", "/a-b", "/ab", "/b"), remainingPaths());
     assertEquals(0, fs.emptyTrash("/a"));
     assertEquals(4, fs.emptyTrash("/"));
-    assertEquals(List.of(), left());
+    assertEquals(List.of(), remainingPaths());
   }
 
   @Test
-  void whatIsDeletedMeanwhileStays() throws Exception {
+  void keepsEntriesThatAreDeletedMeanwhile() throws Exception {
     delete(List.of("/a/1", "/a/2", "/a/3", "/a/4", "/a/5"));
-    meanwhile = List.of("/a/4", "/a/6");
+    deletedMeanwhile = List.of("/a/4", "/a/6");
     assertEquals(5, fs.emptyTrash("/a"));
-    assertEquals(List.of("/a/4", "/a/4", "/a/4", "/a/6", "/a/6", "/a/6"), left());
+    assertEquals(List.of("/a/4", "/a/4", "/a/4", "/a/6", "/a/6", "/a/6"), remainingPaths());
   }
 
   @Test
-  void whatWasDeletedIsHandedOnPageByPage() throws Exception {
+  void listsOnePageAtATime() throws Exception {
     delete(List.of("/a/3", "/b", "/a/1", "/a", "/a-b", "/a/2"));
     List<String> seen = new ArrayList<>();
     fs.forEachDeleted(
         "/a",
         each -> {
           seen.add(each.path());
-          assertTrue(listed <= seen.size() + PAGE, () -> listed + " were kept");
+          assertTrue(listed <= seen.size() + PAGE, () -> listed + " entries were fetched");
         });
     assertEquals(List.of("/a", "/a/1", "/a/2", "/a/3"), seen);
     assertEquals(6, fs.deleted().size());
   }
 
   @Test
-  void aPathThatWouldArriveAsAnotherIsRefused() {
+  void refusesAPathWithAnUnpairedSurrogate() {
     delete(List.of("/a?"));
     assertThrows(InvalidArgument.class, () -> fs.emptyTrash("/a\ud800"));
   }

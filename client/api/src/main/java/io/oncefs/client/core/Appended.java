@@ -1,12 +1,12 @@
 package io.oncefs.client.core;
 
 /**
- * Where an append is, for ever.
+ * The final location of an append.
  *
- * @param offset file offset of its first byte
- * @param duplicate whether it was there before this attempt
- * @param truncated whether a truncation has cut off some or all of its bytes; the offset is then
- *     {@link #UNKNOWN_OFFSET} if its record is gone too
+ * @param offset the file offset of its first byte
+ * @param duplicate whether it was stored before this attempt
+ * @param truncated whether a truncation has cut off some or all of its bytes. The offset is {@link
+ *     #UNKNOWN_OFFSET} if its idempotency record is gone too.
  */
 public record Appended(
     long sequence, long offset, int length, boolean duplicate, boolean truncated) {

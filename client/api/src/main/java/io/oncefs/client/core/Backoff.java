@@ -3,8 +3,8 @@ package io.oncefs.client.core;
 import java.util.SplittableRandom;
 
 /**
- * Pauses that double up to a cap, each drawn between half and whole so that clients do not march in
- * step.
+ * Computes exponential backoff up to a cap. Each pause is drawn between half and all of its nominal
+ * length, so that clients do not retry in lockstep.
  */
 public final class Backoff {
   private final long firstNanos;
@@ -13,7 +13,7 @@ public final class Backoff {
   private int failures;
 
   /**
-   * @param seed of the jitter, drawn from the host's entropy by whoever makes this
+   * @param seed seeds the jitter; the caller draws it from the host's entropy
    */
   public Backoff(long firstNanos, long capNanos, long seed) {
     this.firstNanos = firstNanos;
@@ -21,14 +21,14 @@ public final class Backoff {
     this.random = new SplittableRandom(seed);
   }
 
-  /** How long to wait after one more failure. */
+  /** Counts a failure, and returns how long to wait. */
   public long nextNanos() {
-    long whole = Math.min(capNanos, firstNanos << Math.min(failures, 20));
+    long nominal = Math.min(capNanos, firstNanos << Math.min(failures, 20));
     failures++;
-    return whole / 2 + random.nextLong(whole / 2 + 1);
+    return nominal / 2 + random.nextLong(nominal / 2 + 1);
   }
 
-  /** It works again. */
+  /** Starts again from the shortest pause. */
   public void reset() {
     failures = 0;
   }

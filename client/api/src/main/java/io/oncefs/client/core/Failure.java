@@ -4,11 +4,12 @@ import io.oncefs.common.WriterId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why something asked of the client was not done.
+ * Describes why a client operation failed.
  *
- * @param detail a number that belongs to the kind (a sequence, an epoch, a length, a limit), else 0
- * @param writer who, where the kind speaks of a writer
- * @param earlier what this one follows from, if anything
+ * @param detail a number whose meaning depends on the kind, such as a sequence or a limit;
+ *     otherwise 0
+ * @param writer the writer concerned, if any
+ * @param earlier the failure that caused this one, if any
  */
 public record Failure(
     Kind kind, String message, long detail, @Nullable WriterId writer, @Nullable Failure earlier) {
@@ -17,7 +18,7 @@ public record Failure(
     this(kind, message, detail, writer, null);
   }
 
-  /** What went wrong, by what the caller can do about it. */
+  /** Classifies a failure by what the caller can do about it. */
   public enum Kind {
     NOT_FOUND,
     ALREADY_EXISTS,
@@ -25,53 +26,60 @@ public record Failure(
     IS_A_DIRECTORY,
     DIRECTORY_NOT_EMPTY,
     INVALID_ARGUMENT,
-    /** Detail: the limit. */
+    /** The detail is the limit. */
     LIMIT_EXCEEDED,
-    /** What was read before is not so any more; handled inside the client. */
+    /** Cached metadata is out of date. The client handles this internally. */
     STALE,
-    /** A newer incarnation of the writer took over; detail: its epoch. Not written. */
+    /**
+     * A newer incarnation of the writer took over, and the record was not written. The detail is
+     * its epoch.
+     */
     WRITER_FENCED,
-    /** The file does not know the writer any more. Not written. */
+    /** The file no longer knows the writer. The record was not written. */
     WRITER_EXPIRED,
-    /** Never recorded and never will be; detail: the writer's last recorded sequence. */
+    /**
+     * The sequence was never recorded and never will be. The detail is the last recorded sequence.
+     */
     OUT_OF_SEQUENCE,
-    /** Other bytes are recorded under the sequence; detail: the sequence. */
+    /** Other bytes are recorded under the sequence, which is the detail. */
     SEQUENCE_REUSED,
-    /** Recorded as refused; detail: the file's length then. */
+    /** The condition did not hold. The detail is the file's length at that time. */
     PRECONDITION_FAILED,
-    /** May or may not be in the file; detail: the sequence. */
+    /** The record may or may not be in the file. The detail is its sequence. */
     OUTCOME_UNKNOWN,
-    /** Not written, because an earlier append of the same appender failed. */
+    /** The record was not written, because an earlier append of the same appender failed. */
     APPENDER_STOPPED,
-    /** Not done, because too little of the cluster answered; later it may work. */
+    /** Too few servers answered. The operation had no effect, and may succeed later. */
     UNAVAILABLE,
     /** No replica has bytes that match their checksum. */
     CORRUPT,
-    /** The masters were restored from a state in which the file had less than was known of it. */
+    /**
+     * The masters were restored to a state in which the file is shorter than the reader has seen.
+     */
     ROLLED_BACK,
-    /** Time ran out, and it may have happened all the same. */
+    /** The operation timed out, and may have taken effect. */
     DEADLINE_EXCEEDED,
-    /** The file is final. Not written. */
+    /** The file is final. The record was not written. */
     FINISHED,
-    /** The path lies in a snapshot. */
+    /** The path is in a snapshot. */
     READ_ONLY,
-    /** Not done; detail: the quota. */
+    /** The operation would exceed a quota, which is the detail. */
     QUOTA_EXCEEDED,
     /**
-     * The file was truncated below what this reader has read or asks for; detail: the length it was
-     * cut to.
+     * The file was truncated below what this reader has read or needs. The detail is the new
+     * length.
      */
     TRUNCATED,
-    /** The bytes were trimmed; detail: the first readable offset. */
+    /** The bytes were trimmed. The detail is the first readable offset. */
     TRIMMED,
     /**
-     * The writer is past the sequence, and its record, if any, was dropped with its chunk; detail:
-     * the sequence.
+     * The writer is past the sequence, and its record, if any, was dropped with its chunk. The
+     * detail is the sequence.
      */
     RECORD_TRIMMED,
     /** The caller was not authenticated, or lacks a role or a permission. */
     PERMISSION_DENIED,
-    /** Not done, because a server is too old or the feature level is too low. */
+    /** A server is too old, or the feature level is too low. The operation had no effect. */
     UPGRADE_REQUIRED,
     /** This client or appender was closed. */
     CLOSED

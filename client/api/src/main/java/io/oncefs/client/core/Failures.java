@@ -5,7 +5,7 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.MasterReply;
 
-/** The failures that have more to say than their kind; each names the next step. */
+/** Creates failures whose messages explain the cause and name the next step. */
 public final class Failures {
   private Failures() {}
 
@@ -71,7 +71,7 @@ public final class Failures {
         writer);
   }
 
-  /** For an append of a fenced writer that may have been committed before the fence. */
+  /** Fails an append of a fenced writer that may have been committed before the fence. */
   public static Failure unknownBeforeFence(
       WriterId writer, long sequence, String problem, Failure fenced) {
     return new Failure(
@@ -89,12 +89,12 @@ public final class Failures {
         fenced);
   }
 
-  /** For an append to a file that is not there any more, and has no record of it. */
+  /** Fails an append to a file that was deleted and has no record of it. */
   public static Failure deleted(Failure noFile) {
     return Failure.of(Kind.NOT_FOUND, "not written: " + noFile.message());
   }
 
-  /** For what comes after an append that failed. */
+  /** Fails an append that follows a failed one. */
   public static Failure notSentAfter(Failure earlier) {
     return new Failure(
         Kind.APPENDER_STOPPED,
@@ -104,7 +104,7 @@ public final class Failures {
         earlier);
   }
 
-  /** A chunkserver's refusal that stays one. */
+  /** Converts a chunkserver's final refusal. */
   public static Failure ofRefusal(Refused refused) {
     Kind kind =
         switch (refused.code()) {
@@ -117,7 +117,7 @@ public final class Failures {
     return Failure.of(kind, refused.message(), refused.detail());
   }
 
-  /** A master's answer that it was not done. */
+  /** Converts a master's failure reply. */
   public static Failure ofMaster(MasterReply.Failed failed) {
     Kind kind =
         switch (failed.code()) {
@@ -141,9 +141,10 @@ public final class Failures {
   }
 
   /**
-   * Names the time that an operation had, such as "within the request timeout of 30 s".
+   * Describes the time that an operation had, such as "within the request timeout of 30 s".
    *
-   * @param allowedNanos from its start to its deadline, which was computed a moment earlier
+   * @param allowedNanos the time from its start to its deadline, which was computed a moment
+   *     earlier
    */
   public static String within(long allowedNanos, long requestNanos) {
     long shorter = requestNanos - allowedNanos;

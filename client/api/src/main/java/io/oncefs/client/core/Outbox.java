@@ -10,43 +10,44 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts what the window gives it on its way, and tells when the primary has been silent too long.
+ * Turns the window's requests into send effects, and detects a primary that has been silent for too
+ * long.
  */
 final class Outbox<T> {
-  /** Allowance for a slow network on top of the silence bound. */
+  /** Extends the silence timeout for each byte in flight, to allow for a slow network. */
   private static final long NANOS_PER_BYTE_IN_FLIGHT = 250;
 
   private final WriterId writer;
-  private final WriterSettings terms;
+  private final WriterSettings settings;
   private final SendWindow<T> window;
-  private final TailCapacity room;
+  private final TailCapacity tailCapacity;
   private final DirectWrite<T> directWrite;
   private final List<WriterEffect<T>> effects;
-  private long heardNanos;
+  private long lastReplyNanos;
 
   Outbox(
       WriterId writer,
-      WriterSettings terms,
+      WriterSettings settings,
       SendWindow<T> window,
-      TailCapacity room,
+      TailCapacity tailCapacity,
       DirectWrite<T> directWrite,
       List<WriterEffect<T>> effects) {
     this.writer = writer;
-    this.terms = terms;
+    this.settings = settings;
     this.window = window;
-    this.room = room;
+    this.tailCapacity = tailCapacity;
     this.directWrite = directWrite;
     this.effects = effects;
   }
 
   /**
-   * Sends what should be sent now.
+   * Sends all requests that the window releases now.
    *
-   * @param lastOffered the highest seq there is
+   * @param lastOffered the highest sequence offered so far
    */
   void send(Tail to, WriterEpoch epoch, long lastOffered, long nowNanos) {
     if (!window.hasInFlight()) {
-      heardNanos = nowNanos;
+      lastReplyNanos = nowNanos;
     }
     for (SentRequest<T> next = next(); next != null; next = next()) {
       List<AppendRecord> records = new ArrayList<>(next.records().size());
@@ -63,7 +64,7 @@ final class Outbox<T> {
               acked,
               directWrite.wantsGrant(nowNanos),
               null);
-      long timeout = Math.min(2 * patienceNanos(), first.deadlineNanos() - nowNanos);
+      long timeout = Math.min(2 * silenceTimeoutNanos(), first.deadlineNanos() - nowNanos);
       if (!directWrite.isGranted() || !directWrite.trySend(next, append, to.primary(), timeout)) {
         effects.add(new Send<>(next.number(), to.primary(), append, timeout));
       }
@@ -71,23 +72,25 @@ final class Outbox<T> {
   }
 
   private @Nullable SentRequest<T> next() {
-    boolean keepBack =
+    boolean holdBack =
         directWrite.isInFlight()
-            || (window.hasInFlight() && room.isFilledBy(window.inFlightBytes()));
-    return keepBack ? null : window.next();
+            || (window.hasInFlight() && tailCapacity.isFilledBy(window.inFlightBytes()));
+    return holdBack ? null : window.next();
   }
 
-  /** The primary has said something. */
-  void heard(long nowNanos) {
-    heardNanos = nowNanos;
+  /** Restarts the silence timeout. */
+  void onReply(long nowNanos) {
+    lastReplyNanos = nowNanos;
   }
 
-  /** When what travels will have gone without a word for too long; never if nothing travels. */
-  long silentNanos() {
-    return window.hasInFlight() ? heardNanos + patienceNanos() : Long.MAX_VALUE;
+  /**
+   * Returns when the primary counts as silent, or {@link Long#MAX_VALUE} if nothing is in flight.
+   */
+  long silenceDeadlineNanos() {
+    return window.hasInFlight() ? lastReplyNanos + silenceTimeoutNanos() : Long.MAX_VALUE;
   }
 
-  private long patienceNanos() {
-    return terms.silenceNanos() + window.inFlightBytes() * NANOS_PER_BYTE_IN_FLIGHT;
+  private long silenceTimeoutNanos() {
+    return settings.silenceNanos() + window.inFlightBytes() * NANOS_PER_BYTE_IN_FLIGHT;
   }
 }

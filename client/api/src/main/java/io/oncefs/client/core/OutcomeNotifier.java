@@ -12,20 +12,20 @@ final class OutcomeNotifier<T> {
   private long lastRecorded;
 
   /**
-   * @param lastRecorded the highest seq on record so far
+   * @param lastRecorded the highest sequence recorded so far
    */
   OutcomeNotifier(List<WriterEffect<T>> effects, long lastRecorded) {
     this.effects = effects;
     this.lastRecorded = lastRecorded;
   }
 
-  /** The highest seq known to be on record. */
+  /** Returns the highest sequence known to be recorded. */
   long lastRecorded() {
     return lastRecorded;
   }
 
-  /** A search has found this sequence in the file. */
-  void found(long sequence) {
+  /** Notes that a search has found this sequence in the file. */
+  void onFound(long sequence) {
     lastRecorded = Math.max(lastRecorded, sequence);
   }
 

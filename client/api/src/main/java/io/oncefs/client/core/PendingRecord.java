@@ -3,8 +3,8 @@ package io.oncefs.client.core;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 
 /**
- * One append that has no outcome yet. Its bytes, its seq and the seq it follows never change: every
- * copy that is sent is the same.
+ * An append that has no outcome yet. Its bytes, its sequence and the preceding sequence never
+ * change, so every copy that is sent is identical.
  */
 final class PendingRecord<T> {
   private final T ticket;
@@ -36,7 +36,7 @@ final class PendingRecord<T> {
     return record.sequence();
   }
 
-  /** The seq this one follows in its writer's order. */
+  /** Returns the sequence that precedes this one in its writer's order. */
   long previous() {
     return previous;
   }
@@ -66,7 +66,7 @@ final class PendingRecord<T> {
     return copies > 0;
   }
 
-  /** Whether more than one copy may have. */
+  /** Whether more than one copy may have reached a primary. */
   boolean wasSentAgain() {
     return copies > 1;
   }

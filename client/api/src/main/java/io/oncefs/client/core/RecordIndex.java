@@ -10,14 +10,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one writer's recorded results in the chunks of a file. A writer's seqs increase
- * with the offset, so each chunk holds one run of them and knowing a chunk's lowest seq tells
- * whether an older chunk has to be asked. Looking up a hundred thousand old seqs in order costs one
- * question per chunk and one per page.
+ * Caches where one writer's idempotency records are in the chunks of a file. Sequences increase
+ * with the offset, so a chunk's lowest sequence tells whether an older chunk must be searched.
+ * Looking up many old sequences in order therefore costs one request per chunk and one per page.
  */
 public final class RecordIndex {
-  /** Stands for a chunk that holds nothing of the writer. */
-  public static final long NOTHING = Long.MAX_VALUE;
+  /** The lowest sequence of a chunk that has no record of the writer. */
+  public static final long NO_RECORDS = Long.MAX_VALUE;
 
   private final Map<ChunkId, Long> lowest = new HashMap<>();
   private @Nullable ChunkId pageChunk;
@@ -26,49 +25,54 @@ public final class RecordIndex {
   private long pageNextLsn;
   private NavigableMap<Long, RecordedResult> page = new TreeMap<>();
 
-  /** The lowest seq recorded in the chunk, {@link #NOTHING} if none; null if not known. */
+  /**
+   * Returns the chunk's lowest sequence, {@link #NO_RECORDS} if it has none, or null if that is
+   * unknown.
+   */
   public @Nullable Long lowest(ChunkId chunk) {
     return lowest.get(chunk);
   }
 
   /**
-   * Learns it. Only what cannot change any more may be told: of an open chunk not that there is
-   * nothing.
+   * Caches the chunk's lowest sequence. The value must be final, so an open chunk must not be
+   * cached as having no records.
    */
-  public void learnLowest(ChunkId chunk, long sequence) {
+  public void putLowest(ChunkId chunk, long sequence) {
     lowest.put(chunk, sequence);
   }
 
   /**
-   * Keeps a page, in place of the one before: results of the chunk from a seq on, none left out up
-   * to the last one given.
+   * Replaces the cached page. It must hold all results of the chunk from {@code fromSequence} up to
+   * its last entry.
    *
-   * @param nextLsn below it there is no other result from that seq on
+   * @param nextLsn the LSN at which the search for further results continues
    */
-  public void learnPage(
+  public void putPage(
       ChunkId chunk, long fromSequence, List<RecordedResult> results, long nextLsn) {
     pageChunk = chunk;
     pageNextLsn = nextLsn;
     pageFrom = fromSequence;
     page = new TreeMap<>();
     results.forEach(each -> page.put(each.sequence(), each));
-    // Beyond its last entry a page says nothing that stays true: an open chunk grows.
+    // A page proves nothing beyond its last entry, because an open chunk grows.
     pageThrough = page.isEmpty() ? fromSequence - 1 : page.lastKey();
   }
 
-  /** Whether the page tells if the seq is recorded in the chunk. */
+  /** Whether the cached page shows if the sequence is recorded in the chunk. */
   public boolean covers(ChunkId chunk, long sequence) {
     return chunk.equals(pageChunk) && sequence >= pageFrom && sequence <= pageThrough;
   }
 
-  /** Where to begin to look for a seq in a chunk; 0 if that is not known. */
+  /**
+   * Returns the LSN at which to start searching the chunk for a sequence, or 0 if it is unknown.
+   */
   public long nextLsn(ChunkId chunk, long sequence) {
     return chunk.equals(pageChunk) && sequence > pageThrough && sequence >= pageFrom
         ? pageNextLsn
         : 0;
   }
 
-  /** The result of a seq in the page's chunk; null if the page does not have it. */
+  /** Returns the sequence's result from the cached page, or null if the page does not have it. */
   public @Nullable RecordedResult find(long sequence) {
     return page.get(sequence);
   }

@@ -5,19 +5,19 @@ import io.oncefs.protocol.rpc.CallFailure;
 
 /** Classifies what a reply without an outcome says about the chunk's primary. */
 public enum RetryCause {
-  /** It cannot just now, or did not hear right. */
+  /** The primary is overloaded, or the request or its reply was garbled. */
   BUSY,
   /** The connection could not be made, or broke. */
   BROKEN,
-  /** Nothing is heard of it. */
+  /** The primary did not answer in time. */
   SILENT,
-  /** It says this chunk is not the tail, or not its. */
+  /** The server says that the chunk is not the tail, or that it cannot serve it. */
   MOVED,
-  /** It came back as somebody else; it never resumes the chunk. */
+  /** The server has restarted or was replaced, so it never resumes the chunk. */
   RESTARTED,
-  /** It says something about the request that only the true tail's primary can say. */
+  /** The refusal holds only if it comes from the primary of the current tail. */
   NEGATIVE,
-  /** It says something about the request that is true whoever says it. */
+  /** The refusal holds whichever server sends it. */
   FINAL;
 
   public static RetryCause of(Refused.Code code) {

@@ -23,52 +23,53 @@ public final class RetryPolicy {
   private static final long BACKOFF_FIRST_NANOS = 4_000_000L;
   private static final long BACKOFF_CAP_NANOS = 1_000_000_000L;
   private static final int MOVED_MAX = 3;
-  private static final long NOT_BEFORE_TAIL = Long.MAX_VALUE;
+  private static final long AWAITING_TAIL = Long.MAX_VALUE;
 
   private final Backoff backoff;
   private long retryNanos = Long.MIN_VALUE;
-  private int broken;
-  private int moved;
+  private int brokenConnections;
+  private int movedReplies;
   private int tailsWithoutProgress;
   private boolean pauseOnSameTail;
 
   /**
-   * @param seed of the jitter of pauses
+   * @param seed seeds the jitter of the pauses
    */
   public RetryPolicy(long seed) {
     this.backoff = new Backoff(BACKOFF_FIRST_NANOS, BACKOFF_CAP_NANOS, seed);
   }
 
   /**
-   * When the tail in use may be asked again; {@link Long#MAX_VALUE} while another one is awaited.
+   * Returns when the current tail may be tried again, or {@link Long#MAX_VALUE} while a lookup is
+   * awaited.
    */
   public long retryNanos() {
     return retryNanos;
   }
 
-  /** An outcome came. */
+  /** Resets the policy after an outcome has arrived. */
   public void onProgress() {
     backoff.reset();
-    broken = 0;
-    moved = 0;
+    brokenConnections = 0;
+    movedReplies = 0;
     tailsWithoutProgress = 0;
   }
 
   /**
-   * No outcome came.
+   * Handles an attempt that got no outcome.
    *
-   * @return the tail to ask the master for; null to go on with the one in use
+   * @return the tail to request from the masters, or null to keep the current one
    */
-  public @Nullable TailRequest onTrouble(RetryCause trouble, ChunkId chunk, long nowNanos) {
-    return switch (trouble) {
+  public @Nullable TailRequest onFailure(RetryCause cause, ChunkId chunk, long nowNanos) {
+    return switch (cause) {
       case BUSY, FINAL -> {
         retryNanos = nowNanos + backoff.nextNanos();
         yield null;
       }
       case BROKEN -> {
-        broken++;
-        retryNanos = broken == 1 ? nowNanos : nowNanos + backoff.nextNanos();
-        yield broken == 1
+        brokenConnections++;
+        retryNanos = brokenConnections == 1 ? nowNanos : nowNanos + backoff.nextNanos();
+        yield brokenConnections == 1
             ? null
             : TailRequest.dead(chunk, SealReason.PRIMARY_UNREACHABLE, nowNanos);
       }
@@ -82,8 +83,8 @@ public final class RetryPolicy {
       }
       case MOVED -> {
         awaitTail(true);
-        moved++;
-        yield moved > MOVED_MAX
+        movedReplies++;
+        yield movedReplies > MOVED_MAX
             ? TailRequest.dead(chunk, SealReason.PRIMARY_UNREACHABLE, nowNanos)
             : TailRequest.moved(chunk, nowNanos);
       }
@@ -95,24 +96,24 @@ public final class RetryPolicy {
   }
 
   private void awaitTail(boolean pause) {
-    retryNanos = NOT_BEFORE_TAIL;
+    retryNanos = AWAITING_TAIL;
     pauseOnSameTail = pause;
   }
 
-  /** A tail came. */
+  /** Handles the result of a tail lookup. */
   public void onTail(boolean sameChunk, long nowNanos) {
     if (!sameChunk) {
-      broken = 0;
-      moved = 0;
+      brokenConnections = 0;
+      movedReplies = 0;
       tailsWithoutProgress++;
-      // A file must not be chopped into chunks because nobody can be reached from here.
+      // Backs off, so that a client that reaches no chunkserver does not create many empty chunks.
       retryNanos = tailsWithoutProgress > 2 ? nowNanos + backoff.nextNanos() : nowNanos;
-    } else if (retryNanos == NOT_BEFORE_TAIL) {
+    } else if (retryNanos == AWAITING_TAIL) {
       retryNanos = pauseOnSameTail ? nowNanos + backoff.nextNanos() : nowNanos;
     }
   }
 
-  /** How long to wait before the master is asked for a tail again. */
+  /** Returns how long to wait before the next tail lookup. */
   public long tailPauseNanos() {
     return backoff.nextNanos();
   }

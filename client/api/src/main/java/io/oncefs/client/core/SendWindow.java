@@ -19,55 +19,58 @@ import org.jspecify.annotations.Nullable;
  * arrive. A closed loop of appends therefore shares one request, and a single append never waits.
  */
 final class SendWindow<T> {
-  /** A request is closed at so many bytes, unless one record is larger. */
+  /** The payload limit of a request, unless a single record is larger. */
   static final int REQUEST_BYTES_MAX = 1 << 20;
 
   static final int REQUEST_RECORDS_MAX = 1_024;
 
-  /** What waits is worth a request of its own beside a few others, at this size. */
-  private static final int WORTH_JOINING_SIZE = 64;
+  /** Waiting records of this size are always enough for a request, if few others are in flight. */
+  private static final int SUFFICIENT_SIZE = 64;
 
-  /** What waits is worth a request of its own, however many travel. */
-  private static final int WORTH_SENDING_BYTES = 256 << 10;
+  /** Waiting records of this many bytes are sent however many requests are in flight. */
+  private static final int LARGE_REQUEST_BYTES = 256 << 10;
 
-  /** How long an answer to several records may keep the next request back. */
-  static final long REGROUP_NANOS = 200_000;
+  /** How long the next request may be delayed after a reply for several records. */
+  static final long LINGER_NANOS = 200_000;
 
-  /** Of one writer: many of them share a server's queues. */
+  /** The limit for one writer. Many writers share a server's queues. */
   private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
 
-  private final int requestsInFlight;
+  private final int requestsInFlightMax;
   private final Deque<PendingRecord<T>> sent = new ArrayDeque<>();
   private final Deque<PendingRecord<T>> waiting = new ArrayDeque<>();
   private final Map<Long, SentRequest<T>> unanswered = new HashMap<>();
   private long round;
-  private long numbers;
+  private long lastNumber;
   private int inFlight;
   private long inFlightSize;
   private long inFlightBytes;
 
-  /** What the last answer has set free; until this size waits again, or until then. */
-  private long regroupSize;
+  /**
+   * The size of the last answered request. The next one waits for as much, until the linger time
+   * ends.
+   */
+  private long lingerSize;
 
-  private long regroupedNanos;
+  private long lingerDeadlineNanos;
   private long waitingSize;
   private long waitingBytes;
 
-  SendWindow(int requestsInFlight) {
-    this.requestsInFlight = requestsInFlight;
+  SendWindow(int requestsInFlightMax) {
+    this.requestsInFlightMax = requestsInFlightMax;
   }
 
   void add(PendingRecord<T> record) {
     waiting.add(record);
-    nowWaits(record, 1);
+    countWaiting(record, 1);
   }
 
-  private void nowWaits(PendingRecord<T> record, int sign) {
+  private void countWaiting(PendingRecord<T> record, int sign) {
     waitingSize += (long) sign * record.size();
     waitingBytes += (long) sign * record.bytes();
   }
 
-  /** The oldest record without an outcome. */
+  /** Returns the oldest record without an outcome. */
   @Nullable PendingRecord<T> first() {
     dropSettled();
     PendingRecord<T> first = sent.peek();
@@ -102,28 +105,28 @@ final class SendWindow<T> {
     return !waiting.isEmpty();
   }
 
-  /** When what waits is kept back no longer for more to join it; the other if it is not kept. */
-  long regroupedNanos(long otherwise) {
-    return inFlight == 0 && regroupSize > 0 ? regroupedNanos : otherwise;
+  /** Returns when the linger time ends, or {@code otherwise} if the window is not lingering. */
+  long lingerDeadlineNanos(long otherwise) {
+    return inFlight == 0 && lingerSize > 0 ? lingerDeadlineNanos : otherwise;
   }
 
-  /** What has to be added, in sizes, before anything would be sent that is not sent now. */
+  /** Returns the size that must be added before another request is sent. */
   long wantedSize() {
-    return wanted() - waitingSize;
+    return requiredSize() - waitingSize;
   }
 
-  private long wanted() {
-    return inFlight == 0 ? regroupSize : Math.min(inFlightSize, WORTH_JOINING_SIZE);
+  private long requiredSize() {
+    return inFlight == 0 ? lingerSize : Math.min(inFlightSize, SUFFICIENT_SIZE);
   }
 
-  /** No more is hoped to come together than has by now. */
-  void regroupUntil(long nowNanos) {
-    if (nowNanos >= regroupedNanos) {
-      regroupSize = 0;
+  /** Stops waiting for more records if the linger time is over. */
+  void expireLinger(long nowNanos) {
+    if (nowNanos >= lingerDeadlineNanos) {
+      lingerSize = 0;
     }
   }
 
-  /** Takes what should be sent now; null if nothing should. */
+  /** Takes the next request to send, or returns null if none is due. */
   @Nullable SentRequest<T> next() {
     dropSettled();
     if (waiting.isEmpty() || !mayOpenRequest()) {
@@ -135,7 +138,7 @@ final class SendWindow<T> {
     PendingRecord<T> each = waiting.peek();
     while (each != null && sent.size() < Limits.WRITER_WINDOW_MAX && fits(group, bytes, each)) {
       waiting.poll();
-      nowWaits(each, -1);
+      countWaiting(each, -1);
       if (!each.isSettled()) {
         bytes += each.bytes();
         size += each.size();
@@ -145,13 +148,13 @@ final class SendWindow<T> {
       }
       each = waiting.peek();
     }
-    numbers++;
-    SentRequest<T> request = new SentRequest<>(numbers, round, List.copyOf(group), size, bytes);
+    lastNumber++;
+    SentRequest<T> request = new SentRequest<>(lastNumber, round, List.copyOf(group), size, bytes);
     unanswered.put(request.number(), request);
     inFlight++;
     inFlightSize += size;
     inFlightBytes += bytes;
-    regroupSize = 0;
+    lingerSize = 0;
     return request;
   }
 
@@ -159,9 +162,9 @@ final class SendWindow<T> {
     if (sent.size() >= Limits.WRITER_WINDOW_MAX) {
       return false;
     }
-    return (inFlight < requestsInFlight && waitingSize >= wanted())
-        || (waitingBytes >= WORTH_SENDING_BYTES
-            && inFlightBytes + WORTH_SENDING_BYTES <= IN_FLIGHT_BYTES_MAX);
+    return (inFlight < requestsInFlightMax && waitingSize >= requiredSize())
+        || (waitingBytes >= LARGE_REQUEST_BYTES
+            && inFlightBytes + LARGE_REQUEST_BYTES <= IN_FLIGHT_BYTES_MAX);
   }
 
   private static <T> boolean fits(List<PendingRecord<T>> group, long bytes, PendingRecord<T> next) {
@@ -175,70 +178,72 @@ final class SendWindow<T> {
   }
 
   /**
-   * Whether a request that was just taken holds the one record that no primary can refuse as out of
-   * order, or as a repetition: all before it have their outcomes, and it was never sent before.
+   * Whether a request that was just taken holds a single record that no primary can refuse as out
+   * of order or repeated. All earlier records are settled, and this one was never sent before.
    */
   boolean isNextAlone(SentRequest<T> request) {
     PendingRecord<T> first = request.first();
     return request.records().size() == 1 && first == first() && !first.wasSentAgain();
   }
 
-  /** The number of the last request taken; 0 if none was. */
+  /** Returns the number of the last request taken, or 0 if there was none. */
   long lastNumber() {
-    return numbers;
+    return lastNumber;
   }
 
-  /** The request that was answered, or whose call failed; null if it was before. */
-  @Nullable SentRequest<T> answered(long number, long nowNanos) {
+  /** Removes a request that was answered or has failed. Returns null if it was already removed. */
+  @Nullable SentRequest<T> complete(long number, long nowNanos) {
     SentRequest<T> request = unanswered.remove(number);
     if (request != null && isCurrent(request)) {
       inFlight--;
       inFlightSize -= request.size();
       inFlightBytes -= request.bytes();
-      regroupSize = request.records().size() > 1 ? request.size() : 0;
-      regroupedNanos = nowNanos + REGROUP_NANOS;
+      lingerSize = request.records().size() > 1 ? request.size() : 0;
+      lingerDeadlineNanos = nowNanos + LINGER_NANOS;
     }
     return request;
   }
 
-  /** Whether it was sent after the last break. */
+  /** Whether the request was sent after the last {@link #restart}. */
   boolean isCurrent(SentRequest<T> request) {
     return request.round() == round;
   }
 
-  /** Forgets what travels: all of it waits again, in order. Answers of it are still heard. */
+  /**
+   * Queues all sent records again, in order. Replies to the earlier requests are still accepted.
+   */
   void restart() {
     round++;
     inFlight = 0;
     inFlightSize = 0;
     inFlightBytes = 0;
-    regroupSize = 0;
+    lingerSize = 0;
     while (!sent.isEmpty()) {
       PendingRecord<T> last = sent.removeLast();
       waiting.addFirst(last);
-      nowWaits(last, 1);
+      countWaiting(last, 1);
     }
   }
 
-  /** Every result up to this seq is known here. */
+  /** Returns the sequence up to which this client knows every result. */
   long ackedThrough(long lastOffered) {
     PendingRecord<T> first = first();
     return first == null ? lastOffered : first.previous();
   }
 
-  /** Takes all records out, in order. */
+  /** Removes all records, and returns the unsettled ones in order. */
   List<PendingRecord<T>> clear() {
     restart();
-    List<PendingRecord<T>> left = new ArrayList<>();
+    List<PendingRecord<T>> unsettled = new ArrayList<>();
     for (PendingRecord<T> each : waiting) {
       if (!each.isSettled()) {
-        left.add(each);
+        unsettled.add(each);
       }
     }
     waiting.clear();
     waitingSize = 0;
     waitingBytes = 0;
-    return left;
+    return unsettled;
   }
 
   private void dropSettled() {
@@ -246,7 +251,7 @@ final class SendWindow<T> {
       sent.poll();
     }
     while (!waiting.isEmpty() && waiting.peek().isSettled()) {
-      nowWaits(waiting.poll(), -1);
+      countWaiting(waiting.poll(), -1);
     }
   }
 }

@@ -3,11 +3,11 @@ package io.oncefs.client.core;
 import java.util.List;
 
 /**
- * Records that travel together.
+ * The records of one append request.
  *
- * @param number names it towards the driver
- * @param round between two breaks of the lane; what an earlier round says of failure is stale
- * @param size of all records, as {@link WriterSession#sizeOf}
+ * @param number identifies the request to the driver
+ * @param round counts the window's restarts. A failure from an earlier round is ignored.
+ * @param size the sum of {@link WriterSession#sizeOf} over the records
  */
 record SentRequest<T>(
     long number, long round, List<PendingRecord<T>> records, long size, long bytes) {

@@ -29,10 +29,10 @@ final class SessionTerminator<T> {
   }
 
   /**
-   * There is none to be had. If that is because the file was deleted, what was sent may be on
-   * record in what lies in the trash, and comes back with it.
+   * Ends the session because no tail is available. If the file was deleted, the sent records may be
+   * stored in the trash and return with an undelete, so they are searched for.
    *
-   * @param last the one that was sent to last; null if nothing was
+   * @param last the last tail that the session used, or null if it had none
    */
   Failure noTail(Failure failure, @Nullable Tail last) {
     if (failure.kind() == Kind.FINISHED || failure.kind() == Kind.QUOTA_EXCEEDED) {
@@ -48,14 +48,14 @@ final class SessionTerminator<T> {
     return searchAll(Failures.deleted(failure));
   }
 
-  /** Nobody waits any longer. */
+  /** Ends the session without waiting for the pending records. */
   Failure abandoned(Failure failure) {
     return failAll(
         failure, each -> each.wasSent() ? outcomeUnknown(each, failure.message()) : failure);
   }
 
-  /** The first record's deadline has passed. */
-  Failure outOfTime(PendingRecord<T> first, long deliveryNanos, String lastProblem) {
+  /** Ends the session because the first record's deadline has passed. */
+  Failure timedOut(PendingRecord<T> first, long deliveryNanos, String lastProblem) {
     String problem =
         "no outcome within the delivery timeout of "
             + Failures.duration(deliveryNanos)
@@ -75,7 +75,7 @@ final class SessionTerminator<T> {
         });
   }
 
-  /** The tail's primary refused the first record, and the answer holds. */
+  /** Ends the session because the current primary has finally refused the first record. */
   Failure refused(PendingRecord<T> first, Refused refused) {
     return switch (refused.code()) {
       case WRITER_FENCED -> searchAll(Failures.fenced(writer, refused.detail()));
@@ -89,7 +89,7 @@ final class SessionTerminator<T> {
     };
   }
 
-  /** An earlier copy may have been committed before: the idempotency records know. */
+  /** Searches for each record that was sent, because an earlier copy may have been committed. */
   private Failure searchAll(Failure failure) {
     for (PendingRecord<T> each : window.clear()) {
       if (each.wasSent()) {
@@ -101,12 +101,15 @@ final class SessionTerminator<T> {
     return failure;
   }
 
-  /** What follows a record that was not taken cannot have been taken either. */
+  /** Fails the first record. The later ones cannot have been accepted without it. */
   private Failure failFirst(PendingRecord<T> first, Failure failure) {
     return failAll(failure, each -> each == first ? failure : Failures.notSentAfter(failure));
   }
 
-  /** An earlier copy may still be on its way, with what followed the record in it. */
+  /**
+   * Fails the first record as unknown, because an earlier copy may still arrive with its
+   * successors.
+   */
   private Failure failInDoubt(PendingRecord<T> first, Failure refusal) {
     Failure failure = outcomeUnknown(first, refusal.message());
     return failAll(

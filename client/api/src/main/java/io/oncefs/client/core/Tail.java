@@ -5,9 +5,9 @@ import io.oncefs.protocol.ChunkInfo;
 import io.oncefs.protocol.Destination;
 
 /**
- * The open chunk at the end of a file, as a master named it.
+ * The open chunk at the end of a file, as a master reported it.
  *
- * @param readNanos when the master was asked. A call that began before this instant may believe a
+ * @param readNanos when the master was asked. A call that began before this instant may trust a
  *     refusal from this tail's primary.
  */
 public record Tail(ChunkInfo info, long readNanos) {
@@ -20,7 +20,10 @@ public record Tail(ChunkInfo info, long readNanos) {
     return info.description().primary().destination();
   }
 
-  /** Whether it is further on in the file than another one, or newer news of the same. */
+  /**
+   * Whether this is a later chunk than the other, or an equally or more recent report of the same
+   * one.
+   */
   public boolean isNewerThan(Tail other) {
     int byChunk = chunk().compareTo(other.chunk());
     return byChunk > 0 || (byChunk == 0 && readNanos >= other.readNanos);

@@ -9,24 +9,27 @@ import io.oncefs.protocol.ChunkReply.AppendOutcome;
  */
 final class TailCapacity {
   private long limit = Long.MAX_VALUE;
-  private long reached;
-  private boolean goesOn;
+  private long knownLength;
+  private boolean overCapacity;
 
-  /** Another chunk is the tail. */
+  /** Starts to track a new tail. */
   void enter(ChunkDescription chunk) {
     limit = chunk.start() + chunk.capacity();
-    reached = chunk.start();
-    goesOn = false;
+    knownLength = chunk.start();
+    overCapacity = false;
   }
 
-  /** Where a record is. */
-  void learn(AppendOutcome outcome) {
-    reached = Math.max(reached, outcome.offset() + outcome.length());
-    goesOn |= outcome.offset() >= limit;
+  /** Notes where a record was stored. */
+  void onOutcome(AppendOutcome outcome) {
+    knownLength = Math.max(knownLength, outcome.offset() + outcome.length());
+    overCapacity |= outcome.offset() >= limit;
   }
 
-  /** Not for a chunk that was seen to take more than it should: no next one can be had. */
+  /**
+   * Whether these bytes would fill the tail. False once it has grown past its capacity, as it does
+   * while no next chunk is available.
+   */
   boolean isFilledBy(long bytesInFlight) {
-    return !goesOn && bytesInFlight >= limit - reached;
+    return !overCapacity && bytesInFlight >= limit - knownLength;
   }
 }

@@ -7,53 +7,53 @@ import org.jspecify.annotations.Nullable;
  * one is needed.
  */
 final class TailLookup {
-  private @Nullable TailRequest need;
-  private boolean asked;
-  private long askNanos = Long.MIN_VALUE;
+  private @Nullable TailRequest request;
+  private boolean inFlight;
+  private long dueNanos = Long.MIN_VALUE;
 
-  boolean isNone() {
-    return need == null;
+  boolean isIdle() {
+    return request == null;
   }
 
-  void want(TailRequest wanted, long nowNanos) {
-    boolean moreThanAsked = need == null || (need.seal() == null && wanted.seal() != null);
-    need = wanted;
-    if (moreThanAsked) {
-      asked = false;
-      askNanos = nowNanos;
+  void schedule(TailRequest wanted, long nowNanos) {
+    boolean stricter = request == null || (request.seal() == null && wanted.seal() != null);
+    request = wanted;
+    if (stricter) {
+      inFlight = false;
+      dueNanos = nowNanos;
     }
   }
 
   /**
-   * What to ask for now; null if nothing.
+   * Returns the lookup to start now, or null if none is due.
    *
-   * @param tooLateNanos from then on nothing is asked, and nothing counts as due before
+   * @param cutoffNanos the time from which no lookup is started
    */
-  @Nullable TailRequest takeDue(long nowNanos, long tooLateNanos) {
-    if (nowNanos >= tooLateNanos) {
-      askNanos = Math.max(askNanos, nowNanos);
+  @Nullable TailRequest takeDue(long nowNanos, long cutoffNanos) {
+    if (nowNanos >= cutoffNanos) {
+      dueNanos = Math.max(dueNanos, nowNanos);
       return null;
     }
-    if (asked || askNanos > nowNanos) {
+    if (inFlight || dueNanos > nowNanos) {
       return null;
     }
-    asked = need != null;
-    return need;
+    inFlight = request != null;
+    return request;
   }
 
-  void fulfilled() {
-    need = null;
-    asked = false;
+  void onSuccess() {
+    request = null;
+    inFlight = false;
   }
 
-  /** It could not be had; to be asked for again. */
-  void failed(long againNanos) {
-    asked = false;
-    askNanos = againNanos;
+  /** Schedules the lookup to be repeated after a failure. */
+  void onFailure(long retryNanos) {
+    inFlight = false;
+    dueNanos = retryNanos;
   }
 
-  /** When something becomes due by itself. */
+  /** Returns when the next lookup becomes due. */
   long wakeNanos() {
-    return need == null || asked ? Long.MAX_VALUE : askNanos;
+    return request == null || inFlight ? Long.MAX_VALUE : dueNanos;
   }
 }

@@ -5,12 +5,15 @@ import io.oncefs.protocol.ChunkRequest.Append;
 import io.oncefs.protocol.ChunkRequest.Prepare;
 import io.oncefs.protocol.Destination;
 
-/** What a {@link WriterSession} wants done, in the order given. */
+/**
+ * An action that a {@link WriterSession} asks its driver to perform. Effects run in the order
+ * given.
+ */
 public sealed interface WriterEffect<T> {
-  void runOn(Outside<T> outside);
+  void runOn(Sink<T> sink);
 
-  /** Does what effects ask for. */
-  interface Outside<T> {
+  /** Performs effects. */
+  interface Sink<T> {
     void send(Send<T> effect);
 
     void sendPrepare(SendPrepare<T> effect);
@@ -30,90 +33,92 @@ public sealed interface WriterEffect<T> {
     void search(Search<T> effect);
   }
 
-  /** Send; the answer or failure comes back under the number. */
+  /**
+   * Sends an append to the primary. The driver reports the reply or failure under the same number.
+   */
   record Send<T>(long number, Destination to, Append append, long timeoutNanos)
       implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.send(this);
+    public void runOn(Sink<T> sink) {
+      sink.send(this);
     }
   }
 
   /**
-   * Send what {@link Send} has for the primary to another replica; its vote comes back under the
-   * same number.
+   * Sends a direct write to a replica other than the primary. The driver reports its vote under the
+   * number of the matching {@link Send}.
    *
-   * @param replica its place in the chunk's description
+   * @param replica its index in the chunk's description
    */
   record SendPrepare<T>(
       long number, int replica, Destination to, Prepare prepare, long timeoutNanos)
       implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.sendPrepare(this);
+    public void runOn(Sink<T> sink) {
+      sink.sendPrepare(this);
     }
   }
 
-  /** Send; nobody waits for the answer. */
+  /** Returns a direct write's grant to the primary. The session needs no reply. */
   record ReturnTurn<T>(Destination to, ChunkRequest.ReturnTurn turn) implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.returnTurn(this);
+    public void runOn(Sink<T> sink) {
+      sink.returnTurn(this);
     }
   }
 
-  /** Get a tail; it or the failure comes back, with the number of the question. */
-  record NeedTail<T>(long question, TailRequest need, long deadlineNanos)
+  /** Looks up the tail. The driver reports it, or the failure, under the lookup's id. */
+  record NeedTail<T>(long lookupId, TailRequest request, long deadlineNanos)
       implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.needTail(this);
+    public void runOn(Sink<T> sink) {
+      sink.needTail(this);
     }
   }
 
-  /** The oldest append without an outcome has to be sent again, for this reason. */
+  /** Reports why the oldest unsettled append has to be sent again. */
   record Stalled<T>(T ticket, String problem) implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.stalled(this);
+    public void runOn(Sink<T> sink) {
+      sink.stalled(this);
     }
   }
 
-  /** The append is in the file. */
+  /** Reports that the append is in the file. */
   record Succeed<T>(T ticket, Appended appended) implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.succeed(this);
+    public void runOn(Sink<T> sink) {
+      sink.succeed(this);
     }
   }
 
-  /** The append has failed, for good. */
+  /** Reports that the append has finally failed. */
   record Fail<T>(T ticket, Failure failure) implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.fail(this);
+    public void runOn(Sink<T> sink) {
+      sink.fail(this);
     }
   }
 
   /**
-   * Nothing is sent any more, and this tail was the last: whatever is looked for from now on has to
-   * be looked for from there, once it is sealed. What is absent then can not come in any more.
+   * Reports the last tail that the session used. Later searches seal it and start from there, so
+   * that a record they do not find can no longer arrive.
    */
   record EndAt<T>(Tail last) implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.endAt(this);
+    public void runOn(Sink<T> sink) {
+      sink.endAt(this);
     }
   }
 
   /**
-   * Look for the seq in the chunks' idempotency records: if it is there the append succeeded,
-   * otherwise it failed thus.
+   * Searches the chunks' idempotency records for the sequence. The append has succeeded if it is
+   * there, and otherwise fails with {@code ifAbsent}.
    */
   record Search<T>(T ticket, long sequence, Failure ifAbsent) implements WriterEffect<T> {
     @Override
-    public void runOn(Outside<T> outside) {
-      outside.search(this);
+    public void runOn(Sink<T> sink) {
+      sink.search(this);
     }
   }
 }

@@ -21,78 +21,83 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One writer of one file: turns a sequence of appends into requests until each has its outcome (see
- * ops/docs/protocol.md). Events in, then {@link #effects}; time is an argument.
+ * The state machine of one writer of one file. It sends appends, and retries them until each has an
+ * outcome (see ops/docs/protocol.md). The driver passes in events with the current time, and then
+ * calls {@link #effects}.
  *
- * <p>What it keeps to, whatever happens:
+ * <p>It keeps these invariants:
  *
  * <ul>
- *   <li>A seq stands for the same bytes and follows the same seq in every copy ever sent.
- *   <li>Records get their outcomes in order: what succeeded is a prefix of what was offered, but
- *       for records whose precondition was refused. After any other failure nothing more is sent.
- *   <li>Only an outcome is an outcome. Every other answer means unknown, and the record is sent
- *       again, until its deadline. One that was sent and then runs out of time is {@link
- *       Kind#OUTCOME_UNKNOWN}.
- *   <li>A negative answer is believed only of a tail that the master named after the append was
- *       offered, and only about the oldest record without an outcome.
+ *   <li>Every copy of a sequence has the same bytes and the same preceding sequence.
+ *   <li>Records are settled in order. The successful ones are a prefix of the offered ones, except
+ *       for failed preconditions. After any other failure, nothing more is sent.
+ *   <li>A reply without an outcome proves nothing, so the record is sent again until its deadline.
+ *       A record that was sent and then times out fails with {@link Kind#OUTCOME_UNKNOWN}.
+ *   <li>A refusal is trusted only if it concerns the oldest unsettled record, and comes from a tail
+ *       that a master reported after that record was offered.
  * </ul>
  *
- * @param <T> what the owner recognizes an append by
+ * @param <T> the ticket by which the driver identifies an append
  */
 public final class WriterSession<T> {
-  private static final long TAIL_WAIT_NANOS = 10_000_000_000L;
+  private static final long LOOKUP_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /** Whoever looks for a tail says why there is none this much before a record's deadline. */
+  /**
+   * A tail lookup ends this long before a record's deadline, so that its failure can be reported as
+   * the cause.
+   */
   private static final long CAUSE_MARGIN_NANOS = 250_000_000L;
 
-  private final WriterSettings terms;
+  private final WriterSettings settings;
   private final SendWindow<T> window;
-  private final RetryPolicy retries;
-  private final TailCapacity room = new TailCapacity();
-  private final TailLookup wish = new TailLookup();
+  private final RetryPolicy retryPolicy;
+  private final TailCapacity tailCapacity = new TailCapacity();
+  private final TailLookup tailLookup = new TailLookup();
   private final List<WriterEffect<T>> effects = new ArrayList<>();
-  private final SessionTerminator<T> endings;
-  private final OutcomeNotifier<T> settlement;
+  private final SessionTerminator<T> terminator;
+  private final OutcomeNotifier<T> outcomes;
   private final DirectWrite<T> directWrite;
   private final Outbox<T> outbox;
   private WriterEpoch epoch;
   private long lastOffered;
   private @Nullable Tail tail;
-  private long questions;
+  private long lastLookupId;
 
-  /** The last one that was asked for a tail; 0 if its answer, or a tail without it, has come. */
-  private long openQuestion;
+  /** The id of the tail lookup in flight, or 0 once a tail has arrived. */
+  private long pendingLookupId;
 
   private boolean suspended;
   private @Nullable Failure stopped;
   private String lastProblem = "the file's last chunk has not been located";
 
   /**
-   * @param epoch 0 for a random-id writer
-   * @param lastSequence the highest seq on record for this writer
-   * @param seed of the jitter of pauses
+   * @param epoch 0 for an anonymous writer
+   * @param lastSequence the highest sequence recorded for this writer
+   * @param seed seeds the jitter of the pauses
    */
   public WriterSession(
-      WriterId writer, WriterEpoch epoch, long lastSequence, WriterSettings terms, long seed) {
+      WriterId writer, WriterEpoch epoch, long lastSequence, WriterSettings settings, long seed) {
     this.epoch = epoch;
     this.lastOffered = lastSequence;
-    this.terms = terms;
-    this.window = new SendWindow<>(terms.requestsInFlight());
-    this.retries = new RetryPolicy(seed);
-    this.endings = new SessionTerminator<>(writer, window, effects);
-    this.settlement = new OutcomeNotifier<>(effects, lastSequence);
+    this.settings = settings;
+    this.window = new SendWindow<>(settings.requestsInFlight());
+    this.retryPolicy = new RetryPolicy(seed);
+    this.terminator = new SessionTerminator<>(writer, window, effects);
+    this.outcomes = new OutcomeNotifier<>(effects, lastSequence);
     this.directWrite = new DirectWrite<>(window, effects, new DirectWriteSession());
-    this.outbox = new Outbox<>(writer, terms, window, room, directWrite, effects);
+    this.outbox = new Outbox<>(writer, settings, window, tailCapacity, directWrite, effects);
   }
 
-  /** The highest seq ever offered here, or on record when this session began. */
+  /**
+   * Returns the highest sequence that was offered, or that was recorded when this session began.
+   */
   public long lastOffered() {
     return lastOffered;
   }
 
-  /** The highest seq known to be on record. */
+  /** Returns the highest sequence known to be recorded. */
   public long lastRecorded() {
-    return settlement.lastRecorded();
+    return outcomes.lastRecorded();
   }
 
   public WriterEpoch epoch() {
@@ -108,73 +113,73 @@ public final class WriterSession<T> {
     return window.isEmpty();
   }
 
-  /** Why nothing more is sent; null while the session lives. */
+  /** Returns why the session has stopped, or null if it is running. */
   public @Nullable Failure stopped() {
     return stopped;
   }
 
-  /** The ticket of an append that has no outcome yet. */
+  /** Returns the ticket of the unsettled append with this sequence, or null. */
   public @Nullable T unresolved(long sequence) {
     PendingRecord<T> found = window.find(sequence);
     return found == null ? null : found.ticket();
   }
 
   /**
-   * One more append, after all before.
+   * Queues an append after all earlier ones.
    *
-   * @param sequence above {@link #lastOffered}
-   * @param offeredNanos when the caller asked for it: its deadline counts from here
+   * @param sequence must be above {@link #lastOffered}
+   * @param offeredNanos when the caller made the append; its deadline counts from then
    */
   public void offer(
       T ticket, long sequence, Slice bytes, int crc32c, long ifLength, long offeredNanos) {
     Checks.argument(sequence > lastOffered, "%s does not follow %s", sequence, lastOffered);
     if (stopped != null) {
-      endings.offeredAfter(ticket, stopped);
+      terminator.offeredAfter(ticket, stopped);
       return;
     }
     AppendRecord record = new AppendRecord(sequence, bytes, crc32c, ifLength);
-    long deadlineNanos = offeredNanos + terms.deliveryNanos();
+    long deadlineNanos = offeredNanos + settings.deliveryNanos();
     window.add(new PendingRecord<>(ticket, record, lastOffered, offeredNanos, deadlineNanos));
     lastOffered = sequence;
   }
 
   /**
-   * The tail asked for by {@link NeedTail}. Only an answer to the last question counts: one that
-   * comes late could lead back to a primary that was replaced since, and does not know it.
+   * Handles the result of {@link NeedTail}. Only the latest lookup counts, because a late result
+   * could lead back to a primary that does not know that it was replaced.
    */
-  public void onTail(long question, Tail found, long nowNanos) {
-    if (question == openQuestion) {
-      enter(found, nowNanos);
+  public void onTail(long lookupId, Tail found, long nowNanos) {
+    if (lookupId == pendingLookupId) {
+      enterTail(found, nowNanos);
     }
   }
 
-  private void enter(Tail found, long nowNanos) {
+  private void enterTail(Tail found, long nowNanos) {
     boolean same = tail != null && tail.chunk().equals(found.chunk());
     if (!same) {
       window.restart();
-      room.enter(found.info().description());
+      tailCapacity.enter(found.info().description());
       directWrite.enter(found.info().description());
     }
     tail = found;
-    wish.fulfilled();
-    openQuestion = 0;
-    retries.onTail(same, nowNanos);
+    tailLookup.onSuccess();
+    pendingLookupId = 0;
+    retryPolicy.onTail(same, nowNanos);
   }
 
-  /** There is no tail to be had. */
-  public void onTailFailed(long question, Failure failure, long nowNanos) {
-    if (question != openQuestion) {
+  /** Handles a failed tail lookup. */
+  public void onTailFailed(long lookupId, Failure failure, long nowNanos) {
+    if (lookupId != pendingLookupId) {
       return;
     }
     lastProblem = failure.message();
     switch (failure.kind()) {
       case UNAVAILABLE, STALE, DEADLINE_EXCEEDED ->
-          wish.failed(nowNanos + retries.tailPauseNanos());
-      default -> stopped = endings.noTail(failure, tail);
+          tailLookup.onFailure(nowNanos + retryPolicy.tailPauseNanos());
+      default -> stopped = terminator.noTail(failure, tail);
     }
   }
 
-  /** An answer to {@link Send}. */
+  /** Handles the reply to a {@link Send}. */
   public void onReply(long number, ChunkReply reply, long nowNanos) {
     if (directWrite.isInFlight(number)) {
       directWrite.onPrimaryReply(number, reply, nowNanos);
@@ -184,82 +189,82 @@ public final class WriterSession<T> {
   }
 
   /**
-   * What another replica than the primary says to {@link WriterEffect.SendPrepare}.
+   * Handles the reply to a {@link WriterEffect.SendPrepare}.
    *
-   * @param replica its place in the chunk's description
+   * @param replica its index in the chunk's description
    */
   public void onVote(long number, int replica, ChunkReply reply, long nowNanos) {
     directWrite.onVote(number, replica, reply, nowNanos);
   }
 
-  /** A replica does not vote: that the append is everywhere will never be known. */
+  /** Handles the failure of a {@link WriterEffect.SendPrepare}. */
   public void onNoVote(long number, String detail, long nowNanos) {
     directWrite.onNoVote(number, detail, nowNanos);
   }
 
   private void onOutcomes(long number, ChunkReply reply, long nowNanos) {
-    SentRequest<T> request = window.answered(number, nowNanos);
+    SentRequest<T> request = window.complete(number, nowNanos);
     if (request == null || stopped != null) {
       return;
     }
-    outbox.heard(nowNanos);
+    outbox.onReply(nowNanos);
     if (reply instanceof Appended appended) {
       onAppended(request, appended, nowNanos);
     } else if (reply instanceof Refused refused) {
       onRefused(request, request.first(), refused, nowNanos);
     } else {
-      onTrouble(request, RetryCause.BUSY, "unexpected response type", nowNanos);
+      retryIfCurrent(request, RetryCause.BUSY, "unexpected response type", nowNanos);
     }
   }
 
-  /** No answer to {@link Send}. */
+  /** Handles the failure of a {@link Send}. */
   public void onFailure(long number, CallFailure failure, String detail, long nowNanos) {
-    SentRequest<T> request = window.answered(number, nowNanos);
+    SentRequest<T> request = window.complete(number, nowNanos);
     if (request != null && stopped == null) {
-      onTrouble(request, RetryCause.of(failure), failure + ": " + detail, nowNanos);
+      retryIfCurrent(request, RetryCause.of(failure), failure + ": " + detail, nowNanos);
     }
   }
 
-  /** The append of a {@link WriterEffect.Search} was found in the file. */
+  /** Notes that a {@link WriterEffect.Search} has found its append in the file. */
   public void onSearchFound(long sequence) {
-    settlement.found(sequence);
+    outcomes.onFound(sequence);
   }
 
-  /** The append of a {@link WriterEffect.Search} has failed. */
+  /** Notes that the append of a {@link WriterEffect.Search} has failed. */
   public void onSearchFailed(Failure failure) {
-    endings.onSearchFailed(failure);
+    terminator.onSearchFailed(failure);
   }
 
-  /** Sends nothing until {@link #resume}: the writer's epoch is about to change. */
+  /** Stops sending until {@link #resume}, because the writer's epoch is about to change. */
   public void suspend() {
     suspended = true;
     directWrite.returnGrant();
     window.restart();
   }
 
-  /** Goes on under this epoch. */
+  /** Resumes sending under this epoch. */
   public void resume(WriterEpoch raised) {
     suspended = false;
     epoch = raised;
   }
 
-  /** Fails everything that has no outcome; nothing more is sent. */
+  /** Fails all unsettled records, and stops the session. */
   public void abandon(Failure failure) {
     if (stopped == null) {
-      stopped = endings.abandoned(failure);
+      stopped = terminator.abandoned(failure);
     }
   }
 
-  /** What is to be done now, in this order. Call it after events, and at {@link #wakeNanos}. */
+  /** Returns the effects to run now, in order. Call it after events, and at {@link #wakeNanos}. */
   public List<WriterEffect<T>> effects(long nowNanos) {
-    window.regroupUntil(nowNanos);
+    window.expireLinger(nowNanos);
     if (directWrite.isGranted()) {
       directWrite.checkGrant(stopped != null, nowNanos);
     }
     PendingRecord<T> first = window.first();
     if (first != null && stopped == null) {
       if (first.deadlineNanos() <= nowNanos) {
-        stopped = endings.outOfTime(first, terms.deliveryNanos(), lastProblem);
+        stopped = terminator.timedOut(first, settings.deliveryNanos(), lastProblem);
       } else if (!suspended) {
         advance(first, nowNanos);
       }
@@ -269,125 +274,128 @@ public final class WriterSession<T> {
     return ready;
   }
 
-  /** When {@link #effects} must be called although nothing has happened. */
+  /** Returns when {@link #effects} must be called even if no event occurs. */
   public long wakeNanos() {
     PendingRecord<T> first = window.first();
     if (stopped != null) {
       return Long.MAX_VALUE;
     }
     if (first == null) {
-      return window.regroupedNanos(directWrite.wakeNanos());
+      return window.lingerDeadlineNanos(directWrite.wakeNanos());
     }
     long wake = Math.min(first.deadlineNanos(), directWrite.wakeNanos());
     if (suspended) {
       return wake;
     }
-    wake = Math.min(wake, outbox.silentNanos());
-    if (wish.wakeNanos() < lastTailNanos(first)) {
-      wake = Math.min(wake, wish.wakeNanos());
+    wake = Math.min(wake, outbox.silenceDeadlineNanos());
+    if (tailLookup.wakeNanos() < lookupDeadlineNanos(first)) {
+      wake = Math.min(wake, tailLookup.wakeNanos());
     }
     if (tail != null && !window.hasInFlight() && window.hasWaiting()) {
-      wake = Math.min(wake, window.regroupedNanos(retries.retryNanos()));
+      wake = Math.min(wake, window.lingerDeadlineNanos(retryPolicy.retryNanos()));
     }
     return wake;
   }
 
   /**
-   * How much, in {@link #sizeOf sizes}, may be asked for before it has to be offered: until then it
-   * would only wait, and {@link #wakeNanos} or an answer comes first.
+   * Returns the {@linkplain #sizeOf size} that the driver may collect before it offers the records.
+   * A smaller amount would only wait here until {@link #wakeNanos} or the next reply.
    */
   public long wantedSize() {
     return stopped == null && !suspended && tail != null ? window.wantedSize() : 1;
   }
 
-  /** What a record counts when it is about who should travel together: one for each KiB begun. */
+  /** Returns a record's weight for batching: its length in KiB, rounded up, and at least 1. */
   public static int sizeOf(Slice bytes) {
     return Math.max(1, (bytes.length() + 1023) / 1024);
   }
 
   private void advance(PendingRecord<T> first, long nowNanos) {
-    if (outbox.silentNanos() <= nowNanos) {
-      breakOff(RetryCause.SILENT, "the primary did not respond in time", nowNanos);
+    if (outbox.silenceDeadlineNanos() <= nowNanos) {
+      retryAll(RetryCause.SILENT, "the primary did not respond in time", nowNanos);
     }
-    if (tail == null && wish.isNone()) {
-      wish.want(TailRequest.any(), nowNanos);
+    if (tail == null && tailLookup.isIdle()) {
+      tailLookup.schedule(TailRequest.any(), nowNanos);
     }
-    long lastTailNanos = lastTailNanos(first);
-    TailRequest due = wish.takeDue(nowNanos, lastTailNanos);
+    long lookupDeadlineNanos = lookupDeadlineNanos(first);
+    TailRequest due = tailLookup.takeDue(nowNanos, lookupDeadlineNanos);
     if (due != null) {
-      openQuestion = ++questions;
-      long deadlineNanos = Math.min(lastTailNanos, nowNanos + TAIL_WAIT_NANOS);
-      effects.add(new NeedTail<>(openQuestion, due, deadlineNanos));
+      pendingLookupId = ++lastLookupId;
+      long deadlineNanos = Math.min(lookupDeadlineNanos, nowNanos + LOOKUP_TIMEOUT_NANOS);
+      effects.add(new NeedTail<>(pendingLookupId, due, deadlineNanos));
     }
-    if (tail != null && retries.retryNanos() <= nowNanos) {
+    if (tail != null && retryPolicy.retryNanos() <= nowNanos) {
       outbox.send(tail, epoch, lastOffered, nowNanos);
     }
   }
 
-  /** When no tail is looked for any more: what kept it away must be heard before the deadline. */
-  private long lastTailNanos(PendingRecord<T> first) {
-    return first.deadlineNanos() - Math.min(CAUSE_MARGIN_NANOS, terms.deliveryNanos() / 4);
+  /**
+   * Returns when tail lookups must end, so that their failure arrives before the record's deadline.
+   */
+  private long lookupDeadlineNanos(PendingRecord<T> first) {
+    return first.deadlineNanos() - Math.min(CAUSE_MARGIN_NANOS, settings.deliveryNanos() / 4);
   }
 
   private void onAppended(SentRequest<T> request, Appended answer, long nowNanos) {
     List<PendingRecord<T>> records = request.records();
-    int told = Math.min(answer.outcomes().size(), records.size());
-    for (int i = 0; i < told; i++) {
+    int answered = Math.min(answer.outcomes().size(), records.size());
+    for (int i = 0; i < answered; i++) {
       if (answer.outcomes().get(i).sequence() != records.get(i).sequence()) {
-        onTrouble(request, RetryCause.BUSY, "the response is for different records", nowNanos);
+        retryIfCurrent(request, RetryCause.BUSY, "the response is for different records", nowNanos);
         return;
       }
-      settlement.settle(records.get(i), answer.outcomes().get(i));
-      room.learn(answer.outcomes().get(i));
+      outcomes.settle(records.get(i), answer.outcomes().get(i));
+      tailCapacity.onOutcome(answer.outcomes().get(i));
     }
-    if (told > 0) {
-      retries.onProgress();
+    if (answered > 0) {
+      retryPolicy.onProgress();
     }
     Position grant = answer.turn();
     if (grant != null) {
       directWrite.onGrant(request.number(), grant, nowNanos);
     }
-    if (told < records.size()) {
+    if (answered < records.size()) {
       Refused rejection = answer.rejection();
       if (rejection != null) {
-        onRefused(request, records.get(told), rejection, nowNanos);
+        onRefused(request, records.get(answered), rejection, nowNanos);
       } else {
-        onTrouble(request, RetryCause.BUSY, "the response omits some records", nowNanos);
+        retryIfCurrent(request, RetryCause.BUSY, "the response omits some records", nowNanos);
       }
     }
   }
 
   private void onRefused(
       SentRequest<T> request, PendingRecord<T> record, Refused refused, long nowNanos) {
-    RetryCause trouble = RetryCause.of(refused.code());
+    RetryCause cause = RetryCause.of(refused.code());
     String problem = refused.code() + ": " + refused.message();
     if (!window.isCurrent(request)) {
       return;
     }
-    if (trouble != RetryCause.NEGATIVE && trouble != RetryCause.FINAL) {
-      onTrouble(request, trouble, problem, nowNanos);
+    if (cause != RetryCause.NEGATIVE && cause != RetryCause.FINAL) {
+      retryIfCurrent(request, cause, problem, nowNanos);
     } else if (record != window.first()) {
-      // It may only echo an earlier request that was not taken; ask again in order.
-      onTrouble(request, RetryCause.BUSY, problem, nowNanos);
-    } else if (trouble == RetryCause.NEGATIVE
+      // The refusal may only be the consequence of an earlier lost request, so retry in order.
+      retryIfCurrent(request, RetryCause.BUSY, problem, nowNanos);
+    } else if (cause == RetryCause.NEGATIVE
         && (tail == null || tail.readNanos() <= record.offeredNanos())) {
-      onTrouble(request, RetryCause.NEGATIVE, problem, nowNanos);
+      retryIfCurrent(request, RetryCause.NEGATIVE, problem, nowNanos);
     } else {
-      stopped = endings.refused(record, refused);
+      stopped = terminator.refused(record, refused);
     }
   }
 
-  private void onTrouble(
-      SentRequest<T> request, RetryCause trouble, String problem, long nowNanos) {
+  private void retryIfCurrent(
+      SentRequest<T> request, RetryCause cause, String problem, long nowNanos) {
     if (window.isCurrent(request)) {
-      breakOff(trouble, problem, nowNanos);
+      retryAll(cause, problem, nowNanos);
     }
   }
 
   /**
-   * Whatever travels is unknown from here on: all of it is sent again, in order, when it is time.
+   * Treats all requests in flight as unknown, and schedules their records to be sent again in
+   * order.
    */
-  private void breakOff(RetryCause trouble, String problem, long nowNanos) {
+  private void retryAll(RetryCause cause, String problem, long nowNanos) {
     if (tail == null) {
       throw new InvariantBroken("a request was sent without a tail");
     }
@@ -399,9 +407,9 @@ public final class WriterSession<T> {
       effects.add(new Stalled<>(first.ticket(), problem));
     }
     ChunkId chunk = tail.chunk();
-    TailRequest wanted = retries.onTrouble(trouble, chunk, nowNanos);
+    TailRequest wanted = retryPolicy.onFailure(cause, chunk, nowNanos);
     if (wanted != null) {
-      wish.want(wanted, nowNanos);
+      tailLookup.schedule(wanted, nowNanos);
     }
   }
 
@@ -413,7 +421,7 @@ public final class WriterSession<T> {
 
     @Override
     public void retry(String problem, long nowNanos) {
-      breakOff(RetryCause.BUSY, problem, nowNanos);
+      retryAll(RetryCause.BUSY, problem, nowNanos);
     }
   }
 }

@@ -5,16 +5,16 @@ import io.oncefs.common.Checks;
 /**
  * The timeouts and limits of a writer session.
  *
- * @param deliveryNanos no copy of a record is sent later than this after it was offered
- * @param silenceNanos a primary that says nothing for so long is reported
- * @param requestsInFlight requests that travel at the same time before what waits is held back to
- *     grow into a fuller one
+ * @param deliveryNanos how long after it was offered a record may still be sent
+ * @param silenceNanos how long a primary may be silent before the client asks for a seal
+ * @param requestsInFlight how many small requests may be in flight. Further records wait, and form
+ *     a larger request.
  */
 public record WriterSettings(long deliveryNanos, long silenceNanos, int requestsInFlight) {
-  /** The longest a record may be on its way: what the forgetting of random-id writers rests on. */
+  /** The longest delivery timeout. Servers rely on it when they forget anonymous writers. */
   public static final long DELIVERY_NANOS_MAX = 30L * 60 * 1_000_000_000;
 
-  /** Two minutes, two seconds, three requests. */
+  /** A delivery timeout of two minutes, a silence timeout of two seconds, and three requests. */
   public static final WriterSettings DEFAULT =
       new WriterSettings(120L * 1_000_000_000, 2L * 1_000_000_000, 3);
 

@@ -11,52 +11,52 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Back-pressure: at most so many bytes are unacknowledged. One record larger than the budget may go
- * alone. It may be a part of a larger one, which then has to have room too. Nobody passes one who
- * waits, or a large record would wait for ever among small ones. For any thread.
+ * Limits the unacknowledged bytes, to apply back-pressure. A record larger than the budget is
+ * admitted when nothing else is pending. A budget may have a parent, which must have space too.
+ * Waiters are served in order, so that small records cannot starve a large one. Thread-safe.
  */
 public final class ByteBudget {
-  /** What a record costs beside its bytes. */
+  /** The memory that a record needs in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 128;
 
   private final AtomicLong used = new AtomicLong();
   private final long max;
-  private final @Nullable ByteBudget whole;
+  private final @Nullable ByteBudget parent;
 
-  /** Only who has to wait takes the lock, and who gives back while somebody waits. */
+  /** Taken only to wait, and to wake waiters. */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private final Queue<Thread> line = new ArrayDeque<>();
+  private final Queue<Thread> waiters = new ArrayDeque<>();
   private final Condition freed = lock.newCondition();
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger waiterCount = new AtomicInteger();
 
   public ByteBudget(long max) {
     this(max, null);
   }
 
-  /** A part of another one. */
-  public ByteBudget(long max, @Nullable ByteBudget whole) {
+  /** Creates a budget that also counts against a parent. */
+  public ByteBudget(long max, @Nullable ByteBudget parent) {
     this.max = max;
-    this.whole = whole;
+    this.parent = parent;
   }
 
-  /** Takes the bytes if they are free; never waits. */
-  public boolean tryTake(int bytes) {
-    if (!tryAtOnce(bytes)) {
+  /** Acquires the bytes if they are available, without waiting. */
+  public boolean tryAcquire(int bytes) {
+    if (!tryAcquireFairly(bytes)) {
       return false;
     }
-    boolean taken = whole == null || whole.tryTake(bytes);
-    if (!taken) {
-      giveOwn(bytes);
+    boolean acquired = parent == null || parent.tryAcquire(bytes);
+    if (!acquired) {
+      releaseOwn(bytes);
     }
-    return taken;
+    return acquired;
   }
 
-  private boolean tryAtOnce(int bytes) {
-    return waiting.get() == 0 && tryOwn(bytes);
+  private boolean tryAcquireFairly(int bytes) {
+    return waiterCount.get() == 0 && tryAcquireOwn(bytes);
   }
 
-  private boolean tryOwn(int bytes) {
+  private boolean tryAcquireOwn(int bytes) {
     long cost = cost(bytes);
     long before = used.get();
     while (before == 0 || before + cost <= max) {
@@ -68,58 +68,58 @@ public final class ByteBudget {
     return false;
   }
 
-  /** Takes the bytes, waiting for them at most so long; false if it took too long. */
-  public boolean take(int bytes, long waitNanos) throws InterruptedException {
-    long left = tryAtOnce(bytes) ? waitNanos : awaitOwn(bytes, waitNanos);
-    if (left < 0 || whole == null) {
-      return left >= 0;
+  /** Acquires the bytes, and waits for them if necessary. Returns false after the timeout. */
+  public boolean acquire(int bytes, long waitNanos) throws InterruptedException {
+    long remaining = tryAcquireFairly(bytes) ? waitNanos : awaitOwn(bytes, waitNanos);
+    if (remaining < 0 || parent == null) {
+      return remaining >= 0;
     }
-    boolean taken = false;
+    boolean acquired = false;
     try {
-      taken = whole.take(bytes, left);
+      acquired = parent.acquire(bytes, remaining);
     } finally {
-      if (!taken) {
-        giveOwn(bytes);
+      if (!acquired) {
+        releaseOwn(bytes);
       }
     }
-    return taken;
+    return acquired;
   }
 
-  /** Returns what is left of the wait; less than nothing if it took too long. */
+  /** Returns the remaining waiting time, or -1 after the timeout. */
   private long awaitOwn(int bytes, long waitNanos) throws InterruptedException {
     lock.lockInterruptibly();
-    waiting.incrementAndGet();
+    waiterCount.incrementAndGet();
     Thread self = Thread.currentThread();
-    line.add(self);
+    waiters.add(self);
     try {
-      long left = waitNanos;
-      while (line.peek() != self || !tryOwn(bytes)) {
-        if (left <= 0) {
+      long remaining = waitNanos;
+      while (waiters.peek() != self || !tryAcquireOwn(bytes)) {
+        if (remaining <= 0) {
           return -1;
         }
-        left = freed.awaitNanos(left);
+        remaining = freed.awaitNanos(remaining);
       }
-      return Math.max(0, left);
+      return Math.max(0, remaining);
     } finally {
-      line.remove(self);
-      waiting.decrementAndGet();
+      waiters.remove(self);
+      waiterCount.decrementAndGet();
       freed.signalAll();
       lock.unlock();
     }
   }
 
-  /** Gives bytes back. */
-  public void give(int bytes) {
-    if (whole != null) {
-      whole.give(bytes);
+  /** Releases the bytes. */
+  public void release(int bytes) {
+    if (parent != null) {
+      parent.release(bytes);
     }
-    giveOwn(bytes);
+    releaseOwn(bytes);
   }
 
-  private void giveOwn(int bytes) {
+  private void releaseOwn(int bytes) {
     used.addAndGet(-cost(bytes));
-    // Whoever began to wait before this is seen here; whoever begins later sees the bytes.
-    if (waiting.get() > 0) {
+    // A thread that began to wait earlier is seen here. One that begins later sees the free bytes.
+    if (waiterCount.get() > 0) {
       lock.lock();
       try {
         freed.signalAll();
@@ -137,7 +137,7 @@ public final class ByteBudget {
     return (long) bytes + OVERHEAD_BYTES;
   }
 
-  /** A wait no longer than can be counted in nanoseconds. */
+  /** Converts a duration to nanoseconds. One that would overflow becomes 100 years. */
   public static long nanos(java.time.Duration duration) {
     try {
       return Objects.requireNonNull(duration, "duration").toNanos();

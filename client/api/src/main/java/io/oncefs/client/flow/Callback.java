@@ -6,92 +6,95 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What hangs on a future, while that completes. It may ask for other futures and wait for them, and
- * for what hangs on those: so all that complete while it runs do so beside it. Behind it they would
- * wait for each other.
+ * Represents the application's code that runs when a future completes. That code may create further
+ * futures and wait for them, or for their callbacks. While it runs, those futures therefore
+ * complete in a nested queue. In the callback's own queue they would deadlock.
  */
 public final class Callback {
   private static final ThreadLocal<@Nullable Callback> RUNNING = new ThreadLocal<>();
 
-  /** Stands for all of some turns that have asked for nothing, as most never do. */
-  private final boolean silent;
+  /**
+   * Whether this is a queue's shared stand-in for callbacks that create no future, as most do not.
+   */
+  private final boolean placeholder;
 
-  private final AtomicReference<@Nullable CompletionQueue> beside = new AtomicReference<>();
+  private final AtomicReference<@Nullable CompletionQueue> nestedQueue = new AtomicReference<>();
 
-  /** What this runs beside, as long as that runs. */
-  private volatile @Nullable Callback outer;
+  /** The callback whose nested queue runs this one, if any. */
+  private volatile @Nullable Callback parent;
 
-  private volatile boolean over;
+  private volatile boolean finished;
 
-  private Callback(@Nullable Callback outer, boolean silent) {
-    this.outer = outer;
-    this.silent = silent;
+  private Callback(@Nullable Callback parent, boolean placeholder) {
+    this.parent = parent;
+    this.placeholder = placeholder;
   }
 
-  /** For {@link #run}. */
-  static Callback silent(@Nullable Callback outer) {
-    return new Callback(outer, true);
+  /** Creates the stand-in that a queue passes to {@link #run}. */
+  static Callback placeholder(@Nullable Callback parent) {
+    return new Callback(parent, true);
   }
 
-  /** Completes a future, and so runs what hangs on it. */
-  static void run(Runnable completion, Callback silent) {
+  /** Completes a future, and thereby runs its callbacks. */
+  static void run(Runnable completion, Callback placeholder) {
     Callback before = RUNNING.get();
-    RUNNING.set(silent);
+    RUNNING.set(placeholder);
     try {
       completion.run();
     } finally {
       Callback ended = RUNNING.get();
-      if (ended != null && ended != silent) {
+      if (ended != null && ended != placeholder) {
         ended.end();
       }
       RUNNING.set(before);
     }
   }
 
-  /** Whether this thread runs what hangs on a future. */
+  /** Whether the current thread is running a callback. */
   public static boolean isRunning() {
     return RUNNING.get() != null;
   }
 
-  /** Who asks for a future on this thread; null if nothing that hangs on another one does. */
-  public static @Nullable Callback asking() {
+  /** Returns the callback that the current thread is running, or null if there is none. */
+  public static @Nullable Callback current() {
     Callback running = RUNNING.get();
-    if (running != null && running.silent) {
-      running = new Callback(running.outer, false);
+    if (running != null && running.placeholder) {
+      running = new Callback(running.parent, false);
       RUNNING.set(running);
     }
     return running;
   }
 
-  /** What has ended is let go, however long a chain of callbacks goes on. */
+  /** Unlinks finished ancestors, so that a long chain of callbacks does not leak memory. */
   private void end() {
-    Callback next = outer;
-    outer = next == null ? null : next.running();
-    over = true;
+    Callback next = parent;
+    parent = next == null ? null : next.running();
+    finished = true;
   }
 
-  /** This, or the next one out that still runs. */
+  /** Returns this callback or its nearest ancestor that is still running. */
   private @Nullable Callback running() {
     Callback found = this;
-    while (found != null && found.over) {
-      found = found.outer;
+    while (found != null && found.finished) {
+      found = found.parent;
     }
     return found;
   }
 
   /**
-   * Where a future that this has asked for completes, when its outcome is here; null if nobody runs
-   * any more who may wait for it. Once one is beside this, all that follow are behind that one.
+   * Returns the queue for a future that this callback created, or null if no running callback can
+   * be waiting for it. Once a nested queue is in use, all later futures go there too, to keep their
+   * order.
    */
-  public @Nullable CompletionQueue beside(Executor threads, FaultHandler faults) {
+  public @Nullable CompletionQueue nestedQueue(Executor threads, FaultHandler faults) {
     Callback running = running();
-    if (running != null && beside.get() == null) {
-      beside.compareAndSet(
+    if (running != null && nestedQueue.get() == null) {
+      nestedQueue.compareAndSet(
           null,
           running == this
               ? new CompletionQueue(threads, faults, this)
-              : running.beside(threads, faults));
+              : running.nestedQueue(threads, faults));
     }
-    return beside.get();
+    return nestedQueue.get();
   }
 }

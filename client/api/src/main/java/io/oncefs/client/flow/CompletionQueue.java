@@ -10,58 +10,61 @@ import org.jspecify.annotations.Nullable;
 
 /** Completes futures one at a time, in the order in which they were added. */
 public final class CompletionQueue {
-  /** Then other appenders that wait for a thread come first. */
-  private static final int IN_A_ROW_MAX = 1 << 10;
+  /** After this many completions, the queue yields its thread to other appenders. */
+  private static final int BATCH_MAX = 1 << 10;
 
   private final Executor threads;
   private final FaultHandler faults;
   private final Queue<Runnable> ready = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean running = new AtomicBoolean();
-  private final Callback silent;
+  private final Callback placeholder;
 
   /**
-   * @param threads once they take nothing more, who brings an outcome tells it
-   * @param outer what these turns are beside; null for none
+   * @param threads runs the completions. After its shutdown, they run on the thread that adds them.
+   * @param parent the callback for which this is the nested queue, or null
    */
-  public CompletionQueue(Executor threads, FaultHandler faults, @Nullable Callback outer) {
+  public CompletionQueue(Executor threads, FaultHandler faults, @Nullable Callback parent) {
     this.threads = threads;
     this.faults = faults;
-    this.silent = Callback.silent(outer);
+    this.placeholder = Callback.placeholder(parent);
   }
 
   public void add(Runnable completion) {
     ready.add(completion);
-    if (running.compareAndSet(false, true) && !passOn()) {
-      runSome();
+    if (running.compareAndSet(false, true) && !trySchedule()) {
+      drain();
     }
   }
 
-  /** False if the threads take nothing more. */
-  private boolean passOn() {
+  /** Schedules the queue on a thread. Returns false if the executor has shut down. */
+  private boolean trySchedule() {
     try {
-      threads.execute(this::runSome);
+      threads.execute(this::drain);
     } catch (RejectedExecutionException closed) {
       return false;
     } catch (OutOfMemoryError noThread) {
-      // The client ends, which adds more: they may find one.
+      // The fault closes the client, which adds more completions. Those may get a thread.
       running.set(false);
       faults.fatal("there is no thread to complete a future", noThread);
     }
     return true;
   }
 
-  /** One thread at a time. Whoever adds something while this ends sees that it has, or is seen. */
-  private void runSome() {
-    int inARow = 0;
+  /**
+   * Runs on one thread at a time. The final check catches a completion that was added while it
+   * ended.
+   */
+  private void drain() {
+    int completed = 0;
     do {
       Runnable next;
-      while (inARow < IN_A_ROW_MAX && (next = ready.poll()) != null) {
+      while (completed < BATCH_MAX && (next = ready.poll()) != null) {
         run(next);
-        inARow++;
+        completed++;
       }
-      if (inARow == IN_A_ROW_MAX) {
-        inARow = 0;
-        if (passOn()) {
+      if (completed == BATCH_MAX) {
+        completed = 0;
+        if (trySchedule()) {
           return;
         }
       }
@@ -71,9 +74,9 @@ public final class CompletionQueue {
 
   private void run(Runnable completion) {
     try {
-      Callback.run(completion, silent);
-    } catch (RuntimeException | Error broken) {
-      faults.fatal("a future could not be completed", broken);
+      Callback.run(completion, placeholder);
+    } catch (RuntimeException | Error thrown) {
+      faults.fatal("a future could not be completed", thrown);
     }
   }
 }

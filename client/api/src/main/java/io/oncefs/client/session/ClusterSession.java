@@ -49,12 +49,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one process does with one cluster, asynchronously, on one loop of its host. Methods
- * may be called from any thread; futures complete on the loop unless a method says otherwise: what
- * hangs on them must not block. The public API blocks on it; the simulator drives it as it is.
+ * Runs all operations of one client on one cluster, asynchronously and on one event loop. Any
+ * thread may call its methods. Futures complete on the loop unless a method says otherwise, so
+ * their callbacks must not block. The public API waits for them, and the simulator uses this class
+ * directly.
  */
 public final class ClusterSession implements AutoCloseable {
-  private static final long GOODBYES_NANOS_MAX = 2_000_000_000L;
+  private static final long CLOSE_TIMEOUT_NANOS = 2_000_000_000L;
 
   private static final int FILES_MAX = 1_024;
 
@@ -66,14 +67,14 @@ public final class ClusterSession implements AutoCloseable {
   private final ReplicaHealth health;
   private final HedgedReads hedging;
   private final Set<AppendSession> appenders = new LinkedHashSet<>();
-  private final List<CompletableFuture<Void>> goodbyes = new ArrayList<>();
-  private final PendingOperations work = new PendingOperations();
+  private final List<CompletableFuture<Void>> closingWriters = new ArrayList<>();
+  private final PendingOperations pending = new PendingOperations();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private volatile UnaryOperator<Id128> writerIds = UnaryOperator.identity();
 
   /**
-   * @param masters host:port of each master
+   * @param masters the address of each master, as host:port
    */
   public ClusterSession(
       Host host,
@@ -102,8 +103,8 @@ public final class ClusterSession implements AutoCloseable {
             settings,
             events,
             stalls,
-            work,
-            ReadAhead.room(settings.aheadBytes()),
+            pending,
+            ReadAhead.newBudget(settings.readAheadBytes()),
             new AppendSizeEstimator());
     this.tails = new LruCache<>(FILES_MAX, file -> new FileTail(context, file));
     this.chunks = new LruCache<>(FILES_MAX, file -> new ChunkLocationCache(context, file));
@@ -111,29 +112,29 @@ public final class ClusterSession implements AutoCloseable {
     this.hedging = new HedgedReads(loop);
   }
 
-  /**
-   * Asks the masters something that changes nothing. This future may also complete on a thread of
-   * the network.
-   */
+  /** Sends a request to the masters. The future may complete on a network thread. */
   public <R extends MasterReply> CompletableFuture<R> ask(
       MasterRequest request, Class<R> expected) {
     CompletableFuture<R> answer = new CompletableFuture<>();
-    work.add(answer);
+    pending.add(answer);
     if (!answer.isDone()) {
-      masters.askAnywhere(request, expected, context.deadline(), answer);
+      masters.askFromAnyThread(request, expected, context.deadline(), answer);
     }
     return answer;
   }
 
-  /** The same if nobody waits for the answer; it is heard on the loop. */
-  public <R extends MasterReply> CompletableFuture<R> askAside(
+  /**
+   * Sends a background request, whose retries are not reported as a stall. The future completes on
+   * the loop.
+   */
+  public <R extends MasterReply> CompletableFuture<R> askInBackground(
       MasterRequest request, Class<R> expected) {
-    return context.onLoop(() -> masters.askAside(request, expected, context.deadline()));
+    return context.onLoop(() -> masters.askInBackground(request, expected, context.deadline()));
   }
 
   /**
-   * Has the masters change something, once, however often it has to be asked. This future may also
-   * complete on a thread of the network.
+   * Sends a change with a new request id, so that retries apply it only once. The future may
+   * complete on a network thread.
    */
   public <R extends MasterReply> CompletableFuture<R> change(
       Function<RequestId, MasterRequest.Change> request, Class<R> expected) {
@@ -148,36 +149,38 @@ public final class ClusterSession implements AutoCloseable {
 
   private CompletableFuture<? extends MasterReply> askRenewal(MasterRequest request) {
     return request instanceof MasterRequest.ListChunks
-        ? askAside(request, MasterReply.Chunks.class)
-        : askAside(request, MasterReply.Chunk.class);
+        ? askInBackground(request, MasterReply.Chunks.class)
+        : askInBackground(request, MasterReply.Chunk.class);
   }
 
-  /** A new random-id writer. */
-  public CompletableFuture<AppendSession> appender(FileId file, WriterSettings terms) {
+  /** Opens a new anonymous writer. */
+  public CompletableFuture<AppendSession> appender(FileId file, WriterSettings writerSettings) {
     return context.onLoop(
         () ->
             CompletableFuture.completedFuture(
-                keep(
+                register(
                     AppendSession.random(
                         context,
                         tails.get(file),
                         writerIds.apply(context.host().entropy().nextId()),
-                        terms))));
+                        writerSettings))));
   }
 
-  /** Takes a named writer over, from an earlier incarnation if there is one. */
+  /** Opens a named writer, and fences its earlier incarnation if there is one. */
   public CompletableFuture<AppendSession> appender(
-      FileId file, String writer, WriterSettings terms) {
+      FileId file, String writer, WriterSettings writerSettings) {
     return context.onLoop(
         () -> {
           FileTail tail = tails.get(file);
-          WriterOpener opening = new WriterOpener(context, tail, WriterId.named(writer));
-          return opening
+          WriterOpener opener = new WriterOpener(context, tail, WriterId.named(writer));
+          return opener
               .takeOver()
-              .thenApply(row -> AppendSession.named(context, tail, row, terms))
+              .thenApply(row -> AppendSession.named(context, tail, row, writerSettings))
               .exceptionallyCompose(
-                  thrown -> reopenFinished(file, writer, terms, OperationFailed.failureOf(thrown)))
-              .thenApply(this::keep);
+                  thrown ->
+                      reopenFinished(
+                          file, writer, writerSettings, OperationFailed.failureOf(thrown)))
+              .thenApply(this::register);
         });
   }
 
@@ -186,7 +189,7 @@ public final class ClusterSession implements AutoCloseable {
    * offsets.
    */
   private CompletableFuture<AppendSession> reopenFinished(
-      FileId file, String writer, WriterSettings terms, Failure failure) {
+      FileId file, String writer, WriterSettings writerSettings, Failure failure) {
     if (failure.kind() != Failure.Kind.FINISHED) {
       return OperationFailed.future(failure);
     }
@@ -197,51 +200,53 @@ public final class ClusterSession implements AutoCloseable {
                     ? OperationFailed.future(failure)
                     : CompletableFuture.completedFuture(
                         AppendSession.finished(
-                            context, tails.get(file), row.get(), terms, failure)));
+                            context, tails.get(file), row.get(), writerSettings, failure)));
   }
 
-  /** A page of a file's writers; {@code from} is the least one wanted, null for the first. */
+  /**
+   * Returns a page of a file's writers, starting at {@code from}, or at the first if that is null.
+   */
   public CompletableFuture<WriterPage> writers(FileId file, @Nullable WriterId from, int max) {
     return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).list(from, max));
   }
 
-  /** Removes a named writer from a file, for ever. */
+  /** Removes a named writer from a file permanently. */
   public CompletableFuture<Done> removeWriter(FileId file, WriterId writer) {
     return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).remove(writer));
   }
 
-  /** Fences whoever appends as this writer under this epoch. */
+  /** Fences the incarnation of a writer that has this epoch. */
   public CompletableFuture<WriterRow> fenceWriter(
       FileId file, WriterId writer, WriterEpoch holder) {
     return context.onLoop(() -> new WriterAdmin(context, tails.get(file)).fence(writer, holder));
   }
 
-  /** Reads a file. */
+  /** Opens a reader of a file. */
   public CompletableFuture<FileReadSession> reader(FileId file) {
-    return context.onLoop(() -> CompletableFuture.completedFuture(reading(chunks.get(file))));
+    return context.onLoop(() -> CompletableFuture.completedFuture(newReader(chunks.get(file))));
   }
 
-  private FileReadSession reading(ChunkLocationCache places) {
+  private FileReadSession newReader(ChunkLocationCache locations) {
     int preferred = context.host().entropy().nextInt(64);
-    return new FileReadSession(new ReadContext(context, places, health, hedging, preferred));
+    return new FileReadSession(new ReadContext(context, locations, health, hedging, preferred));
   }
 
-  /** Follows a file from an offset on; call {@link TailSession#end} when it is enough. */
+  /** Follows a file from an offset. The caller must call {@link TailSession#end} afterwards. */
   public CompletableFuture<TailSession> follow(FileId file, long from, long readAheadBytes) {
     return context.onLoop(
         () ->
             CompletableFuture.completedFuture(
-                reading(chunks.get(file)).follow(from, readAheadBytes)));
+                newReader(chunks.get(file)).follow(from, readAheadBytes)));
   }
 
-  /** The file's committed length at some instant after this call. */
+  /** Returns the file's committed length at some instant after this call. */
   public CompletableFuture<Long> length(FileId file) {
     return context.onLoop(() -> FileLengthLookup.of(context, chunks.get(file), context.deadline()));
   }
 
   /**
-   * The same with the time of the last append. Fails after so long at the latest, or after the
-   * request timeout.
+   * Returns the length and the time of the last append. Fails after {@code nanos} or the request
+   * timeout, whichever is shorter.
    */
   public CompletableFuture<FileLengthLookup.Measured> measure(FileId file, long nanos) {
     return context.onLoop(
@@ -256,18 +261,18 @@ public final class ClusterSession implements AutoCloseable {
   public CompletableFuture<Boolean> pause(long nanos) {
     return context.onLoop(
         () -> {
-          CompletableFuture<Boolean> over = new CompletableFuture<>();
-          loop.after(nanos, () -> over.complete(true));
-          return over;
+          CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+          loop.after(nanos, () -> elapsed.complete(true));
+          return elapsed;
         });
   }
 
-  /** Fails the future if this ends first, so that nobody waits for it for ever. */
-  public void failAtEnd(CompletableFuture<?> waitedFor) {
-    work.add(waitedFor);
+  /** Fails the future if this session ends first, so that its caller does not wait forever. */
+  public void failAtEnd(CompletableFuture<?> future) {
+    pending.add(future);
   }
 
-  /** Ends an appender: what has no outcome yet fails. */
+  /** Closes an appender, and fails its pending records. */
   public void close(AppendSession appender) {
     Failure failure = closedFailure("the appender was closed");
     appender.refuseMore(failure);
@@ -275,20 +280,21 @@ public final class ClusterSession implements AutoCloseable {
   }
 
   /**
-   * Fails what is under way and ends the loop, once goodbyes were heard or given up. Idempotent.
+   * Fails the pending operations, and stops the loop once the servers have confirmed the closed
+   * writers or timed out. Idempotent.
    */
   public CompletableFuture<Void> end() {
     Failure failure = closedFailure("this client was closed");
     loop.execute(
         () -> {
           List.copyOf(appenders).forEach(each -> end(each, failure));
-          work.end(failure);
+          pending.end(failure);
           context.when(
-              CompletableFuture.allOf(goodbyes.toArray(CompletableFuture<?>[]::new)),
-              heard -> ended(),
+              CompletableFuture.allOf(closingWriters.toArray(CompletableFuture<?>[]::new)),
+              confirmed -> ended(),
               unexpected -> ended());
-          // Who closes the network at once has nobody left to say that they were given up.
-          loop.after(GOODBYES_NANOS_MAX, this::ended);
+          // If the network is closed at once, those calls never complete.
+          loop.after(CLOSE_TIMEOUT_NANOS, this::ended);
         });
     return ended;
   }
@@ -305,8 +311,8 @@ public final class ClusterSession implements AutoCloseable {
 
   private void end(AppendSession appender, Failure failure) {
     if (appenders.remove(appender)) {
-      goodbyes.removeIf(CompletableFuture::isDone);
-      goodbyes.add(appender.end(failure));
+      closingWriters.removeIf(CompletableFuture::isDone);
+      closingWriters.add(appender.end(failure));
     }
   }
 
@@ -314,7 +320,7 @@ public final class ClusterSession implements AutoCloseable {
     return Failure.of(Failure.Kind.CLOSED, message);
   }
 
-  private AppendSession keep(AppendSession opened) {
+  private AppendSession register(AppendSession opened) {
     appenders.add(opened);
     return opened;
   }

@@ -36,30 +36,30 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The next LSN, left to a writer that appends alone, from the side of the writer. */
+/** Checks the writer's side of a direct write. */
 class DirectWriteTest {
   private static final long START = 1 << 20;
-  private static final Position LEFT = new Position(7, 100, new Digest(5));
+  private static final Position GRANT = new Position(7, 100, new Digest(5));
 
   private final WriterSession<String> session =
       new WriterSession<>(WriterId.named("w"), new WriterEpoch(3), 0, WriterSettings.DEFAULT, 1);
   private long now = 1_000_000_000_000L;
   private List<WriterEffect<String>> effects = List.of();
 
-  /** The last append sent to all, as the primary has it. */
+  /** The primary's copy of the last direct write. */
   private Send<String> sent;
 
   @BeforeEach
-  void getTheTurn() {
+  void obtainGrant() {
     offer("a");
-    long question = only(NeedTail.class).question();
-    session.onTail(question, new Tail(chunk(4), now), now);
+    long lookupId = only(NeedTail.class).lookupId();
+    session.onTail(lookupId, new Tail(chunk(4), now), now);
     step();
     Send<String> first = onlySend();
     assertTrue(first.append().takesTurns());
     assertNull(first.append().prepared());
     AppendOutcome outcome = new AppendOutcome(AppendOutcome.Kind.COMMITTED, 1, START + 99, 1);
-    session.onReply(first.number(), new Appended(List.of(outcome), null, LEFT), now);
+    session.onReply(first.number(), new Appended(List.of(outcome), null, GRANT), now);
     step();
   }
 
@@ -99,15 +99,15 @@ class DirectWriteTest {
     return only(Send.class);
   }
 
-  /** Offers it, and sees it go to all replicas. */
+  /** Offers a record, and checks that it is sent to all replicas. */
   private void sendToAll(String text) {
     offer(text);
     sent = onlySend();
     assertEquals(2, all(SendPrepare.class).size(), effects::toString);
   }
 
-  private void votes(int replica, boolean turn) {
-    Vote vote = new Vote(sent.append().prepared(), turn);
+  private void castVote(int replica, boolean renewed) {
+    Vote vote = new Vote(sent.append().prepared(), renewed);
     if (replica == 0) {
       session.onReply(sent.number(), vote, now);
     } else {
@@ -117,53 +117,53 @@ class DirectWriteTest {
   }
 
   @Test
-  void theNextAppendGoesToAllAndIsThereWhenAllHaveVoted() {
+  void sendsToAllReplicasAndCommitsWithAllVotes() {
     sendToAll("bc");
     assertEquals(8, sent.append().prepared().lsn());
     assertEquals(102, sent.append().prepared().length());
-    votes(2, false);
-    votes(0, true);
+    castVote(2, false);
+    castVote(0, true);
     assertEquals(0, all(Succeed.class).size(), "one vote is missing");
-    votes(1, false);
+    castVote(1, false);
     assertEquals(START + 100, only(Succeed.class).appended().offset());
     sendToAll("d");
     assertEquals(9, sent.append().prepared().lsn());
   }
 
   @Test
-  void aVoteForAnythingElseIsNone() {
+  void rejectsAVoteForAnotherPosition() {
     sendToAll("b");
-    votes(0, true);
-    votes(1, false);
-    session.onVote(sent.number(), 2, new Vote(LEFT), now);
+    castVote(0, true);
+    castVote(1, false);
+    session.onVote(sent.number(), 2, new Vote(GRANT), now);
     step();
     assertEquals(0, all(Succeed.class).size());
     assertFalse(only(ReturnTurn.class).turn().everywhere());
   }
 
   @Test
-  void itIsReturnedAfterAWhile() {
+  void returnsAnIdleGrant() {
     assertEquals(now + DirectWrite.IDLE_NANOS, session.wakeNanos());
     now = session.wakeNanos();
     step();
-    assertEquals(LEFT, only(ReturnTurn.class).turn().at());
+    assertEquals(GRANT, only(ReturnTurn.class).turn().at());
     assertTrue(only(ReturnTurn.class).turn().everywhere());
     offer("b");
     assertNull(onlySend().append().prepared());
   }
 
   @Test
-  void itIsReturnedWhenThePrimaryWantsItBack() {
+  void returnsAGrantThatIsNotRenewed() {
     sendToAll("b");
-    votes(1, false);
-    votes(2, false);
-    votes(0, false);
+    castVote(1, false);
+    castVote(2, false);
+    castVote(0, false);
     assertEquals(sent.append().prepared(), only(ReturnTurn.class).turn().at());
     only(Succeed.class);
   }
 
   @Test
-  void whatIsNoSingleSmallAppendGoesToThePrimaryAlone() {
+  void sendsALargeAppendOnlyToThePrimary() {
     offer("x".repeat(100_000));
     only(ReturnTurn.class);
     assertNull(onlySend().append().prepared());
@@ -171,17 +171,17 @@ class DirectWriteTest {
   }
 
   @Test
-  void whatWasSentBeforeGoesToThePrimaryAloneWhichKnowsWhetherItHasIt() {
+  void sendsARetryOnlyToThePrimary() {
     sendToAll("b");
     session.onReply(sent.number(), new Refused(Code.OVERLOADED, 0, ""), now);
     step();
     now = session.wakeNanos();
     step();
-    Send<String> again = onlySend();
-    assertNull(again.append().prepared());
-    // A late answer to the copy before has the turn with it.
+    Send<String> resent = onlySend();
+    assertNull(resent.append().prepared());
+    // The reply to the resent record carries a grant.
     offer("c");
-    session.onReply(again.number(), new Appended(List.of(), null, LEFT), now);
+    session.onReply(resent.number(), new Appended(List.of(), null, GRANT), now);
     step();
     now = session.wakeNanos();
     step();
@@ -194,15 +194,15 @@ class DirectWriteTest {
     offer("c");
     offer("d");
     assertEquals(0, all(Send.class).size());
-    votes(0, true);
-    votes(1, false);
-    votes(2, false);
+    castVote(0, true);
+    castVote(1, false);
+    castVote(2, false);
     only(ReturnTurn.class);
     assertEquals(2, onlySend().append().records().size());
   }
 
   @Test
-  void aReplicaThatRefusesOrIsGoneEndsTheChunkAndTheAppendIsSentAgain() {
+  void aFailedReplicaEndsTheChunkAndTheAppendIsRetried() {
     sendToAll("b");
     session.onNoVote(sent.number(), CallFailure.BROKEN + "", now);
     step();
@@ -214,12 +214,12 @@ class DirectWriteTest {
   }
 
   @Test
-  void aReplicaThatSaysNothingForTooLongDoesSo() {
+  void aSilentReplicaEndsTheChunk() {
     sendToAll("b");
-    votes(1, false);
+    castVote(1, false);
     assertTrue(
         session.wakeNanos() > now + DirectWrite.VOTE_NANOS, "the primary's disk may be slow");
-    votes(0, true);
+    castVote(0, true);
     now += DirectWrite.VOTE_NANOS;
     step();
     assertEquals(0, all(ReturnTurn.class).size(), "its vote may wait to be read");
@@ -229,18 +229,18 @@ class DirectWriteTest {
   }
 
   @Test
-  void aVoteThatWaitedWhileThisProcessStoodStillCounts() {
+  void countsAVoteThatArrivedDuringAProcessPause() {
     sendToAll("b");
-    votes(0, true);
+    castVote(0, true);
     now += 2 * DirectWrite.VOTE_NANOS;
-    votes(1, false);
-    votes(2, false);
+    castVote(1, false);
+    castVote(2, false);
     only(Succeed.class);
     assertEquals(0, all(ReturnTurn.class).size());
   }
 
   @Test
-  void whoCannotReachAReplicaTakesNoTurnForAWhile() {
+  void requestsNoGrantForAWhileAfterAMissingVote() {
     sendToAll("b");
     session.onNoVote(sent.number(), "unreachable", now);
     step();
@@ -255,23 +255,23 @@ class DirectWriteTest {
   }
 
   @Test
-  void itIsReturnedAtOnceIfTheNextAppendIsOnItsWayAlready() {
+  void returnsAGrantAtOnceIfAnotherAppendIsInFlight() {
     now += DirectWrite.IDLE_NANOS;
     step();
     offer("b");
     Send<String> first = onlySend();
     offer("c");
     AppendOutcome outcome = new AppendOutcome(AppendOutcome.Kind.COMMITTED, 2, START + 100, 1);
-    session.onReply(first.number(), new Appended(List.of(outcome), null, LEFT), now);
+    session.onReply(first.number(), new Appended(List.of(outcome), null, GRANT), now);
     step();
     assertTrue(only(ReturnTurn.class).turn().everywhere());
   }
 
   @Test
-  void aRefusalOfThePrimaryIsOne() {
+  void doesNotCommitIfThePrimaryRefuses() {
     sendToAll("b");
-    votes(1, false);
-    votes(2, false);
+    castVote(1, false);
+    castVote(2, false);
     session.onReply(sent.number(), new Refused(Code.OVERLOADED, 0, ""), now);
     step();
     assertFalse(only(ReturnTurn.class).turn().everywhere());
@@ -279,7 +279,7 @@ class DirectWriteTest {
   }
 
   @Test
-  void whoStopsReturnsIt() {
+  void aStoppedSessionReturnsItsGrant() {
     session.abandon(Failure.of(Failure.Kind.CLOSED, "closed"));
     step();
     assertTrue(only(ReturnTurn.class).turn().everywhere());

@@ -17,8 +17,8 @@ class RecordIndexTest {
   private final RecordIndex index = new RecordIndex();
 
   @Test
-  void aPageTellsWhatIsMissingUpToItsLastEntry() {
-    index.learnPage(CHUNK, 10, List.of(result(12), result(15)), 77);
+  void aPageProvesAbsenceUpToItsLastEntry() {
+    index.putPage(CHUNK, 10, List.of(result(12), result(15)), 77);
     assertTrue(index.covers(CHUNK, 13));
     assertNull(index.find(13));
     assertEquals(result(12), index.find(12));
@@ -29,14 +29,14 @@ class RecordIndexTest {
 
   @Test
   void anEmptyPageCoversNothing() {
-    index.learnPage(CHUNK, 10, List.of(), 90);
+    index.putPage(CHUNK, 10, List.of(), 90);
     assertFalse(index.covers(CHUNK, 10));
     assertNull(index.find(10));
   }
 
   @Test
   void theNextPageBeginsWhereTheLastOneEnded() {
-    index.learnPage(CHUNK, 10, List.of(result(12), result(15)), 77);
+    index.putPage(CHUNK, 10, List.of(result(12), result(15)), 77);
     assertEquals(77, index.nextLsn(CHUNK, 16));
     assertEquals(0, index.nextLsn(CHUNK, 15));
     assertEquals(0, index.nextLsn(CHUNK, 9));

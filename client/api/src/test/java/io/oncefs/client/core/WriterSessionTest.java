@@ -35,21 +35,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The writer session step by step; tickets are the records' texts. */
+/** Checks the writer session step by step. Each record's text is also its ticket. */
 class WriterSessionTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long START = 1 << 20;
   private static final long CAPACITY = 4 << 20;
-  private static final int BIG = 300_000;
+  private static final int LARGE = 300_000;
 
   private final WriterSession<String> session =
       new WriterSession<>(WriterId.named("w"), new WriterEpoch(3), 0, WriterSettings.DEFAULT, 1);
   private long now = 1_000 * SECOND;
   private List<WriterEffect<String>> effects = List.of();
-  private int sentInAll;
+  private int totalSent;
 
-  /** The last one for a tail, if it is open. */
-  private long question;
+  /** The id of the pending tail lookup, or 0. */
+  private long lookupId;
 
   @Test
   void nothingIsSentBeforeATailIsKnown() {
@@ -68,7 +68,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void whatWaitsWhileThreeRequestsTravelGoesIntoOne() {
+  void batchesRecordsWhileThreeRequestsAreInFlight() {
     tail(1);
     offer("a");
     onlySend();
@@ -90,7 +90,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void besideOthersOnTheirWayGoesOnlyAsMuchAsTheyAre() {
+  void sendsAnotherRequestOnlyIfItIsAsLargeAsThoseInFlight() {
     tail(1);
     offer("a");
     offer("b");
@@ -104,8 +104,8 @@ class WriterSessionTest {
   }
 
   @Test
-  void afterAnAnswerToSeveralAMomentIsGivenForAsManyToComeAgain() {
-    answeredTogether();
+  void lingersForAsManyRecordsAsTheLastReplyHad() {
+    acknowledgeTwoTogether();
     assertEquals(2, session.wantedSize());
     offer("c");
     assertEquals(List.of(), sends());
@@ -115,20 +115,20 @@ class WriterSessionTest {
   }
 
   @Test
-  void whoDoesNotComeAgainIsWaitedForAMomentOnly() {
-    answeredTogether();
+  void sendsFewerRecordsWhenTheLingerTimeEnds() {
+    acknowledgeTwoTogether();
     offer("c");
     assertEquals(List.of(), sends());
-    assertEquals(now + SendWindow.REGROUP_NANOS, session.wakeNanos());
+    assertEquals(now + SendWindow.LINGER_NANOS, session.wakeNanos());
     now = session.wakeNanos();
     step();
     assertEquals(List.of("c"), texts(onlySend()));
   }
 
   @Test
-  void nobodyIsWaitedForWhenTheMomentIsOver() {
-    answeredTogether();
-    assertEquals(now + SendWindow.REGROUP_NANOS, session.wakeNanos());
+  void sendsAtOnceAfterTheLingerTime() {
+    acknowledgeTwoTogether();
+    assertEquals(now + SendWindow.LINGER_NANOS, session.wakeNanos());
     now = session.wakeNanos();
     step();
     assertEquals(Long.MAX_VALUE, session.wakeNanos());
@@ -137,8 +137,8 @@ class WriterSessionTest {
     assertEquals(List.of("c"), texts(onlySend()));
   }
 
-  /** Two records in one request, both acknowledged. */
-  private void answeredTogether() {
+  /** Sends two records in one request, and acknowledges both. */
+  private void acknowledgeTwoTogether() {
     tail(1);
     offerOnly("a");
     offerOnly("b");
@@ -151,18 +151,18 @@ class WriterSessionTest {
   }
 
   @Test
-  void muchThatWaitsIsSentHoweverManyTravel() {
+  void sendsLargeRequestsHoweverManyAreInFlight() {
     tail(1);
-    bigs(12);
-    assertEquals(12, sentInAll);
+    offerLargeRecords(12);
+    assertEquals(12, totalSent);
   }
 
   @Test
-  void nothingTravelsBehindWhatFillsTheChunk() {
+  void holdsBackRecordsBeyondTheChunkCapacity() {
     tail(1);
-    bigs(15);
-    assertEquals(14, sentInAll);
-    session.onReply(1, committed(1, START, BIG), now);
+    offerLargeRecords(15);
+    assertEquals(14, totalSent);
+    session.onReply(1, committed(1, START, LARGE), now);
     step();
     assertEquals(List.of(), sends());
     tail(2);
@@ -170,49 +170,49 @@ class WriterSessionTest {
   }
 
   @Test
-  void aChunkThatIsFullIsKnockedAtByOneRequest() {
+  void probesAFullChunkWithOneRequest() {
     tail(1);
-    bigs(20);
+    offerLargeRecords(20);
     for (int i = 0; i < 13; i++) {
-      session.onReply(i + 1, committed(i + 1, START + (long) i * BIG, BIG), now);
+      session.onReply(i + 1, committed(i + 1, START + (long) i * LARGE, LARGE), now);
       step();
       assertEquals(List.of(), sends());
     }
-    session.onReply(14, committed(14, START + 13 * BIG, BIG), now);
+    session.onReply(14, committed(14, START + 13 * LARGE, LARGE), now);
     step();
     assertEquals(1, sends().size());
   }
 
   @Test
-  void aChunkThatGoesOnBeyondItsEndIsSentAllThereIs() {
+  void sendsEverythingToAChunkThatGrowsPastItsCapacity() {
     tail(1);
-    bigs(30);
+    offerLargeRecords(30);
     for (int i = 0; i < 14; i++) {
-      session.onReply(i + 1, committed(i + 1, START + (long) i * BIG, BIG), now);
+      session.onReply(i + 1, committed(i + 1, START + (long) i * LARGE, LARGE), now);
       step();
     }
-    Send<String> knock = onlySend();
+    Send<String> probe = onlySend();
     List<AppendOutcome> outcomes = new ArrayList<>();
-    for (AppendRecord each : knock.append().records()) {
-      long offset = START + (each.sequence() - 1) * BIG;
-      outcomes.add(new AppendOutcome(Kind.COMMITTED, each.sequence(), offset, BIG));
+    for (AppendRecord each : probe.append().records()) {
+      long offset = START + (each.sequence() - 1) * LARGE;
+      outcomes.add(new AppendOutcome(Kind.COMMITTED, each.sequence(), offset, LARGE));
     }
-    session.onReply(knock.number(), new ChunkReply.Appended(outcomes, null), now);
+    session.onReply(probe.number(), new ChunkReply.Appended(outcomes, null), now);
     step();
     assertTrue(sends().size() > 1, effects::toString);
   }
 
-  private void bigs(int count) {
-    sentInAll = 0;
+  private void offerLargeRecords(int count) {
+    totalSent = 0;
     for (int i = 0; i < count; i++) {
-      session.offer("big", i + 1, Slice.of(new byte[BIG]), 0, AppendRecord.ANY_LENGTH, now);
+      session.offer("big", i + 1, Slice.of(new byte[LARGE]), 0, AppendRecord.ANY_LENGTH, now);
       step();
-      sentInAll += sends().size();
+      totalSent += sends().size();
     }
   }
 
   @Test
-  void noMoreRecordsTravelThanARowRemembers() {
+  void limitsRecordsInFlightToTheWriterWindow() {
     tail(1);
     for (int i = 0; i < 2 * Limits.WRITER_WINDOW_MAX; i++) {
       offerOnly("x");
@@ -228,7 +228,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void resultsNobodyHasHeardAreNotAcknowledged() {
+  void acknowledgesOnlyResultsThatItHasReceived() {
     tail(1);
     offer("a");
     offer("b");
@@ -241,7 +241,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void afterABreakEverythingUnresolvedIsSentAgainFromTheFirst() {
+  void resendsAllUnsettledRecordsAfterABrokenConnection() {
     tail(1);
     offer("a");
     offer("b");
@@ -250,16 +250,16 @@ class WriterSessionTest {
     session.onReply(1, committed(1, 0, 1), now);
     session.onFailure(2, CallFailure.BROKEN, "reset", now);
     step();
-    Send<String> again = onlySend();
-    assertEquals(1, again.append().previousSequence());
-    assertEquals(List.of("b", "c", "d"), texts(again));
+    Send<String> resent = onlySend();
+    assertEquals(1, resent.append().previousSequence());
+    assertEquals(List.of("b", "c", "d"), texts(resent));
     session.onFailure(3, CallFailure.BROKEN, "reset", now);
     step();
     assertEquals(List.of(), effects);
   }
 
   @Test
-  void aRecordWhoseLaterNeighbourIsKnownIsSentAgainByItself() {
+  void splitsARetryAroundASettledRecord() {
     tail(1);
     offer("a");
     offer("b");
@@ -267,15 +267,15 @@ class WriterSessionTest {
     session.onReply(2, committed(2, 1, 1), now);
     session.onFailure(1, CallFailure.BROKEN, "reset", now);
     step();
-    List<Send<String>> again = sends();
-    assertEquals(List.of("a"), texts(again.get(0)));
-    assertEquals(0, again.get(0).append().previousSequence());
-    assertEquals(List.of("c"), texts(again.get(1)));
-    assertEquals(2, again.get(1).append().previousSequence());
+    List<Send<String>> resent = sends();
+    assertEquals(List.of("a"), texts(resent.get(0)));
+    assertEquals(0, resent.get(0).append().previousSequence());
+    assertEquals(List.of("c"), texts(resent.get(1)));
+    assertEquals(2, resent.get(1).append().previousSequence());
   }
 
   @Test
-  void aPositiveAnswerFromBeforeABreakStillCounts() {
+  void acceptsAnAcknowledgementFromBeforeABrokenConnection() {
     tail(1);
     offer("a");
     offer("b");
@@ -287,7 +287,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void theOldestWithoutAnOutcomeIsWhatStalls() {
+  void reportsTheOldestUnsettledRecordAsStalled() {
     tail(1);
     offer("a");
     offer("b");
@@ -298,7 +298,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void anEchoOfAnEarlierRefusalIsNotBelieved() {
+  void distrustsARefusalOfALaterRecord() {
     tail(1);
     offer("a");
     offer("b");
@@ -311,14 +311,14 @@ class WriterSessionTest {
   }
 
   @Test
-  void aSecondBreakAsksForASealAndKeepsKnocking() {
+  void requestsASealAfterASecondFailureAndKeepsRetrying() {
     tail(1);
     offer("a");
     session.onFailure(1, CallFailure.UNREACHABLE, "refused", now);
     step();
     session.onFailure(onlySend().number(), CallFailure.UNREACHABLE, "refused", now);
     step();
-    assertEquals(SealReason.PRIMARY_UNREACHABLE, needTail().need().seal());
+    assertEquals(SealReason.PRIMARY_UNREACHABLE, needTail().request().seal());
     now += SECOND;
     step();
     assertEquals(List.of("a"), texts(onlySend()));
@@ -333,7 +333,7 @@ class WriterSessionTest {
     assertEquals(List.of(), effects);
     now = session.wakeNanos();
     step();
-    assertEquals(SealReason.PRIMARY_UNREACHABLE, needTail().need().seal());
+    assertEquals(SealReason.PRIMARY_UNREACHABLE, needTail().request().seal());
   }
 
   @Test
@@ -359,7 +359,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void whatWasNotSentWhenTimeRanOutIsKnownNotToBeWritten() {
+  void anUnsentRecordFailsAsNotWrittenAtTheDeadline() {
     tail(1);
     offer("a");
     now += SECOND;
@@ -380,7 +380,7 @@ class WriterSessionTest {
     offer("a");
     session.onReply(1, refused(Refused.Code.WRITER_FENCED, 4), now);
     step();
-    assertEquals(TailRequest.fresh(now), needTail().need());
+    assertEquals(TailRequest.fresh(now), needTail().request());
     now++;
     tail(1);
     session.onReply(onlySend().number(), refused(Refused.Code.WRITER_FENCED, 4), now);
@@ -390,7 +390,7 @@ class WriterSessionTest {
   }
 
   @Test
-  void aNegativeAnswerCountsAtOnceIfTheTailWasReadAfterTheCallBegan() {
+  void trustsARefusalIfTheTailWasLookedUpAfterTheOffer() {
     offer("a");
     now++;
     tail(1);
@@ -423,22 +423,22 @@ class WriterSessionTest {
   }
 
   @Test
-  void aNewTailIsSentEverythingUnresolvedAtOnce() {
+  void sendsAllUnsettledRecordsToANewTailAtOnce() {
     tail(1);
     offer("a");
     offer("b");
     session.onReply(1, refused(Refused.Code.NOT_TAIL, 0), now);
     step();
-    assertEquals(new TailRequest(now, new ChunkId(1), null), needTail().need());
+    assertEquals(new TailRequest(now, new ChunkId(1), null), needTail().request());
     tail(2);
-    Send<String> again = onlySend();
-    assertEquals(new ChunkId(2), again.append().chunk());
-    assertEquals(List.of("a", "b"), texts(again));
+    Send<String> resent = onlySend();
+    assertEquals(new ChunkId(2), resent.append().chunk());
+    assertEquals(List.of("a", "b"), texts(resent));
   }
 
-  /** The copy that came first may still arrive, whole. */
+  /** The first copy of the request may still arrive, with both records. */
   @Test
-  void whatFollowsARecordInDoubtIsInDoubtToo() {
+  void recordsAfterOneInDoubtAreInDoubtToo() {
     tail(1);
     offerOnly("a");
     offerOnly("b");
@@ -446,7 +446,7 @@ class WriterSessionTest {
     session.onFailure(onlySend().number(), CallFailure.BROKEN, "", now);
     step();
     while (session.stopped() == null) {
-      if (question != 0) {
+      if (lookupId != 0) {
         tail(1);
       } else if (sends().isEmpty()) {
         now = session.wakeNanos();
@@ -463,22 +463,22 @@ class WriterSessionTest {
   }
 
   @Test
-  void aDeletedFileFailsWhatWasNeverSent() {
+  void aDeletionFailsUnsentRecords() {
     offer("a");
-    session.onTailFailed(question, Failure.of(Failure.Kind.NOT_FOUND, "deleted"), now);
+    session.onTailFailed(lookupId, Failure.of(Failure.Kind.NOT_FOUND, "deleted"), now);
     step();
     assertEquals(Failure.Kind.NOT_FOUND, onlyFail().failure().kind());
   }
 
-  /** It may be on record in the trash, and come back. */
+  /** The record may be stored in the trash, and return with an undelete. */
   @Test
-  void whatWasSentToADeletedFileIsLookedForInWhatIsLeftOfIt() {
+  void searchesADeletedFileForSentRecords() {
     tail(2);
     offer("a");
     offerOnly("b");
     session.onFailure(onlySend().number(), CallFailure.TIMEOUT, "", now);
     step();
-    session.onTailFailed(needTail().question(), Failure.of(Failure.Kind.NOT_FOUND, "deleted"), now);
+    session.onTailFailed(needTail().lookupId(), Failure.of(Failure.Kind.NOT_FOUND, "deleted"), now);
     step();
     assertEquals(List.of(EndAt.class, Search.class, Fail.class), kinds());
     assertEquals(new ChunkId(2), ((EndAt<String>) effects.get(0)).last().chunk());
@@ -488,21 +488,21 @@ class WriterSessionTest {
     assertEquals("b", ((Fail<String>) effects.get(2)).ticket());
   }
 
-  /** As after a pause of the process. */
+  /** This happens after a pause of the process. */
   @Test
-  void whoWakesTooLateToAskForATailSleepsUntilTheDeadline() {
+  void sleepsUntilTheDeadlineIfItIsTooLateForALookup() {
     long deadline = now + WriterSettings.DEFAULT.deliveryNanos();
     offer("a");
-    session.onTailFailed(question, Failure.of(Failure.Kind.UNAVAILABLE, "no leader"), now);
+    session.onTailFailed(lookupId, Failure.of(Failure.Kind.UNAVAILABLE, "no leader"), now);
     now = deadline - 1_000;
     step();
     assertEquals(deadline, session.wakeNanos());
   }
 
   @Test
-  void whyThereIsNoTailIsHeardBeforeTheDeadlineHoweverShortThatIs() {
+  void reportsWhyTheLookupFailedHoweverShortTheTimeout() {
     for (long delivery : new long[] {1, SECOND / 100, SECOND, 30 * SECOND}) {
-      WriterSession<String> hasty =
+      WriterSession<String> shortLived =
           new WriterSession<>(
               WriterId.named("w"),
               new WriterEpoch(3),
@@ -510,26 +510,26 @@ class WriterSessionTest {
               WriterSettings.DEFAULT.withDelivery(delivery),
               1);
       long deadline = now + delivery;
-      hasty.offer("a", 1, Slice.of(new byte[1]), 0, AppendRecord.ANY_LENGTH, now);
-      int asked = 0;
+      shortLived.offer("a", 1, Slice.of(new byte[1]), 0, AppendRecord.ANY_LENGTH, now);
+      int lookups = 0;
       int steps = 0;
-      while (hasty.stopped() == null) {
-        effects = hasty.effects(now);
+      while (shortLived.stopped() == null) {
+        effects = shortLived.effects(now);
         if (!effects.isEmpty() && effects.get(0) instanceof NeedTail<String> need) {
-          asked++;
+          lookups++;
           assertTrue(need.deadlineNanos() < deadline || delivery < 4, effects::toString);
           now = Math.max(now, need.deadlineNanos());
           Failure failure = Failure.of(Failure.Kind.UNAVAILABLE, "too few servers");
-          hasty.onTailFailed(need.question(), failure, now);
-        } else if (hasty.stopped() == null) {
-          assertTrue(hasty.wakeNanos() > now, "busy at " + now);
-          now = hasty.wakeNanos();
+          shortLived.onTailFailed(need.lookupId(), failure, now);
+        } else if (shortLived.stopped() == null) {
+          assertTrue(shortLived.wakeNanos() > now, "busy at " + now);
+          now = shortLived.wakeNanos();
         }
         steps++;
       }
       assertEquals(deadline, now);
       assertTrue(onlyFail().failure().message().contains("too few servers"), effects::toString);
-      assertTrue(asked <= 10 && steps <= 30, asked + " asked in " + steps + " steps");
+      assertTrue(lookups <= 10 && steps <= 30, lookups + " lookups in " + steps + " steps");
     }
   }
 
@@ -545,8 +545,8 @@ class WriterSessionTest {
   }
 
   private void tail(long chunk) {
-    session.onTail(question, new Tail(chunk(chunk), now), now);
-    question = 0;
+    session.onTail(lookupId, new Tail(chunk(chunk), now), now);
+    lookupId = 0;
     step();
   }
 
@@ -562,7 +562,7 @@ class WriterSessionTest {
   private void step() {
     effects = session.effects(now);
     for (WriterEffect<String> each : effects) {
-      question = each instanceof NeedTail<String> need ? need.question() : question;
+      lookupId = each instanceof NeedTail<String> need ? need.lookupId() : lookupId;
     }
   }
 

@@ -9,38 +9,38 @@ import org.junit.jupiter.api.Test;
 
 class ByteBudgetTest {
   @Test
-  void oneRecordLargerThanTheBudgetGoesAlone() {
+  void admitsAnOversizedRecordAlone() {
     ByteBudget budget = new ByteBudget(100);
-    assertTrue(budget.tryTake(1_000));
-    assertFalse(budget.tryTake(0));
-    budget.give(1_000);
-    assertTrue(budget.tryTake(0));
+    assertTrue(budget.tryAcquire(1_000));
+    assertFalse(budget.tryAcquire(0));
+    budget.release(1_000);
+    assertTrue(budget.tryAcquire(0));
   }
 
   @Test
   void smallRecordsDoNotPassALargeOneThatWaits() throws Exception {
     ByteBudget budget = new ByteBudget(2_000);
-    assertTrue(budget.tryTake(1_000));
-    FutureTask<Boolean> large = new FutureTask<>(() -> budget.take(1_500, Long.MAX_VALUE));
+    assertTrue(budget.tryAcquire(1_000));
+    FutureTask<Boolean> large = new FutureTask<>(() -> budget.acquire(1_500, Long.MAX_VALUE));
     Thread waiter = new Thread(large);
     waiter.start();
     await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
-    assertFalse(budget.tryTake(10));
-    assertFalse(budget.take(10, 1_000_000));
-    budget.give(1_000);
+    assertFalse(budget.tryAcquire(10));
+    assertFalse(budget.acquire(10, 1_000_000));
+    budget.release(1_000);
     assertTrue(large.get());
-    assertTrue(budget.tryTake(10));
+    assertTrue(budget.tryAcquire(10));
   }
 
   @Test
-  void whatIsTakenFromAPartIsTakenFromTheWhole() throws Exception {
-    ByteBudget whole = new ByteBudget(2_000);
-    ByteBudget one = new ByteBudget(1_500, whole);
-    ByteBudget other = new ByteBudget(1_500, whole);
-    assertTrue(one.take(1_000, 0));
-    assertFalse(other.tryTake(1_000));
-    assertFalse(other.take(1_000, 1));
-    one.give(1_000);
-    assertTrue(other.take(1_300, 0), "what was refused was given back");
+  void aChildBudgetAlsoCountsAgainstItsParent() throws Exception {
+    ByteBudget parent = new ByteBudget(2_000);
+    ByteBudget one = new ByteBudget(1_500, parent);
+    ByteBudget other = new ByteBudget(1_500, parent);
+    assertTrue(one.acquire(1_000, 0));
+    assertFalse(other.tryAcquire(1_000));
+    assertFalse(other.acquire(1_000, 1));
+    one.release(1_000);
+    assertTrue(other.acquire(1_300, 0), "a failed attempt holds no bytes");
   }
 }

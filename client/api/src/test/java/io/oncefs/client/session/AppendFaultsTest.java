@@ -16,7 +16,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Many writers under random faults: what was acknowledged is there once, in order; no more. */
+/**
+ * Runs many writers under random faults, and checks that each acknowledged record is stored once
+ * and in order.
+ */
 class AppendFaultsTest {
   private static final int SEEDS = 400;
   private static final int STEPS = 60;
@@ -25,14 +28,14 @@ class AppendFaultsTest {
   void everyAcknowledgedAppendIsThereOnceAndInOrder() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       try {
-        new Run(seed).go();
+        new Run(seed).execute();
       } catch (RuntimeException | Error broken) {
         throw new AssertionError("seed " + seed, broken);
       }
     }
   }
 
-  /** One append and what its caller was told. */
+  /** One append and its outcome. */
   private record Attempt(AppendSession session, String value, CompletableFuture<Appended> outcome) {
     Optional<Appended> acknowledged() {
       return outcome.isCompletedExceptionally() ? Optional.empty() : Optional.of(outcome.join());
@@ -43,7 +46,7 @@ class AppendFaultsTest {
     }
   }
 
-  /** A writer, and over time its incarnations. */
+  /** A writer with all its incarnations. */
   private static final class Writer {
     private final String name;
     private final List<Attempt> attempts = new ArrayList<>();
@@ -71,7 +74,7 @@ class AppendFaultsTest {
       random = new SplittableRandom(seed * 31);
     }
 
-    void go() {
+    void execute() {
       world.network.breakOneIn = 5 + random.nextInt(60);
       for (String name : List.of("named-1", "named-2", "random-1", "random-2")) {
         Writer writer = new Writer(name, world.client);
@@ -79,7 +82,7 @@ class AppendFaultsTest {
         writers.add(writer);
       }
       for (int i = 0; i < STEPS; i++) {
-        act();
+        randomAction();
         world.run(random.nextLong(1_500_000_000L) >> random.nextInt(12));
       }
       heal();
@@ -91,17 +94,17 @@ class AppendFaultsTest {
       check();
     }
 
-    private void act() {
+    private void randomAction() {
       Writer writer = writers.get(random.nextInt(writers.size()));
       switch (random.nextInt(13)) {
-        case 0 -> world.cluster.moveOn();
+        case 0 -> world.cluster.rollOver();
         case 1 -> {
-          world.cluster.moveOn();
-          world.cluster.chunks.get(world.cluster.chunks.size() - 2).primaryKnows = true;
+          world.cluster.rollOver();
+          world.cluster.chunks.get(world.cluster.chunks.size() - 2).primaryKnowsSeal = true;
         }
         case 2 -> world.network.down.add(anyServer());
         case 3 -> world.network.silent.add(anyServer());
-        case 4 -> world.network.losingAnswers.add(anyServer());
+        case 4 -> world.network.droppingReplies.add(anyServer());
         case 5 -> world.cluster.tail().refusing = true;
         case 6 -> {
           world.network.leader = FakeNetwork.MASTERS.get(random.nextInt(3));
@@ -109,7 +112,7 @@ class AppendFaultsTest {
         }
         case 7 -> heal();
         case 8 -> reopen(writer);
-        case 9 -> world.network.damaging = 1 + random.nextInt(3);
+        case 9 -> world.network.appendsToCorrupt = 1 + random.nextInt(3);
         default -> append(writer);
       }
     }
@@ -121,7 +124,7 @@ class AppendFaultsTest {
     private void heal() {
       world.network.down.clear();
       world.network.silent.clear();
-      world.network.losingAnswers.clear();
+      world.network.droppingReplies.clear();
     }
 
     private void append(Writer writer) {
@@ -134,7 +137,9 @@ class AppendFaultsTest {
       }
     }
 
-    /** The old incarnation is not told: its messages may still be on their way. */
+    /**
+     * Opens a new incarnation without closing the old one, whose messages may still be in flight.
+     */
     private void reopen(Writer writer) {
       heal();
       writer.client = world.newClient();
@@ -145,8 +150,8 @@ class AppendFaultsTest {
       writer.session =
           world.await(
               writer.isNamed()
-                  ? writer.client.appender(FakeCluster.FILE, writer.name, World.TERMS)
-                  : writer.client.appender(FakeCluster.FILE, World.TERMS));
+                  ? writer.client.appender(FakeCluster.FILE, writer.name, World.SETTINGS)
+                  : writer.client.appender(FakeCluster.FILE, World.SETTINGS));
     }
 
     private void settle(CompletableFuture<?> outcome) {

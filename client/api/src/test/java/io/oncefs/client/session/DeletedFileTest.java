@@ -13,27 +13,30 @@ import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of appends whose file is deleted: it may be taken back, with all that is in it. */
+/**
+ * Checks the outcomes of appends whose file is deleted. The file may be restored with all its
+ * records.
+ */
 class DeletedFileTest {
   private final World world = new World(1);
   private final FakeCluster cluster = world.cluster;
 
-  /** Appends; the file is deleted as soon as that is on record, and the answer is lost. */
-  private CompletableFuture<Appended> appendUnheard(AppendSession appender, String text) {
+  /** Appends a record, drops the reply, and deletes the file as soon as the record is stored. */
+  private CompletableFuture<Appended> appendAndLoseReply(AppendSession appender, String text) {
     String after = world.content() + text;
     String primary = cluster.tail().description.primary().address();
-    world.network.losingAnswers.add(primary);
-    CompletableFuture<Appended> unheard = appender.append(bytes(text));
+    world.network.droppingReplies.add(primary);
+    CompletableFuture<Appended> unacknowledged = appender.append(bytes(text));
     while (!world.content().equals(after)) {
       world.scheduler.step();
     }
     cluster.delete();
-    world.network.losingAnswers.clear();
-    return unheard;
+    world.network.droppingReplies.clear();
+    return unacknowledged;
   }
 
   @Test
-  void whatNeverCameInWasNotWritten() {
+  void anAppendThatNeverArrivedFailsAsNotWritten() {
     AppendSession appender = world.random();
     world.await(appender.append(bytes("a")));
     cluster.delete();
@@ -43,10 +46,10 @@ class DeletedFileTest {
   }
 
   @Test
-  void whatIsOnRecordInTheTrashWasWritten() {
+  void anAppendRecordedInTheTrashSucceeds() {
     AppendSession appender = world.random();
     world.await(appender.append(bytes("a")));
-    assertEquals(new Appended(2, 1, 1, true), world.await(appendUnheard(appender, "b")));
+    assertEquals(new Appended(2, 1, 1, true), world.await(appendAndLoseReply(appender, "b")));
     assertEquals(
         new Appended(2, 1, 1, true),
         world.await(appender.append(2, bytes("b"), AppendRecord.ANY_LENGTH)));
@@ -56,39 +59,39 @@ class DeletedFileTest {
   void theFirstAppendToFailGetsTheRealCause() {
     AppendSession appender = world.random();
     world.await(appender.append(bytes("a")));
-    world.await(appendUnheard(appender, "b"));
+    world.await(appendAndLoseReply(appender, "b"));
     world.awaitFailure(Kind.NOT_FOUND, appender.append(bytes("c")));
     world.awaitFailure(Kind.APPENDER_STOPPED, appender.append(bytes("d")));
   }
 
-  /** Its copy may still be on its way to a chunk that is open, and the file be taken back. */
+  /** A copy could otherwise still reach the open chunk, and return with an undelete. */
   @Test
-  void whatIsSaidNotToBeWrittenCannotComeInAnyMore() {
+  void sealsTheTailBeforeReportingNotWritten() {
     AppendSession appender = world.random();
     world.await(appender.append(bytes("a")));
-    cluster.tail().staleAnswer = FakePrimary.refused(Code.FENCED, 0);
+    cluster.tail().forcedReply = FakePrimary.refused(Code.FENCED, 0);
     cluster.deleted = true;
     world.awaitFailure(Kind.NOT_FOUND, appender.append(bytes("b")));
     assertNotNull(cluster.tail().sealedAt);
   }
 
   @Test
-  void whatHasLeftTheTrashNeverComesBack() {
+  void anAppendToAnExpungedFileFailsAsNotFound() {
     AppendSession appender = world.random();
     world.await(appender.append(bytes("a")));
-    cluster.tail().staleAnswer = FakePrimary.refused(Code.FENCED, 0);
+    cluster.tail().forcedReply = FakePrimary.refused(Code.FENCED, 0);
     cluster.deleted = true;
-    cluster.emptied = true;
+    cluster.expunged = true;
     world.awaitFailure(Kind.NOT_FOUND, appender.append(bytes("b")));
   }
 
   @Test
-  void whatCannotBeFoundOutIsUnknown() {
+  void theOutcomeIsUnknownIfTheTailCannotBeSealed() {
     AppendSession appender = world.random();
     world.await(appender.append(bytes("a")));
-    cluster.tail().staleAnswer = FakePrimary.refused(Code.FENCED, 0);
+    cluster.tail().forcedReply = FakePrimary.refused(Code.FENCED, 0);
     cluster.deleted = true;
-    cluster.sealsNothing = true;
+    cluster.sealsFail = true;
     world.awaitFailure(Kind.OUTCOME_UNKNOWN, appender.append(bytes("b")));
   }
 }

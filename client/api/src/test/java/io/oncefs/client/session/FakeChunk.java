@@ -17,49 +17,51 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One chunk of a fake file: all its replicas are one copy. */
+/** One chunk of a fake file. All its replicas share one copy. */
 public final class FakeChunk {
   public final ChunkDescription description;
 
-  /** What is committed. */
+  /** The committed bytes. */
   final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-  /** What the replicas hold beyond that: prepared, or aborted by a seal they have not heard of. */
+  /** Further bytes on the replicas: prepared, or aborted by a seal that they do not know yet. */
   public byte[] uncommitted = new byte[0];
 
   public final Map<WriterId, TreeMap<Long, Recorded>> records = new HashMap<>();
 
-  /** A result, and the incarnation whose append it is of. */
+  /** A result, with the epoch of its append. */
   public record Recorded(WriterEpoch epoch, RecordedResult result) {}
 
   /** The writer rows as of the chunk's end; each chunk has its own copy. */
   final Map<WriterId, FakeRow> rows = new HashMap<>();
 
-  /** Where the masters say that it is. */
-  List<ReplicaLocation> validOn;
+  /** The replicas that the masters report. */
+  List<ReplicaLocation> validReplicas;
 
   long lastEpoch;
   public @Nullable Position sealedAt;
 
-  /** Whether the masters take it for open, as those may that were restored. */
+  /** Whether the masters consider it open, as they may after a restore. */
   public boolean sealForgotten;
 
-  /** Whether its primary has heard of the seal. */
-  public boolean primaryKnows;
+  /** Whether its primary knows the seal. */
+  public boolean primaryKnowsSeal;
 
-  /** Whether its primary refuses everything, as one that fenced itself or restarted does. */
+  /** Whether its primary refuses every request, as after a fence or a restart. */
   public boolean refusing;
 
-  /** Acknowledged in a turn: the primary does not find it until it has told a length. */
-  public long unheardSequence;
+  /**
+   * The sequence of a direct write that the primary does not find until it has reported the length.
+   */
+  public long directWriteSequence;
 
   FakeChunk(ChunkDescription description) {
     this.description = description;
-    this.validOn = description.replicas();
+    this.validReplicas = description.replicas();
   }
 
-  /** What its primary answers to appends, whatever they are. */
-  public @Nullable ChunkReply staleAnswer;
+  /** If set, the primary's reply to every append. */
+  public @Nullable ChunkReply forcedReply;
 
   ChunkId id() {
     return description.chunk();
@@ -76,7 +78,7 @@ public final class FakeChunk {
             description.file(),
             description.start(),
             description.capacity(),
-            validOn,
+            validReplicas,
             description.predecessor());
     return new ChunkInfo(placed, sealForgotten ? null : sealedAt);
   }

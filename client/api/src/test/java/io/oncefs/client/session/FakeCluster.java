@@ -33,36 +33,36 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster with one file, in memory: answers at once, and has no faults of its own. */
+/** An in-memory cluster with one file. It answers at once, and fails only as a test tells it to. */
 public final class FakeCluster {
   public static final FileId FILE = new FileId(1);
   public static final int SERVERS = 4;
 
   public final List<FakeChunk> chunks = new ArrayList<>();
 
-  /** What the masters do not know any more since they were restored; its replicas are kept. */
+  /** The chunks that the masters forgot in a restore. Their replicas remain. */
   public final List<FakeChunk> lost = new ArrayList<>();
 
   public final FakePrimary primary = new FakePrimary();
   public final Set<String> corrupting = new HashSet<>();
 
-  /** Servers that have no replica any more, which the masters do not know. */
-  final Set<String> bare = new HashSet<>();
+  /** The servers that have lost their replicas, without the masters knowing it. */
+  final Set<String> emptyServers = new HashSet<>();
 
-  /** How often a writer said that the next LSN is the primary's again. */
-  public int turnsReturned;
+  /** How many grants writers have returned. */
+  public int grantsReturned;
 
-  public final List<MasterRequest> asked = new ArrayList<>();
-  public final Set<WriterId> goodbyes = new HashSet<>();
+  public final List<MasterRequest> masterRequests = new ArrayList<>();
+  public final Set<WriterId> closedWriters = new HashSet<>();
   public boolean deleted;
 
   /** Whether the deleted file has left the trash. */
-  boolean emptied;
+  boolean expunged;
 
   public boolean tooFewServers;
 
   /** Whether chunks cannot be sealed, as when no replica answers. */
-  boolean sealsNothing;
+  boolean sealsFail;
 
   /** Whether a request for an unknown chunk is refused; otherwise it gets no answer. */
   public boolean unknownChunkRefuses;
@@ -76,9 +76,8 @@ public final class FakeCluster {
   }
 
   /**
-   * One beside another: the ids of its chunks are different ones.
-   *
-   * @param idsBefore ids up to here are not its own
+   * Creates a cluster whose chunk ids start above {@code idsBefore}, so that two clusters can
+   * coexist.
    */
   public FakeCluster(long idsBefore) {
     this.ids = idsBefore;
@@ -98,14 +97,14 @@ public final class FakeCluster {
     return all.toByteArray();
   }
 
-  /** The file goes to the trash; its tail is sealed, as masters do that soon. */
+  /** Moves the file to the trash and seals its tail, as the masters soon would. */
   public void delete() {
     deleted = true;
     tail().seal();
-    tail().primaryKnows = true;
+    tail().primaryKnowsSeal = true;
   }
 
-  /** The masters go back to a state in which the file had so many chunks. */
+  /** Restores the masters to a state in which the file had this many chunks. */
   public void restore(int known) {
     List<FakeChunk> opened = chunks.subList(known, chunks.size());
     lost.addAll(opened);
@@ -121,8 +120,8 @@ public final class FakeCluster {
     return chunks.stream().filter(each -> each.id().equals(id)).findFirst().orElseThrow();
   }
 
-  /** Ends the tail and opens the next. */
-  public FakeChunk moveOn() {
+  /** Seals the tail and opens the next one. */
+  public FakeChunk rollOver() {
     if (!chunks.isEmpty()) {
       tail().seal();
     }
@@ -155,8 +154,8 @@ public final class FakeCluster {
   }
 
   public MasterReply master(MasterRequest request) {
-    asked.add(request);
-    if (deleted && (emptied || !isAnsweredOfTrash(request))) {
+    masterRequests.add(request);
+    if (deleted && (expunged || !isAnsweredForTrash(request))) {
       return failed(MasterReply.Failed.Code.NOT_FOUND, "no such file");
     }
     if (request instanceof MasterRequest.ListChunks list) {
@@ -174,8 +173,8 @@ public final class FakeCluster {
     return failed(MasterReply.Failed.Code.INVALID, "not in this fake: " + request);
   }
 
-  /** What lies in the trash still has its chunks, for who knows their ids or reads the file. */
-  private static boolean isAnsweredOfTrash(MasterRequest request) {
+  /** Whether the masters answer this request for a file in the trash. */
+  private static boolean isAnsweredForTrash(MasterRequest request) {
     return request instanceof MasterRequest.DescribeChunk
         || request instanceof MasterRequest.SealChunk
         || (request instanceof MasterRequest.ListChunks list && list.deletedToo());
@@ -210,20 +209,20 @@ public final class FakeCluster {
     if (!java.util.Objects.equals(lastId, open.predecessor())) {
       return failed(MasterReply.Failed.Code.STALE, "the last chunk is " + lastId);
     }
-    return new MasterReply.Chunk(moveOn().info());
+    return new MasterReply.Chunk(rollOver().info());
   }
 
   private MasterReply seal(MasterRequest.SealChunk seal) {
     if (!isKnown(seal.chunk())) {
       return failed(MasterReply.Failed.Code.NOT_FOUND, "no such chunk: " + seal.chunk());
     }
-    if (sealsNothing) {
+    if (sealsFail) {
       return failed(MasterReply.Failed.Code.UNAVAILABLE, "no replica answers");
     }
     FakeChunk chunk = chunk(seal.chunk());
     chunk.seal();
     if (seal.wantTail() && !deleted && chunk == tail()) {
-      moveOn();
+      rollOver();
     }
     Position at = chunk.sealedAt;
     ChunkInfo next = tail().sealedAt == null ? tail().info() : null;
@@ -231,7 +230,7 @@ public final class FakeCluster {
         seal.chunk(), at == null ? Position.ZERO : at, seal.wantTail() ? next : null);
   }
 
-  /** Null: no answer ever. */
+  /** Returns the server's reply, or null if it never answers. */
   public @Nullable ChunkReply chunkServer(String server, ChunkRequest request) {
     FakeChunk chunk =
         Stream.concat(chunks.stream(), lost.stream())
@@ -251,15 +250,15 @@ public final class FakeCluster {
       if (chunk.sealedAt != null) {
         return FakePrimary.refused(Code.NOT_TAIL, 0);
       }
-      goodbyes.add(close.writer());
+      closedWriters.add(close.writer());
       return new Done();
     }
     if (request instanceof ChunkRequest.ReturnTurn) {
-      turnsReturned++;
+      grantsReturned++;
       return new Done();
     }
     if (request instanceof ChunkRequest.CommittedLength) {
-      chunk.unheardSequence = 0;
+      chunk.directWriteSequence = 0;
       return chunk.refusing
           ? FakePrimary.refused(Code.NOT_HERE, 0)
           : new CommittedTo(chunk.bytes.size());
@@ -282,7 +281,7 @@ public final class FakeCluster {
         chunk.records.getOrDefault(find.writer(), new TreeMap<>()).values().stream()
             .filter(each -> each.epoch().compareTo(find.latest()) <= 0)
             .map(FakeChunk.Recorded::result)
-            .filter(each -> each.sequence() != chunk.unheardSequence)
+            .filter(each -> each.sequence() != chunk.directWriteSequence)
             .filter(each -> each.sequence() >= find.fromSequence())
             .filter(each -> each.sequence() <= find.toSequence())
             .toList();
@@ -294,12 +293,11 @@ public final class FakeCluster {
   }
 
   /**
-   * What a replica does that has heard neither of a seal it may hide nor, unless it is the primary,
-   * how much is committed.
+   * Reads like a replica that may not know the seal. Only the primary knows the committed length.
    */
   private ChunkReply read(String server, FakeChunk chunk, ChunkRequest.Read read) {
     reads++;
-    if (bare.contains(server)) {
+    if (emptyServers.contains(server)) {
       return new ChunkReply.Refused(ChunkReply.Refused.Code.NOT_HERE, 0, "nothing here");
     }
     ByteArrayOutputStream held = new ByteArrayOutputStream();
@@ -307,8 +305,8 @@ public final class FakeCluster {
     held.writeBytes(chunk.uncommitted);
     byte[] all = held.toByteArray();
     boolean sealed = chunk.replicasKnowSeal();
-    boolean knows = server.equals(chunk.description.primary().address());
-    long known = Math.max(knows ? chunk.bytes.size() : 0, read.provenLength());
+    boolean isPrimary = server.equals(chunk.description.primary().address());
+    long known = Math.max(isPrimary ? chunk.bytes.size() : 0, read.provenLength());
     int servable = (int) (sealed ? all.length : Math.min(known, all.length));
     int from = (int) Math.min(servable, read.offset());
     int count = Math.min(read.max(), servable - from);

@@ -22,49 +22,49 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries calls to a {@link FakeCluster} in virtual time: lanes keep their order, break, fall
- * silent, and may deliver what the client has given up on.
+ * Delivers calls to a {@link FakeCluster} in virtual time. A lane is an ordered connection. It can
+ * break, fall silent, or deliver a request that the client has given up on.
  */
 public final class FakeNetwork implements ChunkCalls, MasterCalls {
   public static final List<String> MASTERS = List.of("m1", "m2", "m3");
 
-  private static final long LOOK_NANOS = 1_000_000L;
+  private static final long POLL_NANOS = 1_000_000L;
 
   final SimScheduler scheduler;
   final FakeCluster cluster;
 
-  /** Servers nobody can connect to. */
+  /** The servers that refuse connections. */
   public final Set<String> down = new HashSet<>();
 
-  /** Servers that take messages and never answer. */
+  /** The servers that accept requests and never answer. */
   public final Set<String> silent = new HashSet<>();
 
-  /** Servers whose answers do not arrive: the request is carried out, the connection breaks. */
-  public final Set<String> losingAnswers = new HashSet<>();
+  /** The servers that execute a request, and then break the connection instead of replying. */
+  public final Set<String> droppingReplies = new HashSet<>();
 
-  /** So many of the appends to come arrive with other bytes than were sent. */
-  public int damaging;
+  /** How many of the next appends are corrupted in transit. */
+  public int appendsToCorrupt;
 
-  /** Empty if none leads. */
+  /** The leading master, or empty if there is none. */
   public String leader = "m1";
 
   long delayNanosMax = 200_000;
 
-  /** What the largest read asked for whose answer was held back. */
-  public int mostHeldBackBytes;
+  /** The size of the largest long poll that was held. */
+  public int largestLongPollBytes;
 
-  /** What the client's link takes for each byte that was read. */
+  /** The transfer time of each byte that the client reads. */
   long nanosPerByte;
 
-  /** What a chunkserver takes to look for records in a chunk. */
+  /** The time that a chunkserver needs to search a chunk for records. */
   public long searchNanos;
 
-  /** What chunkservers have sent of files. */
+  /** The file bytes that chunkservers have sent. */
   long readBytes;
 
   private long linkIsFreeNanos;
 
-  /** Of every so many messages one breaks its lane; 0 for never. */
+  /** One message in this many breaks its lane. With 0, none does. */
   int breakOneIn;
 
   private final Map<String, Lane> lanes = new HashMap<>();
@@ -96,36 +96,36 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
         lane.requestsArriveNanos - scheduler.nowNanos(),
         () -> arrive(lane, call, to.address(), request));
     scheduler.after(timeoutNanos, () -> fail(lane, call, CallFailure.TIMEOUT));
-    if (isUnlucky()) {
+    if (shouldBreak()) {
       scheduler.after(delay(), () -> breakLane(lane));
     }
   }
 
-  /** Also when the client has given up: it may have been on its way. */
+  /** Delivers a request, even if the client has given up on it. */
   private void arrive(Lane lane, long call, String server, ChunkRequest request) {
     if (down.contains(server) || silent.contains(server)) {
       return;
     }
     ChunkReply reply = cluster.chunkServer(server, maybeDamaged(request));
-    if (isHeldBack(request, reply)) {
-      mostHeldBackBytes = Math.max(mostHeldBackBytes, ((ChunkRequest.Read) request).max());
-      scheduler.after(LOOK_NANOS, () -> arrive(lane, call, server, sooner(request)));
+    if (isLongPollPending(request, reply)) {
+      largestLongPollBytes = Math.max(largestLongPollBytes, ((ChunkRequest.Read) request).max());
+      scheduler.after(POLL_NANOS, () -> arrive(lane, call, server, withShorterWait(request)));
       return;
     }
-    if (losingAnswers.contains(server)) {
+    if (droppingReplies.contains(server)) {
       breakLane(lane);
       return;
     }
     if (reply != null) {
-      long took = delay() + (request instanceof ChunkRequest.FindRecords ? searchNanos : 0);
+      long latency = delay() + (request instanceof ChunkRequest.FindRecords ? searchNanos : 0);
       lane.answersArriveNanos =
-          Math.max(lane.answersArriveNanos, Math.max(scheduler.nowNanos() + took, sent(reply)));
+          Math.max(lane.answersArriveNanos, Math.max(scheduler.nowNanos() + latency, sent(reply)));
       scheduler.after(
           lane.answersArriveNanos - scheduler.nowNanos(), () -> answer(lane, call, reply));
     }
   }
 
-  /** When the link has carried it, which it does for one after the other. */
+  /** Returns when the reply has crossed the link, which carries one reply at a time. */
   private long sent(ChunkReply reply) {
     if (reply instanceof ChunkReply.ReadBytes read) {
       readBytes += read.bytes().length();
@@ -135,7 +135,7 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
     return linkIsFreeNanos;
   }
 
-  private static boolean isHeldBack(ChunkRequest request, @Nullable ChunkReply reply) {
+  private static boolean isLongPollPending(ChunkRequest request, @Nullable ChunkReply reply) {
     return request instanceof ChunkRequest.Read read
         && read.waitMillis() > 0
         && reply instanceof ChunkReply.ReadBytes bytes
@@ -143,17 +143,17 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
         && !bytes.sealed();
   }
 
-  private static ChunkRequest sooner(ChunkRequest request) {
+  private static ChunkRequest withShorterWait(ChunkRequest request) {
     ChunkRequest.Read read = (ChunkRequest.Read) request;
     return new ChunkRequest.Read(
         read.chunk(), read.offset(), read.max(), read.provenLength(), read.waitMillis() - 1);
   }
 
   private ChunkRequest maybeDamaged(ChunkRequest request) {
-    if (damaging == 0 || !(request instanceof ChunkRequest.Append append)) {
+    if (appendsToCorrupt == 0 || !(request instanceof ChunkRequest.Append append)) {
       return request;
     }
-    damaging--;
+    appendsToCorrupt--;
     List<AppendRecord> records = new ArrayList<>(append.records());
     int last = records.size() - 1;
     AppendRecord sent = records.get(last);
@@ -217,7 +217,7 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
 
   private void arrive(String address, MasterRequest request, CallListener<MasterReply> listener) {
     MasterReply reply = answerOf(address, request);
-    if (isUnlucky()) {
+    if (shouldBreak()) {
       later(() -> listener.onFailure(CallFailure.BROKEN, ""));
     } else {
       later(() -> listener.onReply(reply));
@@ -225,7 +225,7 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
   }
 
   private MasterReply answerOf(String address, MasterRequest request) {
-    // As masters that make no claims, and are no witnesses.
+    // These masters make no leader claims, and are no witnesses.
     if (request instanceof MasterRequest.Witnessed witnessed) {
       return answerOf(address, witnessed.look());
     }
@@ -242,7 +242,7 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
     return scheduler.random().nextBoolean() && !leader.isEmpty() ? leader : null;
   }
 
-  private boolean isUnlucky() {
+  private boolean shouldBreak() {
     return breakOneIn > 0 && scheduler.random().nextInt(breakOneIn) == 0;
   }
 

@@ -24,29 +24,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a primary does with the appends it is sent, by sections 2 and 3 of the append protocol,
- * without replicas: whatever it takes is committed at once. It also watches the client: the same
- * seq must never come with other bytes or after another seq.
+ * Admits appends like a primary without replicas, so that each commits at once. It also checks that
+ * the client never sends a sequence with other bytes or after another predecessor.
  */
 public final class FakePrimary {
   private final Map<String, String> seen = new HashMap<>();
-  int windowOfRow = Limits.WRITER_WINDOW_MAX;
+  int resultsMax = Limits.WRITER_WINDOW_MAX;
   public int requests;
 
-  /** No answer is null: a primary whose chunk was sealed behind its back never commits. */
+  /**
+   * Returns null for no reply. A primary whose chunk was sealed without its knowledge never
+   * commits.
+   */
   @Nullable ChunkReply append(FakeChunk chunk, Append append) {
     requests++;
-    append.records().forEach(each -> watch(append, each));
+    append.records().forEach(each -> checkUnchanged(append, each));
     for (AppendRecord each : append.records()) {
       if (each.bytes().crc32c() != each.crc32c()) {
         return refused(Code.DAMAGED, each.sequence());
       }
     }
-    if (chunk.staleAnswer != null) {
-      return chunk.staleAnswer;
+    if (chunk.forcedReply != null) {
+      return chunk.forcedReply;
     }
     boolean stale = chunk.sealedAt != null;
-    if (chunk.refusing || (stale && chunk.primaryKnows)) {
+    if (chunk.refusing || (stale && chunk.primaryKnowsSeal)) {
       return refused(Code.NOT_TAIL, 0);
     }
     FakeRow row = chunk.rows.get(append.writer());
@@ -84,7 +86,7 @@ public final class FakePrimary {
       previous = each.sequence();
     }
     known.results.headMap(known.acked, true).clear();
-    while (known.results.size() > windowOfRow) {
+    while (known.results.size() > resultsMax) {
       known.results.pollFirstEntry();
     }
     return new Appended(outcomes, null);
@@ -149,16 +151,20 @@ public final class FakePrimary {
     return new WriterOpened(true, row.toRow());
   }
 
-  /** The promise that everything rests on: a seq never stands for two things. */
-  private void watch(Append append, AppendRecord record) {
+  /** Checks that a sequence always stands for the same record. */
+  private void checkUnchanged(Append append, AppendRecord record) {
     int index = append.records().indexOf(record);
     long previous =
         index == 0 ? append.previousSequence() : append.records().get(index - 1).sequence();
     String key = append.writer() + "/" + append.epoch() + "/" + record.sequence();
-    String what = previous + ":" + record.crc32c() + ":" + record.ifLength();
-    String before = seen.putIfAbsent(key, what);
+    String fingerprint = previous + ":" + record.crc32c() + ":" + record.ifLength();
+    String before = seen.putIfAbsent(key, fingerprint);
     Checks.invariant(
-        before == null || before.equals(what), "%s was %s and is now %s", key, before, what);
+        before == null || before.equals(fingerprint),
+        "%s was %s and is now %s",
+        key,
+        before,
+        fingerprint);
   }
 
   static Refused refused(Code code, long detail) {

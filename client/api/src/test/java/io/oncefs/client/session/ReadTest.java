@@ -30,7 +30,7 @@ class ReadTest {
   private AppendSession appender;
 
   @BeforeEach
-  void threeChunks() {
+  void writeThreeChunks() {
     appender = world.random();
     SplittableRandom random = new SplittableRandom(5);
     for (int i = 0; i < 3; i++) {
@@ -40,8 +40,8 @@ class ReadTest {
         world.await(appender.append(Slice.of(bytes)));
       }
       if (i < 2) {
-        world.cluster.moveOn();
-        world.cluster.chunks.get(i).primaryKnows = true;
+        world.cluster.rollOver();
+        world.cluster.chunks.get(i).primaryKnowsSeal = true;
       }
     }
   }
@@ -51,7 +51,7 @@ class ReadTest {
     assertArrayEquals(world.cluster.content(), readAll());
   }
 
-  /** Where its bytes are is asked as they are read. */
+  /** The reader looks up the chunks as it goes. */
   @Test
   void aFileThatIsDeletedWhileItIsReadIsReadToItsEnd() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
@@ -62,20 +62,20 @@ class ReadTest {
   }
 
   @Test
-  void overASlowLinkNothingIsAskedForThatWouldComeTooLate() {
+  void limitsReadAheadOverASlowLink() {
     byte[] content = world.cluster.content();
     world.network.nanosPerByte = 500;
     assertArrayEquals(content, readAll(16 << 20));
   }
 
   @Test
-  void overALinkTooSlowForWholePiecesSmallerOnesAreAskedFor() {
+  void usesSmallerPiecesOverAVerySlowLink() {
     world.network.nanosPerByte = 10_000;
     assertArrayEquals(world.cluster.content(), readAll(16 << 20));
   }
 
   @Test
-  void aLargeReadOverASlowLinkIsAskedForAsItCanCome() {
+  void splitsALargeReadOverASlowLink() {
     byte[] content = world.cluster.content();
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     world.network.nanosPerByte = 1_000;
@@ -84,7 +84,7 @@ class ReadTest {
   }
 
   @Test
-  void whoReadsOnlyTheBeginningIsNotSentMuchMore() {
+  void fetchesLittleForAReaderThatStopsEarly() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     ReadAhead ahead = new ReadAhead(file, 0, world.await(file.length()), 16 << 20);
     world.await(ahead.next());
@@ -93,35 +93,35 @@ class ReadTest {
   }
 
   @Test
-  void whatIsReadAheadHasRoomForAllReadersTogether() {
-    long room = 6L * FileReadSession.PIECE_BYTES;
-    ClusterSession client = world.newClient(withAhead(room));
+  void allReadersShareTheReadAheadBudget() {
+    long budget = 6L * FileReadSession.PIECE_BYTES;
+    ClusterSession client = world.newClient(withReadAhead(budget));
     ReadAhead first = ahead(client);
-    assertEquals(room, sentAhead(first::next));
+    assertEquals(budget, bytesReadAhead(first::next));
     ReadAhead second = ahead(client);
-    assertEquals(0, sentAhead(second::next));
+    assertEquals(0, bytesReadAhead(second::next));
     first.end();
     TailSession third = world.await(client.follow(FakeCluster.FILE, 0, 16 << 20));
-    assertEquals(room, sentAhead(third::next));
+    assertEquals(budget, bytesReadAhead(third::next));
     third.end();
     world.runMillis(10);
-    assertEquals(room, sentAhead(ahead(client)::next));
+    assertEquals(budget, bytesReadAhead(ahead(client)::next));
   }
 
   @Test
-  void whoFindsNoRoomAheadReadsAllTheSame() {
-    ClusterSession client = world.newClient(withAhead(0));
+  void readsWithoutAnyReadAheadBudget() {
+    ClusterSession client = world.newClient(withReadAhead(0));
     assertArrayEquals(world.cluster.content(), readAll(ahead(client)));
   }
 
-  private static SessionSettings withAhead(long bytes) {
-    SessionSettings usual = SessionSettings.DEFAULT;
+  private static SessionSettings withReadAhead(long bytes) {
+    SessionSettings defaults = SessionSettings.DEFAULT;
     return new SessionSettings(
-        usual.requestNanos(),
-        usual.masterAttemptNanos(),
-        usual.readAttemptNanos(),
+        defaults.requestNanos(),
+        defaults.masterAttemptNanos(),
+        defaults.readAttemptNanos(),
         bytes,
-        usual.writer());
+        defaults.writer());
   }
 
   private ReadAhead ahead(ClusterSession client) {
@@ -129,8 +129,8 @@ class ReadTest {
     return new ReadAhead(file, 0, world.await(file.length()), 16 << 20);
   }
 
-  /** What came beside the six pieces that were wanted. */
-  private long sentAhead(Supplier<CompletableFuture<List<Slice>>> next) {
+  /** Reads six pieces, and returns how many further bytes were sent. */
+  private long bytesReadAhead(Supplier<CompletableFuture<List<Slice>>> next) {
     long before = world.network.readBytes;
     long wanted = 0;
     for (int i = 0; i < 6; i++) {
@@ -141,28 +141,28 @@ class ReadTest {
   }
 
   @Test
-  void aFewBytesAnywhereAreReadWithoutTheMasterOnceTheChunkIsKnown() {
+  void readsCachedChunksWithoutTheMaster() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     world.await(file.read(100, 10, length));
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     byte[] content = world.cluster.content();
     for (int at : new int[] {0, 2_799_990, 2_800_000, 8_399_999}) {
       int count = (int) Math.min(10, length - at);
       byte[] expected = Arrays.copyOfRange(content, at, at + count);
       assertArrayEquals(expected, join(world.await(file.read(at, count, length))));
     }
-    assertEquals(asked, world.cluster.asked.size());
+    assertEquals(requests, world.cluster.masterRequests.size());
   }
 
   @Test
-  void theEndOfASealedFileIsReadWithoutAskingAgainWhereItIs() {
+  void theLengthLookupCachesTheLastSealedChunk() {
     world.cluster.tail().seal();
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     long length = world.await(file.length());
     world.await(file.read(length - 10, 10, length));
-    assertEquals(asked + 1, world.cluster.asked.size());
+    assertEquals(requests + 1, world.cluster.masterRequests.size());
   }
 
   @Test
@@ -176,24 +176,24 @@ class ReadTest {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     world.await(file.read(100, 10, length));
-    world.cluster.bare.addAll(List.of("cs0", "cs1", "cs2"));
+    world.cluster.emptyServers.addAll(List.of("cs0", "cs1", "cs2"));
     int before = world.cluster.reads;
     for (int i = 0; i < 20; i++) {
       world.await(file.read(i, 1, length));
     }
-    assertTrue(world.cluster.reads - before <= 23, world.cluster.reads - before + " were asked");
+    assertTrue(world.cluster.reads - before <= 23, world.cluster.reads - before + " requests");
   }
 
   @Test
-  void whereAChunkWasMovedToIsLearnedWhileOthersStillServeIt() {
+  void refreshesLocationsWhileOtherReplicasStillServe() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
-    long length = readOften(file, 1);
+    long length = readRepeatedly(file, 1);
     FakeChunk moved = world.cluster.chunks.get(0);
     List<ReplicaLocation> before = moved.description.replicas();
-    moved.validOn = before.subList(2, 3);
-    before.subList(0, 2).forEach(each -> world.cluster.bare.add(each.address()));
+    moved.validReplicas = before.subList(2, 3);
+    before.subList(0, 2).forEach(each -> world.cluster.emptyServers.add(each.address()));
     for (int reader = 0; reader < 9; reader++) {
-      readOften(world.await(world.client.reader(FakeCluster.FILE)), 1);
+      readRepeatedly(world.await(world.client.reader(FakeCluster.FILE)), 1);
       world.runMillis(10_000);
     }
     int reads = world.cluster.reads;
@@ -205,9 +205,9 @@ class ReadTest {
   }
 
   @Test
-  void replicasThatWereAwayAreReadAgainWhileNoMasterLeads() {
+  void retriesRecoveredReplicasWhileNoMasterLeads() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
-    long length = readOften(file, 1);
+    long length = readRepeatedly(file, 1);
     world.network.down.addAll(FakeNetwork.MASTERS);
     List<String> servers =
         IntStream.range(0, FakeCluster.SERVERS).mapToObj(FakeCluster::server).toList();
@@ -219,17 +219,17 @@ class ReadTest {
   }
 
   @Test
-  void aChunkOfWhichNoReplicaIsNamedIsUnavailableUntilOneIs() {
+  void aChunkWithoutReplicasIsUnavailableUntilItHasOne() {
     FakeChunk lost = world.cluster.chunks.get(0);
-    lost.validOn = List.of();
+    lost.validReplicas = List.of();
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     world.awaitFailure(Failure.Kind.UNAVAILABLE, file.read(0, 1, 1));
-    lost.validOn = lost.description.replicas();
+    lost.validReplicas = lost.description.replicas();
     assertEquals(world.cluster.content()[0], join(world.await(file.read(0, 1, 1)))[0]);
   }
 
   @Test
-  void bytesThatAreDamagedEverywhereAreNotGivenOut() {
+  void failsAsCorruptIfAllReplicasAreDamaged() {
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.cluster.corrupting.add(FakeCluster.server(i));
     }
@@ -239,7 +239,7 @@ class ReadTest {
   }
 
   @Test
-  void bytesAreNotCalledDamagedWhileAServerThatMayHaveThemIsAway() {
+  void failsAsUnavailableWhileAnIntactReplicaMayBeDown() {
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.cluster.corrupting.add(FakeCluster.server(i));
     }
@@ -249,29 +249,30 @@ class ReadTest {
   }
 
   @Test
-  void deadReplicasAreGoneRound() {
+  void skipsDeadReplicas() {
     world.network.down.addAll(List.of("cs1", "cs2"));
     assertArrayEquals(world.cluster.content(), readAll());
   }
 
   @Test
-  void manyPiecesAreAskedForAtOnce() {
+  void requestsPiecesInParallel() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
-    // From now on it is known where all chunks are.
+    // This caches the locations of all chunks.
     world.await(file.read(0, (int) length, length));
     long before = world.scheduler.nowNanos();
     int count = (int) length - 3;
     byte[] expected = Arrays.copyOfRange(world.cluster.content(), 2, 2 + count);
     assertArrayEquals(expected, join(world.await(file.read(2, count, length))));
-    // Of seventeen pieces those across the end of a chunk take two round trips, the others one.
+    // Of the 17 pieces, those that cross the end of a chunk take two round trips, and the others
+    // one.
     assertTrue(world.scheduler.nowNanos() - before < 5 * world.network.delayNanosMax);
   }
 
   @Test
-  void aReplicaThatFallsSilentCostsReadersMillisecondsNotATimeout() {
+  void hedgesAroundASilentReplica() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
-    long length = readOften(file, 200);
+    long length = readRepeatedly(file, 200);
     for (int i = 0; i < 90; i++) {
       world.network.silent.clear();
       world.network.silent.add(FakeCluster.server(1 + i / 30));
@@ -282,23 +283,23 @@ class ReadTest {
   }
 
   @Test
-  void readsAreNotAskedTwiceWhenAllServersAreSlow() {
+  void limitsHedgingWhenAllServersAreSlow() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
-    long length = readOften(file, 200);
+    long length = readRepeatedly(file, 200);
     world.network.delayNanosMax = 400_000_000;
     int before = world.cluster.reads;
     int reads = 400;
-    List<CompletableFuture<List<Slice>>> coming = new ArrayList<>();
+    List<CompletableFuture<List<Slice>>> pending = new ArrayList<>();
     for (int i = 0; i < reads; i++) {
-      coming.add(file.read(i, 1, length));
+      pending.add(file.read(i, 1, length));
     }
-    coming.forEach(world::await);
-    int asked = world.cluster.reads - before;
-    assertTrue(asked > reads, "none was asked twice");
-    assertTrue(asked <= reads + reads / 20 + 20, asked + " requests for " + reads + " reads");
+    pending.forEach(world::await);
+    int requests = world.cluster.reads - before;
+    assertTrue(requests > reads, "no read was hedged");
+    assertTrue(requests <= reads + reads / 20 + 20, requests + " requests for " + reads + " reads");
   }
 
-  private long readOften(FileReadSession file, int times) {
+  private long readRepeatedly(FileReadSession file, int times) {
     long length = world.await(file.length());
     for (int i = 0; i < times; i++) {
       world.await(file.read(i, 1, length));
@@ -314,12 +315,12 @@ class ReadTest {
   }
 
   @Test
-  void theLengthIsAskedAnewEachTime() {
+  void doesNotCacheTheLength() {
     long before = length();
-    AppendSession other = world.await(world.newClient().appender(FakeCluster.FILE, World.TERMS));
+    AppendSession other = world.await(world.newClient().appender(FakeCluster.FILE, World.SETTINGS));
     world.await(other.append(World.bytes("more")));
     assertEquals(before + 4, length());
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     assertEquals(before + 4, length());
   }
 
@@ -327,24 +328,25 @@ class ReadTest {
   void aLengthNeedsTheMaster() {
     world.network.down.addAll(FakeNetwork.MASTERS);
     world.awaitFailure(Failure.Kind.UNAVAILABLE, world.client.length(FakeCluster.FILE));
-    assertTrue(world.cluster.asked.stream().noneMatch(MasterRequest.SealChunk.class::isInstance));
+    assertTrue(
+        world.cluster.masterRequests.stream().noneMatch(MasterRequest.SealChunk.class::isInstance));
   }
 
   @Test
   void aChunkThatWasSealedMeanwhileIsLookedUpAgain() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
-    moveOnWith("next");
+    appendInNewChunk("next");
     long longer = world.await(file.length());
     assertEquals("next", text(file.read(length, 4, longer)));
   }
 
   @Test
-  void whatASealAbortedIsNotReadFromReplicasThatHaveNotHeardOfIt() {
+  void doesNotReadAbortedBytesFromStaleReplicas() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.tail().uncommitted = World.bytes("!!!!!!!!").toBytes();
-    moveOnWith("next");
+    appendInNewChunk("next");
     long longer = world.await(file.length());
     assertEquals("next", text(file.read(length, 4, longer)));
     byte[] end = Arrays.copyOfRange(world.cluster.content(), (int) length - 1, (int) longer);
@@ -352,34 +354,34 @@ class ReadTest {
   }
 
   @Test
-  void aLengthThatAnAcknowledgementProvedIsNoProofForTheChunkThatWasTheTailBefore() {
+  void doesNotApplyAnAcknowledgedLengthToTheEarlierTail() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.tail().uncommitted = World.bytes("!!!!!!!!").toBytes();
-    moveOnWith("next");
+    appendInNewChunk("next");
     assertEquals("next", text(file.read(length, 4, length + 4)));
   }
 
   @Test
-  void theTailIsReadWithoutTheMasterUpToALengthItsPrimaryTold() {
+  void readsTheTailWithoutTheMasterUpToItsReportedLength() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     readLastByte(file);
     world.await(appender.append(World.bytes("next")));
     long length = world.await(file.length());
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     assertEquals("next", text(file.read(length - 4, 4, length)));
-    assertEquals(asked, world.cluster.asked.size());
+    assertEquals(requests, world.cluster.masterRequests.size());
   }
 
-  /** The length, once the tail is known to the client as open. */
+  /** Returns the length, after a read that caches the tail as open. */
   private long readLastByte(FileReadSession file) {
     long length = world.await(file.length());
     world.await(file.read(length - 1, 1, length));
     return length;
   }
 
-  private void moveOnWith(String text) {
-    world.cluster.moveOn();
+  private void appendInNewChunk(String text) {
+    world.cluster.rollOver();
     world.await(appender.append(World.bytes(text)));
   }
 
@@ -390,7 +392,7 @@ class ReadTest {
   @Test
   void aFileOfVeryManyChunksIsReadInAnyOrder() {
     for (int i = 0; i < 5_000; i++) {
-      world.cluster.moveOn();
+      world.cluster.rollOver();
       world.cluster.tail().bytes.write(i);
     }
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
@@ -402,18 +404,19 @@ class ReadTest {
     assertEquals(content[0], join(world.await(file.read(0, 1, length)))[0]);
   }
 
-  /** Their replicas are kept, and answer. */
+  /** Their replicas remain, and still answer. */
   @Test
   void chunksThatMastersForgotInARestoreAreNotReadAnyMore() {
     assertArrayEquals(world.cluster.content(), readAll());
     world.cluster.restore(1);
-    goOnElsewhere();
+    appendTwoChunksElsewhere();
     assertArrayEquals(world.cluster.content(), readAll());
   }
 
   @Test
-  void whatIsHeardLateOfAChunkFromBeforeARestoreIsNotTakenForTheFile() {
-    AppendSession unaware = world.await(world.newClient().appender(FakeCluster.FILE, World.TERMS));
+  void ignoresLateNewsOfAChunkFromBeforeARestore() {
+    AppendSession unaware =
+        world.await(world.newClient().appender(FakeCluster.FILE, World.SETTINGS));
     world.await(unaware.append(World.bytes("before")));
     byte[] content = readAll();
     TailSession follower =
@@ -421,7 +424,7 @@ class ReadTest {
     CompletableFuture<List<Slice>> more = follower.next();
     world.runMillis(10);
     world.cluster.restore(2);
-    goOnElsewhere();
+    appendTwoChunksElsewhere();
     assertArrayEquals(world.cluster.content(), readAll());
     world.await(unaware.append(World.bytes("lost")));
     assertEquals("lost", text(more));
@@ -429,18 +432,18 @@ class ReadTest {
   }
 
   @Test
-  void aReaderWhoKnewOfMoreThanWasRestoredIsToldSoAndNotGivenWhatIsThereInstead() {
+  void failsAReaderThatHasSeenMoreThanWasRestored() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.restore(1);
-    goOnElsewhere();
+    appendTwoChunksElsewhere();
     world.await(world.client.length(FakeCluster.FILE));
     world.awaitFailure(Failure.Kind.ROLLED_BACK, file.read(2_800_000, 5, length));
     world.awaitFailure(Failure.Kind.ROLLED_BACK, file.length());
   }
 
   @Test
-  void theFirstToHearOfARestoreDoesNotTakeALengthFromBeforeItForProven() {
+  void distrustsItsLengthWhenALookupRevealsARestore() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = world.await(file.length());
     world.cluster.restore(1);
@@ -451,24 +454,24 @@ class ReadTest {
   }
 
   @Test
-  void norDoesWhoHearsOfItWhileLookingForAChunkWhoseReplicasAreGone() {
+  void distrustsItsLengthWhenARefreshRevealsARestore() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
-    long length = readOften(file, 1);
+    long length = readRepeatedly(file, 1);
     world.cluster.restore(1);
     world.appendElsewhere("new");
     List<String> servers =
         IntStream.range(0, FakeCluster.SERVERS).mapToObj(FakeCluster::server).toList();
-    world.cluster.bare.addAll(servers);
+    world.cluster.emptyServers.addAll(servers);
     world.awaitFailure(Failure.Kind.ROLLED_BACK, file.read(2_800_000, 5, length));
   }
 
   @Test
-  void aReaderGoesOnAfterARestoreThatLostNothingOfItsFile() {
+  void continuesAfterARestoreThatLostNothing() {
     FileReadSession file = world.await(world.client.reader(FakeCluster.FILE));
     long length = readLastByte(file);
     world.cluster.tail().seal();
     world.cluster.restore(3);
-    goOnElsewhere();
+    appendTwoChunksElsewhere();
     assertEquals(length + 7, length());
     byte[] end = Arrays.copyOfRange(world.cluster.content(), (int) length - 5, (int) length);
     assertArrayEquals(end, join(world.await(file.read(length - 5, 5, length))));
@@ -476,10 +479,10 @@ class ReadTest {
     assertEquals("newer..", text(file.read(length, 7, length + 7)));
   }
 
-  /** In two chunks, of which only the last is named to who asks for the length. */
-  private void goOnElsewhere() {
+  /** Appends two chunks from another client. A length lookup reveals only the last one. */
+  private void appendTwoChunksElsewhere() {
     world.appendElsewhere("newer");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     world.appendElsewhere("..");
   }
 
@@ -505,9 +508,9 @@ class ReadTest {
     return all.toByteArray();
   }
 
-  private static byte[] join(List<Slice> runs) {
+  private static byte[] join(List<Slice> slices) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    runs.forEach(each -> all.writeBytes(each.toBytes()));
+    slices.forEach(each -> all.writeBytes(each.toBytes()));
     return all.toByteArray();
   }
 }

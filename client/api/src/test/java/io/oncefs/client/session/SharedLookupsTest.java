@@ -11,7 +11,7 @@ import io.oncefs.protocol.ChunkRequest.AppendRecord;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Callers share lookups, but each has its own deadline. */
+/** Checks that callers share lookups, but keep their own deadlines. */
 class SharedLookupsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long REQUEST_NANOS = SessionSettings.DEFAULT.requestNanos();
@@ -24,13 +24,13 @@ class SharedLookupsTest {
     world.await(first.append(World.bytes("x")));
     world.cluster.tail().seal();
     world.cluster.tooFewServers = true;
-    world.cluster.sealsNothing = true;
+    world.cluster.sealsFail = true;
     var unused = first.append(World.bytes("y"));
     world.run(3 * SECOND);
   }
 
   private CompletableFuture<AppendSession> open() {
-    return world.client.appender(FakeCluster.FILE, "second", World.TERMS);
+    return world.client.appender(FakeCluster.FILE, "second", World.SETTINGS);
   }
 
   @Test

@@ -21,14 +21,14 @@ import java.util.concurrent.ExecutionException;
 
 /** A client and a fake cluster in virtual time. */
 public final class World {
-  public static final WriterSettings TERMS = WriterSettings.DEFAULT;
+  public static final WriterSettings SETTINGS = WriterSettings.DEFAULT;
 
   public final SimScheduler scheduler;
   public final FakeCluster cluster = new FakeCluster();
   public final FakeNetwork network;
   public final ClusterSession client;
 
-  /** What clients said that keeps them waiting. */
+  /** The stalls that clients have reported. */
   public final List<String> stalls = new ArrayList<>();
 
   public World(long seed) {
@@ -37,7 +37,7 @@ public final class World {
     client = newClient();
   }
 
-  /** Another process. */
+  /** Creates another client, as in another process. */
   public ClusterSession newClient() {
     return newClient(SessionSettings.DEFAULT);
   }
@@ -55,16 +55,16 @@ public final class World {
   }
 
   public AppendSession random() {
-    return await(client.appender(FakeCluster.FILE, TERMS));
+    return await(client.appender(FakeCluster.FILE, SETTINGS));
   }
 
-  /** Appends as a process would that has only just begun. */
+  /** Appends from a new client. */
   public void appendElsewhere(String text) {
-    await(await(newClient().appender(FakeCluster.FILE, TERMS)).append(bytes(text)));
+    await(await(newClient().appender(FakeCluster.FILE, SETTINGS)).append(bytes(text)));
   }
 
   public AppendSession named(String name) {
-    return await(client.appender(FakeCluster.FILE, name, TERMS));
+    return await(client.appender(FakeCluster.FILE, name, SETTINGS));
   }
 
   public static Slice bytes(String text) {
@@ -76,9 +76,9 @@ public final class World {
   }
 
   public void run(long nanos) {
-    boolean[] over = new boolean[1];
-    scheduler.after(nanos, () -> over[0] = true);
-    while (!over[0]) {
+    boolean[] elapsed = new boolean[1];
+    scheduler.after(nanos, () -> elapsed[0] = true);
+    while (!elapsed[0]) {
       scheduler.step();
     }
   }
@@ -87,7 +87,7 @@ public final class World {
     run(millis * 1_000_000);
   }
 
-  /** Lets the world go on until the future is done. */
+  /** Runs the simulation until the future has succeeded, and returns its value. */
   public <T> T await(CompletableFuture<T> future) {
     settle(future);
     try {
@@ -99,7 +99,7 @@ public final class World {
     }
   }
 
-  /** Lets the world go on until the future has failed. */
+  /** Runs the simulation until the future has failed, and returns its failure. */
   Failure awaitFailure(CompletableFuture<?> future) {
     settle(future);
     return future
@@ -122,7 +122,7 @@ public final class World {
   private void settle(CompletableFuture<?> future) {
     while (!future.isDone()) {
       if (!scheduler.step()) {
-        fail("nothing is going to happen any more");
+        fail("the future can never complete: no task is scheduled");
       }
     }
   }

@@ -124,7 +124,7 @@ final class DirectWriter implements Part {
     } else if (effect instanceof Succeed<Long> succeed) {
       outputs.add(new Output.Told(World.JUDGE, judged(succeed.appended())));
     } else if (effect instanceof NeedTail<Long> need && session.tail() == null) {
-      session.onTail(need.question(), new Tail(new ChunkInfo(chunk, null), NOW), NOW);
+      session.onTail(need.lookupId(), new Tail(new ChunkInfo(chunk, null), NOW), NOW);
     }
   }
 

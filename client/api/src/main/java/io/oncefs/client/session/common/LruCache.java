@@ -10,17 +10,17 @@ import java.util.function.Function;
  */
 public final class LruCache<K, V> {
   private final Map<K, V> values;
-  private final Function<K, V> maker;
+  private final Function<K, V> factory;
 
-  public LruCache(int max, Function<K, V> maker) {
-    this.maker = maker;
+  public LruCache(int max, Function<K, V> factory) {
+    this.factory = factory;
     this.values = RecentlyUsed.map(max);
   }
 
   public V get(K key) {
     V value = values.get(key);
     if (value == null) {
-      value = maker.apply(key);
+      value = factory.apply(key);
       values.put(key, value);
     }
     return value;

@@ -20,12 +20,15 @@ public final class OperationFailed extends Exception {
     return failure;
   }
 
-  /** A future that failed already. */
+  /** Returns a future that has already failed. */
   public static <T> CompletableFuture<T> future(Failure failure) {
     return CompletableFuture.failedFuture(new OperationFailed(failure));
   }
 
-  /** What a future of ours failed with. Anything else than a failure is a defect and thrown on. */
+  /**
+   * Returns the failure that a future completed with. Any other exception is a defect, and is
+   * rethrown.
+   */
   public static Failure failureOf(Throwable thrown) {
     Throwable cause = thrown;
     while (cause.getCause() != null

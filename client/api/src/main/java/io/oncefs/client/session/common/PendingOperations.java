@@ -24,7 +24,7 @@ public final class PendingOperations {
     }
   }
 
-  /** Fails all that is waited for, and all that comes. */
+  /** Fails all pending futures, and all that are added later. */
   public void end(Failure failure) {
     ended = failure;
     for (CompletableFuture<?> each : List.copyOf(waiting.values())) {

@@ -1,24 +1,24 @@
 package io.oncefs.client.session.common;
 
-/** Hears what a client's sessions go through, for metrics. Called on the loop; must not block. */
+/**
+ * Receives the events of a client's sessions, for metrics. It is called on the event loop and must
+ * not block.
+ */
 public interface SessionEvents {
-  /** For those who do not want to know. */
+  /** Ignores all events. */
   SessionEvents NONE = new SessionEvents() {};
 
-  /** An append was acknowledged, so long after it was asked for. */
+  /** Called when an append is acknowledged, {@code nanos} after it was made. */
   default void appended(long nanos, int bytes, boolean duplicate) {}
 
   default void appendFailed() {}
 
-  /** A primary gave no outcome, and what was sent is sent again. */
+  /** Called when an append request gets no outcome. Its records are usually sent again. */
   default void requestRepeated() {}
 
-  /** A file went on in another chunk. */
+  /** Called when a file continues in a new chunk. */
   default void tailChanged() {}
 
-  /**
-   * Something has not been done for seconds, for this reason, and is tried again. Said every ten
-   * seconds at most.
-   */
+  /** Called when an operation has been retrying for seconds, at most once every ten seconds. */
   default void stalled(String problem) {}
 }

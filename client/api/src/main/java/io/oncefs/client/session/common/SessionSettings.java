@@ -6,22 +6,23 @@ import io.oncefs.common.Limits;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How patient a client is, and how much it reads ahead.
+ * The timeouts and the read-ahead budget of a client.
  *
- * @param requestNanos overall deadline of anything but appends, retries included; a search for an
- *     old append has it anew for each question; at most {@link Limits#REQUEST_TIMEOUT_MILLIS_MAX}
+ * @param requestNanos the deadline of every operation but an append, including retries; at most
+ *     {@link Limits#REQUEST_TIMEOUT_MILLIS_MAX}. A search for an old append applies it to each
+ *     request.
  * @param masterAttemptNanos how long one master may take before the next one is asked
  * @param readAttemptNanos how long one replica may take before another one is asked
- * @param aheadBytes that all readers together may have asked for before they were wanted
- * @param writer what appenders begin with
+ * @param readAheadBytes how many bytes all readers together may read ahead
+ * @param writer the default settings of appenders
  */
 public record SessionSettings(
     long requestNanos,
     long masterAttemptNanos,
     long readAttemptNanos,
-    long aheadBytes,
+    long readAheadBytes,
     WriterSettings writer) {
-  /** Thirty seconds, two seconds, two seconds, 64 MiB. */
+  /** A request timeout of 30 seconds, attempts of 2 seconds, and 64 MiB of read-ahead. */
   public static final SessionSettings DEFAULT =
       new SessionSettings(
           30_000_000_000L, 2_000_000_000L, 2_000_000_000L, 64L << 20, WriterSettings.DEFAULT);

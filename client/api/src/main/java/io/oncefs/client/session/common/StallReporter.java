@@ -11,24 +11,24 @@ import java.util.concurrent.CompletableFuture;
  * problem, on the event loop.
  */
 public final class StallReporter {
-  /** By then another master leads, and a file goes on without the server that died. */
-  private static final long LONG_NANOS = 2_000_000_000L;
+  /** Long enough for a leader election, or for a file to continue without a dead server. */
+  private static final long THRESHOLD_NANOS = 2_000_000_000L;
 
-  private static final long LOOK_EVERY_NANOS = 500_000_000L;
-  private static final long SAY_EVERY_NANOS = 10_000_000_000L;
+  private static final long CHECK_INTERVAL_NANOS = 500_000_000L;
+  private static final long REPORT_INTERVAL_NANOS = 10_000_000_000L;
 
   private final Clock clock;
   private final EventLoop loop;
   private final SessionEvents events;
 
-  /** What is waited for and has had problems; the oldest first. */
-  private final Map<CompletableFuture<?>, Trouble> troubled = new LinkedHashMap<>();
+  /** The pending operations that have had problems, oldest first. */
+  private final Map<CompletableFuture<?>, Stall> stalls = new LinkedHashMap<>();
 
-  private boolean looking;
-  private long sayNanos = Long.MIN_VALUE;
+  private boolean checking;
+  private long nextReportNanos = Long.MIN_VALUE;
 
-  /** Since when, and what was heard last. */
-  private record Trouble(long sinceNanos, String problem) {}
+  /** The time of an operation's first problem, and its latest problem. */
+  private record Stall(long sinceNanos, String problem) {}
 
   public StallReporter(Clock clock, EventLoop loop, SessionEvents events) {
     this.clock = clock;
@@ -36,31 +36,31 @@ public final class StallReporter {
     this.events = events;
   }
 
-  /** Something that is waited for has to be tried again. */
-  public void met(String problem, CompletableFuture<?> awaited) {
-    troubled.merge(
-        awaited,
-        new Trouble(clock.nanos(), problem),
-        (before, now) -> new Trouble(before.sinceNanos, problem));
-    if (!looking) {
-      looking = true;
-      loop.after(LOOK_EVERY_NANOS, this::look);
+  /** Records that a pending operation has to be retried. */
+  public void onRetry(String problem, CompletableFuture<?> operation) {
+    stalls.merge(
+        operation,
+        new Stall(clock.nanos(), problem),
+        (before, now) -> new Stall(before.sinceNanos, problem));
+    if (!checking) {
+      checking = true;
+      loop.after(CHECK_INTERVAL_NANOS, this::check);
     }
   }
 
-  private void look() {
-    troubled.keySet().removeIf(CompletableFuture::isDone);
-    looking = !troubled.isEmpty();
-    if (looking) {
-      sayIfLong(troubled.values().iterator().next());
-      loop.after(LOOK_EVERY_NANOS, this::look);
+  private void check() {
+    stalls.keySet().removeIf(CompletableFuture::isDone);
+    checking = !stalls.isEmpty();
+    if (checking) {
+      reportIfLong(stalls.values().iterator().next());
+      loop.after(CHECK_INTERVAL_NANOS, this::check);
     }
   }
 
-  private void sayIfLong(Trouble oldest) {
+  private void reportIfLong(Stall oldest) {
     long now = clock.nanos();
-    if (now - oldest.sinceNanos >= LONG_NANOS && now >= sayNanos) {
-      sayNanos = now + SAY_EVERY_NANOS;
+    if (now - oldest.sinceNanos >= THRESHOLD_NANOS && now >= nextReportNanos) {
+      nextReportNanos = now + REPORT_INTERVAL_NANOS;
       events.stalled(oldest.problem);
     }
   }

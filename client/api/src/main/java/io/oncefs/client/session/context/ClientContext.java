@@ -33,10 +33,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What every driver of one client shares. All of them live on the one loop: their methods are
- * called on it and their futures complete on it, unless a method says otherwise.
+ * The state that all drivers of one client share. Their methods are called on the event loop, and
+ * their futures complete on it, unless a method says otherwise.
  *
- * @param piecesAhead what all {@code ReadAhead}s together may still ask for
+ * @param readAheadPermits the number of pieces that all readers together may still read ahead
  */
 public record ClientContext(
     Host host,
@@ -46,8 +46,8 @@ public record ClientContext(
     SessionSettings settings,
     SessionEvents events,
     StallReporter stalls,
-    PendingOperations work,
-    Semaphore piecesAhead,
+    PendingOperations pending,
+    Semaphore readAheadPermits,
     AppendSizeEstimator appendSize) {
 
   public long now() {
@@ -58,7 +58,7 @@ public record ClientContext(
     return now() + settings.requestNanos();
   }
 
-  /** Names the time that an operation had, for its timeout message. */
+  /** Describes the time that an operation had, for its timeout message. */
   public String within(long allowedNanos) {
     return Failures.within(allowedNanos, settings.requestNanos());
   }
@@ -68,24 +68,24 @@ public record ClientContext(
   }
 
   /**
-   * Begins something on the loop, from any thread; its outcome is heard even if the client is
+   * Starts an operation on the loop, from any thread. The future completes even if the client is
    * closed.
    */
-  public <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> begin) {
+  public <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> operation) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
-    work.add(outcome);
-    loop.execute(() -> pass(begin.get(), outcome));
+    pending.add(outcome);
+    loop.execute(() -> forward(operation.get(), outcome));
     return outcome;
   }
 
-  /** The same outcome, but heard on the loop. */
-  public <T> CompletableFuture<T> backOnLoop(CompletableFuture<T> anywhere) {
-    return anywhere.whenCompleteAsync((value, failed) -> {}, loop);
+  /** Returns a future with the same outcome that completes on the loop. */
+  public <T> CompletableFuture<T> backOnLoop(CompletableFuture<T> future) {
+    return future.whenCompleteAsync((value, failed) -> {}, loop);
   }
 
   /**
-   * Goes on when the future has its value or its failure. Unlike a bare callback of the future,
-   * what goes wrong in here is not swallowed.
+   * Runs one of the callbacks when the future completes. Unlike with a plain future, an exception
+   * from the callback is reported as a fault.
    */
   public <T> void when(
       CompletableFuture<T> future, Consumer<T> onValue, Consumer<Failure> onFailure) {
@@ -98,15 +98,15 @@ public record ClientContext(
                 } else {
                   onFailure.accept(OperationFailed.failureOf(thrown));
                 }
-              } catch (RuntimeException | Error broken) {
-                host.faults().fatal("a callback of the client failed", broken);
+              } catch (RuntimeException | Error defect) {
+                host.faults().fatal("a callback of the client failed", defect);
               }
               return null;
             });
   }
 
-  /** Hands an outcome on. */
-  <T> void pass(CompletableFuture<T> from, CompletableFuture<T> to) {
+  /** Completes one future with the outcome of another. */
+  <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
     when(from, to::complete, failure -> fail(to, failure));
   }
 
@@ -115,23 +115,24 @@ public record ClientContext(
   }
 
   /**
-   * The last chunk that was appended to, as of after this call; empty if there is none. Fails as
-   * not found once the file was deleted.
+   * Returns the last chunk that was appended to, as of after this call, or empty if there is none.
+   * Fails as not found if the file was deleted.
    */
   public CompletableFuture<Optional<ChunkInfo>> lastChunk(FileId file, long deadlineNanos) {
     return chunkAt(file, Long.MAX_VALUE, deadlineNanos);
   }
 
-  /** The same if nobody waits for it. */
-  public CompletableFuture<Optional<ChunkInfo>> lastChunkAside(FileId file, long deadlineNanos) {
+  /** Like {@link #lastChunk}, but retries are not reported as a stall. */
+  public CompletableFuture<Optional<ChunkInfo>> lastChunkInBackground(
+      FileId file, long deadlineNanos) {
     return last(
-        masters.askAside(
+        masters.askInBackground(
             new ListChunks(file, Long.MAX_VALUE, 1), MasterReply.Chunks.class, deadlineNanos));
   }
 
   /**
-   * The same for the chunk that covers an offset; the last one if none does, or if the file has a
-   * layout.
+   * Returns the chunk that covers an offset. Returns the last chunk if none does, or if the file
+   * has a layout.
    */
   public CompletableFuture<Optional<ChunkInfo>> chunkAt(
       FileId file, long offset, long deadlineNanos) {
@@ -144,16 +145,16 @@ public record ClientContext(
     return listed.thenApply(answer -> Optional.ofNullable(answer.layoutOrPlain().lastChunk()));
   }
 
-  /** Tells the masters that a replica gave other bytes than it said; nobody waits for it. */
+  /** Reports a replica's checksum mismatch to the masters, in the background. */
   public void reportDamage(ChunkId chunk, StoreId store) {
     when(
-        masters.askAside(
+        masters.askInBackground(
             new MasterRequest.ReportDamage(chunk, store), MasterReply.Noted.class, deadline()),
         noted -> {},
         failure -> {});
   }
 
-  /** Asks a chunkserver; the outcome is heard on the loop. */
+  /** Sends a request to a chunkserver. The callbacks run on the loop. */
   public void call(
       Destination to,
       ChunkRequest request,
@@ -164,9 +165,9 @@ public record ClientContext(
   }
 
   /**
-   * The same.
+   * Sends a request to a chunkserver.
    *
-   * @param replies runs what hears of a reply, on the loop
+   * @param replies runs {@code onReply} on the loop
    */
   public void call(
       Destination to,

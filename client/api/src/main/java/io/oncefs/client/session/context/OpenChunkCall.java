@@ -17,37 +17,37 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Asks the primary of one open chunk a question. If the primary cannot answer, the chunk is sealed,
- * which answers the question too.
+ * Sends a request to the primary of one open chunk. If the primary cannot answer, the chunk is
+ * sealed, and the caller gets the sealed chunk instead.
  */
 public final class OpenChunkCall<R extends ChunkReply> {
-  /** A chunk that was just opened may need this long before its primary speaks for it. */
+  /** The primary of a newly opened chunk may refuse requests for this long. */
   private static final long REFUSED_NANOS_MAX = 1_000_000_000L;
 
   private static final long BACKOFF_FIRST_NANOS = 4_000_000L;
   private static final long BACKOFF_CAP_NANOS = 500_000_000L;
 
   private final ClientContext context;
-  private final ChunkRequest question;
+  private final ChunkRequest request;
   private final Class<R> expected;
   private final long beganNanos;
   private final long deadlineNanos;
   private final Backoff backoff;
   private final CompletableFuture<OpenChunkResult<R>> answer = new CompletableFuture<>();
   private ChunkInfo chunk;
-  private int broken;
-  private long refusedNanos = Long.MAX_VALUE;
+  private int brokenConnections;
+  private long firstRefusalNanos = Long.MAX_VALUE;
   private String lastProblem = "the primary was not asked";
 
   private OpenChunkCall(
       ClientContext context,
       ChunkInfo chunk,
-      ChunkRequest question,
+      ChunkRequest request,
       Class<R> expected,
       long deadlineNanos) {
     this.context = context;
     this.chunk = chunk;
-    this.question = question;
+    this.request = request;
     this.expected = expected;
     this.beganNanos = context.now();
     this.deadlineNanos = deadlineNanos;
@@ -57,10 +57,10 @@ public final class OpenChunkCall<R extends ChunkReply> {
   public static <R extends ChunkReply> CompletableFuture<OpenChunkResult<R>> ask(
       ClientContext context,
       ChunkInfo chunk,
-      ChunkRequest question,
+      ChunkRequest request,
       Class<R> expected,
       long deadlineNanos) {
-    OpenChunkCall<R> ask = new OpenChunkCall<>(context, chunk, question, expected, deadlineNanos);
+    OpenChunkCall<R> ask = new OpenChunkCall<>(context, chunk, request, expected, deadlineNanos);
     ask.attempt();
     return ask.answer;
   }
@@ -70,8 +70,8 @@ public final class OpenChunkCall<R extends ChunkReply> {
   }
 
   private void attempt() {
-    long left = deadlineNanos - context.now();
-    if (left <= 0) {
+    long remaining = deadlineNanos - context.now();
+    if (remaining <= 0) {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
@@ -84,31 +84,32 @@ public final class OpenChunkCall<R extends ChunkReply> {
     }
     context.call(
         chunk.description().primary().destination(),
-        question,
-        Math.min(left, context.settings().writer().silenceNanos()),
+        request,
+        Math.min(remaining, context.settings().writer().silenceNanos()),
         this::onReply,
-        (failure, detail) -> onTrouble(RetryCause.of(failure), failure + ": " + detail));
+        (failure, detail) -> onFailure(RetryCause.of(failure), failure + ": " + detail));
   }
 
   private void onReply(ChunkReply reply) {
     if (expected.isInstance(reply)) {
       answer.complete(new OpenChunkResult<>(expected.cast(reply), chunk));
-    } else if (reply instanceof Refused no && no.code() == Refused.Code.PERMISSION_DENIED) {
-      fail(Failures.ofRefusal(no));
-    } else if (reply instanceof Refused no) {
-      onTrouble(RetryCause.of(no.code()), no.code() + ": " + no.message());
+    } else if (reply instanceof Refused refused
+        && refused.code() == Refused.Code.PERMISSION_DENIED) {
+      fail(Failures.ofRefusal(refused));
+    } else if (reply instanceof Refused refused) {
+      onFailure(RetryCause.of(refused.code()), refused.code() + ": " + refused.message());
     } else {
-      onTrouble(RetryCause.BUSY, "unexpected response type");
+      onFailure(RetryCause.BUSY, "unexpected response type");
     }
   }
 
-  private void onTrouble(RetryCause trouble, String problem) {
+  private void onFailure(RetryCause cause, String problem) {
     lastProblem = problem;
-    context.stalls().met(problem, answer);
-    switch (trouble) {
+    context.stalls().onRetry(problem, answer);
+    switch (cause) {
       case BROKEN -> {
-        broken++;
-        if (broken == 1) {
+        brokenConnections++;
+        if (brokenConnections == 1) {
           attempt();
         } else {
           seal(SealReason.PRIMARY_UNREACHABLE);
@@ -118,8 +119,8 @@ public final class OpenChunkCall<R extends ChunkReply> {
       case RESTARTED -> seal(SealReason.PRIMARY_RESTARTED);
       case BUSY -> pauseThen(this::attempt);
       case MOVED, NEGATIVE, FINAL -> {
-        refusedNanos = Math.min(refusedNanos, context.now());
-        if (context.now() - refusedNanos >= REFUSED_NANOS_MAX) {
+        firstRefusalNanos = Math.min(firstRefusalNanos, context.now());
+        if (context.now() - firstRefusalNanos >= REFUSED_NANOS_MAX) {
           seal(SealReason.PRIMARY_UNREACHABLE);
         } else {
           pauseThen(this::describe);
@@ -159,7 +160,8 @@ public final class OpenChunkCall<R extends ChunkReply> {
         },
         failure -> {
           if (failure.kind() == Failure.Kind.NOT_FOUND) {
-            // One that never began leaves the chunk table; its decision is still known.
+            // A chunk that never started is removed from the chunk table, but its seal decision is
+            // kept.
             seal(SealReason.PRIMARY_UNREACHABLE);
           } else {
             fail(failure);

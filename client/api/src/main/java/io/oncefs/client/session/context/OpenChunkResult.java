@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of an {@link OpenChunkCall}.
  *
- * @param reply the primary's; null if there is none and the chunk has been sealed instead
- * @param chunk as it is now
+ * @param reply the primary's reply, or null if the chunk was sealed instead
+ * @param chunk the chunk's current state
  */
 public record OpenChunkResult<R extends ChunkReply>(@Nullable R reply, ChunkInfo chunk) {}

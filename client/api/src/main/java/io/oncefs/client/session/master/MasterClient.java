@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to the leading master. It remembers the leader, follows hints, and tries each
  * master while none is known. A request is repeated unchanged, with the same request id, until it
- * is answered or its deadline passes. Used on the event loop, except for {@link #askAnywhere}.
+ * is answered or its deadline passes. Used on the event loop, except for {@link #askFromAnyThread}.
  */
 public final class MasterClient {
   private static final long BACKOFF_FIRST_NANOS = 10_000_000L;
 
-  /** What an election takes is over at some instant: this is how late a client may notice. */
+  /** Bounds how late a client notices that an election is over. */
   private static final long BACKOFF_CAP_NANOS = 150_000_000L;
 
   private final Host host;
@@ -42,11 +42,11 @@ public final class MasterClient {
   private final AtomicLong requests = new AtomicLong();
   private int cursor;
 
-  /** Only the loop changes it. */
+  /** Written only on the event loop. */
   private volatile @Nullable String leader;
 
   /**
-   * @param masters host:port of each, in the order to try
+   * @param masters the address of each master as host:port, in the order to try
    * @param attemptNanos how long one of them may take
    * @param requestNanos the configured request timeout, for messages
    */
@@ -72,90 +72,90 @@ public final class MasterClient {
             calls,
             new TermProbeSelector(masters, client.hashCode(), host.clock()),
             host.clock(),
-            leading -> loop.execute(() -> leader = leading));
+            newLeader -> loop.execute(() -> leader = newLeader));
   }
 
-  /** Names this client, as long as it runs; on any thread. */
+  /** Returns the id of this client. Thread-safe. */
   public Id128 client() {
     return client;
   }
 
-  /** Names one more change; on any thread. */
+  /** Returns a new request id for a change. Thread-safe. */
   public RequestId nextRequest() {
     return new RequestId(client, requests.incrementAndGet());
   }
 
   /**
-   * Asks until the answer is of the expected type, or a failure that stays one.
+   * Retries a request until it gets a reply of the expected type or a permanent failure.
    *
    * @param deadlineNanos on the host's clock
    */
   public <R extends MasterReply> CompletableFuture<R> ask(
       MasterRequest request, Class<R> expected, long deadlineNanos) {
     CompletableFuture<R> answer = new CompletableFuture<>();
-    new Ask<>(request, expected, deadlineNanos, answer, false).attempt();
+    new Call<>(request, expected, deadlineNanos, answer, false).attempt();
     return answer;
   }
 
-  /** The same if nobody waits for the answer: that there is none yet is no news. */
-  public <R extends MasterReply> CompletableFuture<R> askAside(
+  /** Like {@link #ask}, but retries are not reported as a stall, because no caller is waiting. */
+  public <R extends MasterReply> CompletableFuture<R> askInBackground(
       MasterRequest request, Class<R> expected, long deadlineNanos) {
     CompletableFuture<R> answer = new CompletableFuture<>();
-    new Ask<>(request, expected, deadlineNanos, answer, false).aside().attempt();
+    new Call<>(request, expected, deadlineNanos, answer, false).background().attempt();
     return answer;
   }
 
   /**
-   * The same, from any thread. While it is known who leads, which is nearly always, that one is
-   * asked from this thread, and the future completes on the thread that brings the answer: the loop
-   * comes in only when something is not as expected.
+   * Like {@link #ask}, but for any thread. If the leader is known, the request is sent from this
+   * thread, and the future completes on the thread that receives the reply. The event loop handles
+   * only the other cases.
    */
-  public <R extends MasterReply> void askAnywhere(
+  public <R extends MasterReply> void askFromAnyThread(
       MasterRequest request, Class<R> expected, long deadlineNanos, CompletableFuture<R> answer) {
-    Ask<R> ask = new Ask<>(request, expected, deadlineNanos, answer, true);
+    Call<R> call = new Call<>(request, expected, deadlineNanos, answer, true);
     String known = leader;
     if (known != null) {
-      ask.attempt(known);
+      call.attempt(known);
     } else {
-      loop.execute(ask::attempt);
+      loop.execute(call::attempt);
     }
   }
 
-  /** One request on its way. */
-  private final class Ask<R extends MasterReply> {
+  /** One request, with its retries. */
+  private final class Call<R extends MasterReply> {
     private final MasterRequest request;
     private final Class<R> expected;
     private final long beganNanos = host.clock().nanos();
     private final long deadlineNanos;
     private final CompletableFuture<R> answer;
-    private final boolean anywhere;
+    private final boolean completeOffLoop;
     private @Nullable Backoff backoff;
     private int attempts;
-    private int strangers;
+    private int wrongEndpoints;
     private int rejections;
     private boolean mayHaveHappened;
-    private boolean aside;
+    private boolean background;
 
-    /** Masters in a row that could not be reached since one said what the matter is. */
-    private int unreached;
+    /** How many masters in a row were unreachable since one last reported a problem. */
+    private int unreachable;
 
     private String lastProblem = "no master was contacted";
 
-    Ask(
+    Call(
         MasterRequest request,
         Class<R> expected,
         long deadlineNanos,
         CompletableFuture<R> answer,
-        boolean anywhere) {
+        boolean completeOffLoop) {
       this.request = request;
       this.expected = expected;
       this.deadlineNanos = deadlineNanos;
       this.answer = answer;
-      this.anywhere = anywhere;
+      this.completeOffLoop = completeOffLoop;
     }
 
-    Ask<R> aside() {
-      aside = true;
+    Call<R> background() {
+      background = true;
       return this;
     }
 
@@ -165,8 +165,8 @@ public final class MasterClient {
     }
 
     void attempt(String address) {
-      long left = deadlineNanos - host.clock().nanos();
-      if (left <= 0) {
+      long remaining = deadlineNanos - host.clock().nanos();
+      if (remaining <= 0) {
         giveUp();
         return;
       }
@@ -175,34 +175,34 @@ public final class MasterClient {
           new CallListener<>() {
             @Override
             public void onReply(MasterReply reply) {
-              if (anywhere && address.equals(leader) && expected.isInstance(reply)) {
+              if (completeOffLoop && address.equals(leader) && expected.isInstance(reply)) {
                 answer.complete(expected.cast(reply));
               } else {
-                loop.hereOrThere(() -> Ask.this.onReply(address, reply));
+                loop.hereOrThere(() -> Call.this.onReply(address, reply));
               }
             }
 
             @Override
             public void onFailure(CallFailure failure, String detail) {
-              loop.execute(() -> Ask.this.onNoAnswer(address, failure, detail));
+              loop.execute(() -> Call.this.onCallFailed(address, failure, detail));
             }
           };
-      calls.call(address, request, Math.min(left, patienceNanos()), listener);
+      calls.call(address, request, Math.min(remaining, attemptTimeoutNanos()), listener);
     }
 
-    /** A seal waits for fences, and an answer that comes late costs less than asking anew. */
-    private long patienceNanos() {
+    /** A seal waits for fences, and waiting longer for it is cheaper than asking again. */
+    private long attemptTimeoutNanos() {
       return request instanceof MasterRequest.SealChunk ? 3 * attemptNanos : attemptNanos;
     }
 
     private void onReply(String address, MasterReply reply) {
       rejections = 0;
       if (reply instanceof MasterReply.NotLeader notLeader) {
-        follow(address, notLeader.leaderAddress());
+        onNotLeader(address, notLeader.leaderAddress());
         return;
       }
-      strangers = 0;
-      // Followers read too: that says nothing against who was found to lead meanwhile.
+      wrongEndpoints = 0;
+      // Followers answer queries too, so such a reply must not replace a known leader.
       if (leader == null || !(request instanceof MasterRequest.Look)) {
         leader = address;
       }
@@ -211,8 +211,8 @@ public final class MasterClient {
       } else if (reply instanceof MasterReply.Failed failed) {
         onFailed(address, failed);
       } else {
-        met(address + " sent a response of the wrong type");
-        again();
+        onProblem(address + " sent a response of the wrong type");
+        retryLater();
       }
     }
 
@@ -226,44 +226,44 @@ public final class MasterClient {
       switch (failed.code()) {
         case UNAVAILABLE, OUTCOME_UNKNOWN -> {
           mayHaveHappened |= failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
-          met(failed.message());
+          onProblem(failed.message());
           if (request instanceof MasterRequest.Look) {
             // It may be a follower that cannot reach the leader.
-            moveOn(address);
+            skipMaster(address);
           }
-          again();
+          retryLater();
         }
         default -> answer.completeExceptionally(new OperationFailed(Failures.ofMaster(failed)));
       }
     }
 
-    private void follow(String address, @Nullable String hint) {
-      met(
+    private void onNotLeader(String address, @Nullable String hint) {
+      onProblem(
           address
               + " is not the leader and "
               + (hint == null ? "knows no leader" : "refers to " + hint));
       if (hint != null && !hint.equals(address)) {
         leader = hint;
-        // Two that name each other must not be asked in a busy loop.
+        // Pauses now and then, so that two masters that refer to each other cause no busy loop.
         if (attempts % (masters.size() + 1) != 0) {
           attempt();
           return;
         }
       } else {
-        moveOn(address);
+        skipMaster(address);
       }
-      again();
+      retryLater();
     }
 
-    private void onNoAnswer(String address, CallFailure failure, String detail) {
-      strangers = failure == CallFailure.STRANGER ? strangers + 1 : 0;
-      if (strangers >= masters.size()) {
-        // Wrong addresses stay wrong: nobody in the list is a master.
+    private void onCallFailed(String address, CallFailure failure, String detail) {
+      wrongEndpoints = failure == CallFailure.STRANGER ? wrongEndpoints + 1 : 0;
+      if (wrongEndpoints >= masters.size()) {
+        // No address in the list belongs to a master, and retrying cannot change that.
         answer.completeExceptionally(
             new OperationFailed(Failure.of(Failure.Kind.INVALID_ARGUMENT, detail)));
         return;
       }
-      // One master may lag behind a new token or certificate, so each of them gets its turn.
+      // One master may not know a new token or certificate yet, so all of them are tried.
       boolean rejected = failure == CallFailure.UNAUTHENTICATED;
       if (rejected && ++rejections > masters.size() && !isInDoubt()) {
         answer.completeExceptionally(
@@ -275,38 +275,38 @@ public final class MasterClient {
           failure != CallFailure.UNREACHABLE && failure != CallFailure.STRANGER && !rejected;
       boolean outOfTime = failure == CallFailure.TIMEOUT && host.clock().nanos() >= deadlineNanos;
       if (!outOfTime || attempts == 1) {
-        // Else what was said before tells more than that the deadline came during the last call.
-        unreached(address, failure, detail);
+        // A timeout that only the deadline caused must not hide an earlier, more useful problem.
+        unreachable(address, failure, detail);
       }
-      moveOn(address);
+      skipMaster(address);
       if (attempts % masters.size() != 0) {
         attempt();
       } else {
-        again();
+        retryLater();
       }
     }
 
-    /** What a living master says tells more than that others are away. */
-    private void unreached(String address, CallFailure failure, String detail) {
-      unreached++;
-      if (attempts == unreached || unreached >= masters.size()) {
-        tell("master " + address + ": " + failure + " " + detail);
+    /** Reports an unreachable master, unless another one has reported a more useful problem. */
+    private void unreachable(String address, CallFailure failure, String detail) {
+      unreachable++;
+      if (attempts == unreachable || unreachable >= masters.size()) {
+        report("master " + address + ": " + failure + " " + detail);
       }
     }
 
-    private void met(String problem) {
-      unreached = 0;
-      tell(problem);
+    private void onProblem(String problem) {
+      unreachable = 0;
+      report(problem);
     }
 
-    private void tell(String problem) {
+    private void report(String problem) {
       lastProblem = problem;
-      if (!aside) {
-        stalls.met(problem, answer);
+      if (!background) {
+        stalls.onRetry(problem, answer);
       }
     }
 
-    private void moveOn(String address) {
+    private void skipMaster(String address) {
       if (address.equals(leader)) {
         leader = null;
       }
@@ -315,12 +315,12 @@ public final class MasterClient {
       }
     }
 
-    private void again() {
-      long left = deadlineNanos - host.clock().nanos();
-      if (left <= 0) {
+    private void retryLater() {
+      long remaining = deadlineNanos - host.clock().nanos();
+      if (remaining <= 0) {
         giveUp();
       } else {
-        loop.after(Math.min(left, backoff().nextNanos()), this::attempt);
+        loop.after(Math.min(remaining, backoff().nextNanos()), this::attempt);
       }
     }
 

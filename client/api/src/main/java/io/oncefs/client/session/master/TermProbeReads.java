@@ -18,33 +18,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a linearizable read in one round trip instead of two. While the leader reads, the client
- * asks other masters for their terms, as the leader otherwise would. The result counts only if they
- * confirm its {@link LeaderClaim}; otherwise the read is repeated in the usual way. All other
- * requests pass through.
+ * asks other masters, the witnesses, for their terms, as the leader otherwise would. The result
+ * counts only if they confirm its {@link LeaderClaim}; otherwise the read is repeated in the usual
+ * way. All other requests pass through.
  */
 final class TermProbeReads implements MasterCalls {
-  /** What a silent witness costs a read. */
-  static final long PATIENCE_NANOS = 20_000_000L;
+  /** The longest time for which a silent witness delays a read. */
+  static final long WITNESS_TIMEOUT_NANOS = 20_000_000L;
 
-  /** A witness is late if it takes twice as long as the leader, and so much more. */
-  private static final long LATE_NANOS = 1_000_000L;
+  /** A witness is late if it takes twice as long as the leader, plus this margin. */
+  private static final long LATE_MARGIN_NANOS = 1_000_000L;
 
-  private static final MasterRequest WHO = new MasterRequest.Identify();
+  private static final MasterRequest IDENTIFY = new MasterRequest.Identify();
 
   private final MasterCalls calls;
-  private final TermProbeSelector choice;
+  private final TermProbeSelector selector;
   private final Clock clock;
-  private final Consumer<String> leads;
+  private final Consumer<String> onNewLeader;
 
   /**
-   * @param leads hears, on any thread, of a witness that leads in place of the master that was
-   *     asked
+   * @param onNewLeader is called, on any thread, with a witness that turns out to be the leader
    */
-  TermProbeReads(MasterCalls calls, TermProbeSelector choice, Clock clock, Consumer<String> leads) {
+  TermProbeReads(
+      MasterCalls calls, TermProbeSelector selector, Clock clock, Consumer<String> onNewLeader) {
     this.calls = calls;
-    this.choice = choice;
+    this.selector = selector;
     this.clock = clock;
-    this.leads = leads;
+    this.onNewLeader = onNewLeader;
   }
 
   @Override
@@ -53,80 +53,84 @@ final class TermProbeReads implements MasterCalls {
       MasterRequest request,
       long timeoutNanos,
       CallListener<MasterReply> listener) {
-    if (!(request instanceof Look look)) {
+    if (!(request instanceof Look query)) {
       calls.call(address, request, timeoutNanos, listener);
       return;
     }
-    List<String> witnesses = choice.began(address);
-    CallListener<MasterReply> reader = new Counted(listener);
+    List<String> witnesses = selector.onReadStart(address);
+    CallListener<MasterReply> reader = new CountingListener(listener);
     if (witnesses.isEmpty()) {
-      calls.call(address, look, timeoutNanos, reader);
+      calls.call(address, query, timeoutNanos, reader);
       return;
     }
-    Hearing hearing = new Hearing(address, look, timeoutNanos, reader, witnesses.size());
-    calls.call(address, new MasterRequest.Witnessed(look), timeoutNanos, hearing);
+    PendingRead read = new PendingRead(address, query, timeoutNanos, reader, witnesses.size());
+    calls.call(address, new MasterRequest.Witnessed(query), timeoutNanos, read);
     for (String each : witnesses) {
-      calls.call(each, WHO, Math.min(timeoutNanos, PATIENCE_NANOS), new Witness(hearing, each));
+      calls.call(
+          each, IDENTIFY, Math.min(timeoutNanos, WITNESS_TIMEOUT_NANOS), new Witness(read, each));
     }
   }
 
-  /** Tells the choice that a read is over, before its caller can begin the next. */
-  private final class Counted implements CallListener<MasterReply> {
+  /** Tells the selector that a read has ended, before its caller can start the next one. */
+  private final class CountingListener implements CallListener<MasterReply> {
     private final CallListener<MasterReply> listener;
 
-    Counted(CallListener<MasterReply> listener) {
+    CountingListener(CallListener<MasterReply> listener) {
       this.listener = listener;
     }
 
     @Override
     public void onReply(MasterReply reply) {
-      choice.ended();
+      selector.onReadEnd();
       listener.onReply(reply);
     }
 
     @Override
     public void onFailure(CallFailure failure, String detail) {
-      choice.ended();
+      selector.onReadEnd();
       listener.onFailure(failure, detail);
     }
   }
 
-  /** A witness that says it leads. */
-  private record Leading(String address, Identity identity) {}
+  /** A witness that reports itself as the leader. */
+  private record ClaimedLeader(String address, Identity identity) {}
 
-  /** One read; hears the master that is to read. Whoever is heard last concludes it. */
-  private final class Hearing implements CallListener<MasterReply> {
+  /**
+   * One read. It listens for the reply of the master that reads, and the last reply of all
+   * concludes it.
+   */
+  private final class PendingRead implements CallListener<MasterReply> {
     private final String address;
-    private final Look look;
+    private final Look query;
     private final long beganNanos = clock.nanos();
     private final long timeoutNanos;
     private final CallListener<MasterReply> reader;
 
-    /** Who counts it down to nought sees all that follows. */
-    private final AtomicInteger awaited;
+    /** Counts the missing replies. The thread that takes it to zero sees all the fields below. */
+    private final AtomicInteger missingReplies;
 
     private @Nullable Claimed claimed;
     private long claimNanos;
 
-    /** Witnesses note these under this lock. */
-    private final List<Identity> said = new ArrayList<>(1);
+    /** Witnesses update this and the next field under the monitor. */
+    private final List<Identity> identities = new ArrayList<>(1);
 
-    private @Nullable Leading leading;
+    private @Nullable ClaimedLeader claimedLeader;
 
-    Hearing(
+    PendingRead(
         String address,
-        Look look,
+        Look query,
         long timeoutNanos,
         CallListener<MasterReply> reader,
         int witnesses) {
       this.address = address;
-      this.look = look;
+      this.query = query;
       this.timeoutNanos = timeoutNanos;
       this.reader = reader;
-      this.awaited = new AtomicInteger(1 + witnesses);
+      this.missingReplies = new AtomicInteger(1 + witnesses);
     }
 
-    private long tookNanos() {
+    private long elapsedNanos() {
       return clock.nanos() - beganNanos;
     }
 
@@ -134,95 +138,98 @@ final class TermProbeReads implements MasterCalls {
     public void onReply(MasterReply reply) {
       if (reply instanceof Claimed unproven) {
         claimed = unproven;
-        claimNanos = tookNanos();
+        claimNanos = elapsedNanos();
       } else {
-        // What the read would have got without witnesses.
+        // A reply without a claim needs no confirmation.
         reader.onReply(reply);
       }
-      heardOne();
+      countReply();
     }
 
     @Override
     public void onFailure(CallFailure failure, String detail) {
       reader.onFailure(failure, detail);
-      heardOne();
+      countReply();
     }
 
-    synchronized void note(String witness, Identity identity) {
-      said.add(identity);
-      leading = identity.leader() ? new Leading(witness, identity) : leading;
+    synchronized void addIdentity(String witness, Identity identity) {
+      identities.add(identity);
+      claimedLeader = identity.leader() ? new ClaimedLeader(witness, identity) : claimedLeader;
     }
 
-    void heardOne() {
-      if (awaited.decrementAndGet() > 0) {
+    void countReply() {
+      if (missingReplies.decrementAndGet() > 0) {
         return;
       }
       if (claimed == null) {
-        choice.wereUseless();
-        if (leading != null) {
-          seeWhetherFollowed(leading);
+        selector.onUseless();
+        if (claimedLeader != null) {
+          confirmLeader(claimedLeader);
         }
-      } else if (claimed.claim().isBorneOutBy(said)) {
+      } else if (claimed.claim().isBorneOutBy(identities)) {
         accept(claimed.reply());
       } else {
-        choice.failed();
-        askAgain(claimed.claim());
+        selector.onFailure();
+        repeatRead(claimed.claim());
       }
     }
 
     private void accept(MasterReply reply) {
-      if (tookNanos() <= 2 * claimNanos + LATE_NANOS) {
-        choice.helped();
+      if (elapsedNanos() <= 2 * claimNanos + LATE_MARGIN_NANOS) {
+        selector.onConfirmed();
       } else {
-        choice.wereUseless();
+        selector.onUseless();
       }
       reader.onReply(reply);
     }
 
-    /** In the usual way; of its successor, if a witness is that. */
-    private void askAgain(LeaderClaim unproven) {
+    /** Repeats the read without witnesses, at the new leader if a witness is one. */
+    private void repeatRead(LeaderClaim unproven) {
       String next = address;
-      if (leading != null
-          && leading.identity().cluster().equals(unproven.cluster())
-          && leading.identity().term() > unproven.term()) {
-        next = leading.address();
-        leads.accept(next);
+      if (claimedLeader != null
+          && claimedLeader.identity().cluster().equals(unproven.cluster())
+          && claimedLeader.identity().term() > unproven.term()) {
+        next = claimedLeader.address();
+        onNewLeader.accept(next);
       }
-      calls.call(next, look, Math.max(1, timeoutNanos - tookNanos()), reader);
+      calls.call(next, query, Math.max(1, timeoutNanos - elapsedNanos()), reader);
     }
 
-    /** A deposed leader, or that of another cluster, says the same of itself. */
-    private void seeWhetherFollowed(Leading witness) {
+    /**
+     * Checks that the first master is in the witness's cluster and term. A deposed leader, or that
+     * of another cluster, would also report itself as the leader.
+     */
+    private void confirmLeader(ClaimedLeader witness) {
       calls.call(
           address,
-          WHO,
-          PATIENCE_NANOS,
+          IDENTIFY,
+          WITNESS_TIMEOUT_NANOS,
           CallListener.of(
               reply -> {
                 if (reply instanceof Identity asked
                     && asked.cluster().equals(witness.identity().cluster())
                     && asked.term() == witness.identity().term()) {
-                  leads.accept(witness.address());
+                  onNewLeader.accept(witness.address());
                 }
               },
               (failure, detail) -> {
-                // Reads go on there, and find it out if it lasts.
+                // Reads stay with that master, and notice if the failure lasts.
               }));
     }
   }
 
-  private record Witness(Hearing hearing, String address) implements CallListener<MasterReply> {
+  private record Witness(PendingRead read, String address) implements CallListener<MasterReply> {
     @Override
     public void onReply(MasterReply reply) {
       if (reply instanceof Identity identity) {
-        hearing.note(address, identity);
+        read.addIdentity(address, identity);
       }
-      hearing.heardOne();
+      read.countReply();
     }
 
     @Override
     public void onFailure(CallFailure failure, String detail) {
-      hearing.heardOne();
+      read.countReply();
     }
   }
 }

@@ -11,50 +11,50 @@ import java.util.List;
  * growing pauses. Thread-safe.
  */
 final class TermProbeSelector {
-  /** So many reads in a row were alone before one has witnesses. */
-  static final int ALONE_MIN = 4;
+  /** Witnesses are used only after this many consecutive reads that overlapped with no other. */
+  static final int SERIAL_READS_MIN = 4;
 
-  /** Witnesses that were heard, and of no use so often in a row, have failed. */
+  /** Witnesses that answer but do not help this many times in a row count as failed. */
   static final int USELESS_MAX = 8;
 
-  private static final long REST_NANOS_MIN = 50_000_000L;
-  private static final long REST_NANOS_MAX = 10_000_000_000L;
+  private static final long BACKOFF_NANOS_MIN = 50_000_000L;
+  private static final long BACKOFF_NANOS_MAX = 10_000_000_000L;
 
   private final List<String> masters;
   private final Clock clock;
 
-  /** What follows is guarded by this. */
+  /** This and the following fields are guarded by the monitor. */
   private int first;
 
-  private int underWay;
-  private int aloneInARow;
+  private int inFlight;
+  private int serialReads;
   private int uselessInARow;
-  private long nextRestNanos;
-  private long restsUntilNanos;
+  private long nextBackoffNanos;
+  private long backoffEndNanos;
 
   /**
-   * @param masters host:port of each
-   * @param first which of them is tried first; clients should differ in it
+   * @param masters the address of each master, as host:port
+   * @param first the index of the first one to try, which should differ between clients
    */
   TermProbeSelector(List<String> masters, int first, Clock clock) {
     this.masters = List.copyOf(masters);
     this.first = first;
     this.clock = clock;
-    this.restsUntilNanos = clock.nanos();
+    this.backoffEndNanos = clock.nanos();
   }
 
   /**
-   * A read begins; {@link #ended} must follow.
+   * Starts a read. The caller must call {@link #onReadEnd} afterwards.
    *
-   * @return as many as make a majority with the one that is asked, or nobody
+   * @return enough witnesses to form a majority with the master that is asked, or none
    */
-  synchronized List<String> began(String asked) {
-    aloneInARow = underWay++ > 0 ? 0 : Math.min(aloneInARow + 1, ALONE_MIN + 1);
-    if (aloneInARow <= ALONE_MIN || clock.nanos() - restsUntilNanos < 0) {
+  synchronized List<String> onReadStart(String target) {
+    serialReads = inFlight++ > 0 ? 0 : Math.min(serialReads + 1, SERIAL_READS_MIN + 1);
+    if (serialReads <= SERIAL_READS_MIN || clock.nanos() - backoffEndNanos < 0) {
       return List.of();
     }
     List<String> others = new ArrayList<>(masters);
-    others.remove(asked);
+    others.remove(target);
     List<String> witnesses = new ArrayList<>();
     for (int i = 0; i < masters.size() / 2; i++) {
       witnesses.add(others.get(Math.floorMod(first + i, others.size())));
@@ -62,28 +62,32 @@ final class TermProbeSelector {
     return witnesses;
   }
 
-  synchronized void ended() {
-    underWay--;
+  synchronized void onReadEnd() {
+    inFlight--;
   }
 
-  /** Witnesses have borne a claim out, and promptly. */
-  synchronized void helped() {
+  /** Notes that the witnesses confirmed a claim promptly. */
+  synchronized void onConfirmed() {
     uselessInARow = 0;
-    nextRestNanos = 0;
+    nextBackoffNanos = 0;
   }
 
-  /** They were late, or there was no claim: that happens to the best of them, and of leaders. */
-  synchronized void wereUseless() {
+  /**
+   * Notes that the witnesses were late, or that there was no claim. Both happen occasionally in a
+   * healthy cluster.
+   */
+  synchronized void onUseless() {
     if (++uselessInARow == USELESS_MAX) {
-      failed();
+      onFailure();
     }
   }
 
-  /** They were silent, or did not bear a claim out. */
-  synchronized void failed() {
+  /** Notes that the witnesses were silent or did not confirm a claim, and backs off. */
+  synchronized void onFailure() {
     uselessInARow = 0;
     first++;
-    restsUntilNanos = clock.nanos() + nextRestNanos;
-    nextRestNanos = Math.min(REST_NANOS_MAX, Math.max(REST_NANOS_MIN, 2 * nextRestNanos));
+    backoffEndNanos = clock.nanos() + nextBackoffNanos;
+    nextBackoffNanos =
+        Math.min(BACKOFF_NANOS_MAX, Math.max(BACKOFF_NANOS_MIN, 2 * nextBackoffNanos));
   }
 }

@@ -41,42 +41,42 @@ public final class ChunkLocationCache {
 
   private static final int PAGE = 64;
   private static final int CHUNKS_MAX = 4_096;
-  private static final long DOUBT_NANOS = 5_000_000_000L;
+  private static final long REFRESH_INTERVAL_NANOS = 5_000_000_000L;
 
   /**
-   * Masters that are restored leave out 2^32 ids or more, and those before them may have given some
-   * of these. So a wider gap between two chunks of a file is that of a restore; or nobody appended
-   * to it for billions of chunks, and what was kept is merely asked for again.
+   * A restore of the masters skips at least 2^32 ids, of which the earlier masters may have issued
+   * some. A wider gap than this between two chunks of a file therefore indicates a restore. It may
+   * also mean that the file was idle for billions of chunks, which only costs another lookup.
    */
-  private static final long IDS_APART_MAX = 1L << 31;
+  private static final long ID_GAP_MAX = 1L << 31;
 
   private final ClientContext context;
   private final FileId file;
-  private final ConcurrentNavigableMap<Long, Place> byStart = new ConcurrentSkipListMap<>();
-  private final Map<ChunkInfo, CompletableFuture<Boolean>> looks = new HashMap<>();
-  private long lookedNanos;
+  private final ConcurrentNavigableMap<Long, CachedChunk> byStart = new ConcurrentSkipListMap<>();
+  private final Map<ChunkInfo, CompletableFuture<Boolean>> refreshes = new HashMap<>();
+  private long lastRefreshNanos;
 
-  /** The highest id of a chunk of the file that was heard of; 0 before the first. */
+  /** The highest known chunk id of the file, or 0 if none is known. */
   private volatile long newest;
 
   private volatile Truncations truncations = Truncations.NONE;
   private volatile long firstOffset;
 
-  /** When one of the two last changed. */
+  /** When the truncations or the first offset last changed. */
   private long changedNanos = Long.MIN_VALUE;
 
   public ChunkLocationCache(ClientContext context, FileId file) {
     this.context = context;
     this.file = file;
-    this.lookedNanos = context.now() - DOUBT_NANOS;
+    this.lastRefreshNanos = context.now() - REFRESH_INTERVAL_NANOS;
   }
 
   /**
-   * A chunk as it was seen last.
+   * A chunk as it was last seen.
    *
-   * @param committed so many of its bytes are, whatever becomes of it; all of a sealed one
+   * @param committed how many of its bytes are known to be committed; all of them if it is sealed
    */
-  record Place(ChunkInfo chunk, long committed) {
+  record CachedChunk(ChunkInfo chunk, long committed) {
     long start() {
       return chunk.start();
     }
@@ -91,16 +91,14 @@ public final class ChunkLocationCache {
     return file;
   }
 
-  /**
-   * The highest id of a chunk of the file that was heard of; 0 before the first. For any thread.
-   */
+  /** Returns the highest known chunk id of the file, or 0 if none is known. Thread-safe. */
   long newest() {
     return newest;
   }
 
-  /** Whether masters were restored after one chunk of a file was opened and before another was. */
+  /** Whether the masters were restored between the opening of these two chunks of a file. */
   static boolean isRestoreBetween(long earlier, long later) {
-    return earlier > 0 && later - earlier > IDS_APART_MAX;
+    return earlier > 0 && later - earlier > ID_GAP_MAX;
   }
 
   static Failure restoredMeanwhile() {
@@ -118,8 +116,8 @@ public final class ChunkLocationCache {
   }
 
   /**
-   * Says why a reader must not get the bytes from {@code start} to {@code end}; null if it may.
-   * Thread-safe.
+   * Returns why a reader must not get the bytes from {@code start} to {@code end}, or null if it
+   * may. Thread-safe.
    *
    * @param seen the number of truncations that the reader's lengths refer to
    */
@@ -140,8 +138,8 @@ public final class ChunkLocationCache {
   }
 
   /**
-   * Fails a reader whose first {@code end} bytes have changed since it saw that many truncations;
-   * null if they have not.
+   * Returns the failure for a reader whose first {@code end} bytes have changed since it saw that
+   * many truncations, or null if they have not.
    */
   @Nullable Failure cutBelow(Truncations known, long seen, long end) {
     if (seen != ANY_TRUNCATIONS && known.count() < seen) {
@@ -163,23 +161,23 @@ public final class ChunkLocationCache {
             unchanged);
   }
 
-  /** The chunk in which the byte at this offset is committed, if that is known here. */
-  @Nullable Place known(long offset) {
-    Map.Entry<Long, Place> entry = byStart.floorEntry(offset);
+  /** Returns the cached chunk in which the byte at this offset is committed, or null. */
+  @Nullable CachedChunk known(long offset) {
+    Map.Entry<Long, CachedChunk> entry = byStart.floorEntry(offset);
     return entry != null && offset < entry.getKey() + entry.getValue().committed()
         ? entry.getValue()
         : null;
   }
 
   /**
-   * The chunk in which the byte at this offset is committed; empty if the file has none there.
+   * Returns the chunk in which the byte at this offset is committed, or empty if the file has none.
    *
-   * @param provenLength above the offset; a length of the file that was committed before this call
+   * @param provenLength a length above the offset that was committed before this call
    * @param seen the number of truncations that this length refers to
    */
-  CompletableFuture<Optional<Place>> at(
+  CompletableFuture<Optional<CachedChunk>> at(
       long offset, long provenLength, long seen, long deadlineNanos) {
-    Place found = known(offset);
+    CachedChunk found = known(offset);
     return found != null
         ? CompletableFuture.completedFuture(Optional.of(found))
         : fetch(offset, provenLength, seen, deadlineNanos);
@@ -194,77 +192,79 @@ public final class ChunkLocationCache {
     return list(new ListChunks(file, Long.MAX_VALUE, 1, deletedToo), deadlineNanos);
   }
 
-  /** A replica could not serve: it may have been replaced. Asks now and then; nobody waits. */
-  void doubt(ChunkInfo chunk) {
-    if (!chunk.isOpen() && context.now() - lookedNanos >= DOUBT_NANOS) {
-      CompletableFuture<Boolean> unused = lookAgain(chunk);
+  /**
+   * Refreshes a chunk's locations in the background, at a limited rate, after a replica has failed.
+   */
+  void maybeRefresh(ChunkInfo chunk) {
+    if (!chunk.isOpen() && context.now() - lastRefreshNanos >= REFRESH_INTERVAL_NANOS) {
+      CompletableFuture<Boolean> unused = refresh(chunk);
     }
   }
 
   /**
-   * Asks where a chunk is now; done when that is known, or was given up. It is kept meanwhile, and
-   * if no master answers: its replicas may.
+   * Refreshes a chunk's locations. The future completes when the lookup has succeeded or failed.
+   * The entry stays if no master answers, because its replicas still may.
    */
-  CompletableFuture<Boolean> lookAgain(ChunkInfo chunk) {
-    CompletableFuture<Boolean> underWay = looks.get(chunk);
-    if (underWay != null) {
-      return underWay.copy();
+  CompletableFuture<Boolean> refresh(ChunkInfo chunk) {
+    CompletableFuture<Boolean> inFlight = refreshes.get(chunk);
+    if (inFlight != null) {
+      return inFlight.copy();
     }
-    CompletableFuture<Boolean> look = new CompletableFuture<>();
-    looks.put(chunk, look);
-    long asked = context.now();
-    lookedNanos = asked;
-    ListChunks question = new ListChunks(file, chunk.start(), PAGE, true);
+    CompletableFuture<Boolean> refreshed = new CompletableFuture<>();
+    refreshes.put(chunk, refreshed);
+    long startNanos = context.now();
+    lastRefreshNanos = startNanos;
+    ListChunks request = new ListChunks(file, chunk.start(), PAGE, true);
     context.when(
-        context.masters().askAside(question, MasterReply.Chunks.class, context.deadline()),
+        context.masters().askInBackground(request, MasterReply.Chunks.class, context.deadline()),
         answer -> {
-          hear(answer.layoutOrPlain(), asked);
-          boolean stays = answer.chunks().stream().anyMatch(each -> isSame(chunk, each));
-          looked(
+          observe(answer.layoutOrPlain(), startNanos);
+          boolean stillValid = answer.chunks().stream().anyMatch(each -> isSame(chunk, each));
+          finishRefresh(
               chunk,
-              stays,
-              () -> learn(answer.chunks(), answer.layoutOrPlain().truncations().count(), 0));
+              stillValid,
+              () -> addChunks(answer.chunks(), answer.layoutOrPlain().truncations().count(), 0));
         },
-        failure -> looked(chunk, failure.kind() == Failure.Kind.UNAVAILABLE, () -> {}));
-    return look.copy();
+        failure -> finishRefresh(chunk, failure.kind() == Failure.Kind.UNAVAILABLE, () -> {}));
+    return refreshed.copy();
   }
 
-  private void looked(ChunkInfo chunk, boolean stays, Runnable learning) {
-    if (!stays) {
+  private void finishRefresh(ChunkInfo chunk, boolean stillValid, Runnable update) {
+    if (!stillValid) {
       forget(chunk);
     }
-    learning.run();
-    Objects.requireNonNull(looks.remove(chunk)).complete(true);
+    update.run();
+    Objects.requireNonNull(refreshes.remove(chunk)).complete(true);
   }
 
   private void forget(ChunkInfo chunk) {
-    Place known = byStart.get(chunk.start());
+    CachedChunk known = byStart.get(chunk.start());
     if (known != null && known.chunk().equals(chunk)) {
       byStart.remove(known.start());
     }
   }
 
-  private CompletableFuture<Optional<Place>> fetch(
+  private CompletableFuture<Optional<CachedChunk>> fetch(
       long offset, long provenLength, long seen, long deadlineNanos) {
     long before = newest;
     return list(new ListChunks(file, offset, PAGE, true), deadlineNanos)
         .thenCompose(
             answer -> {
-              hear(answer.chunks());
+              observe(answer.chunks());
               if (isRestoreBetween(before, newest)) {
-                // The length was proven, and this may have been answered, by the masters before.
+                // The length, and perhaps this reply, come from the masters before the restore.
                 return OperationFailed.future(restoredMeanwhile());
               }
               Truncations answered = answer.layoutOrPlain().truncations();
               if (answered.count() == truncations.count()) {
-                keepAll(answer.chunks(), Math.min(provenLength, answered.unchangedSince(seen)));
+                cacheAll(answer.chunks(), Math.min(provenLength, answered.unchangedSince(seen)));
               }
               return CompletableFuture.completedFuture(Optional.ofNullable(known(offset)));
             });
   }
 
-  /** Hears which chunks there are; after a restore none that was kept need be the file's. */
-  void hear(List<ChunkInfo> chunks) {
+  /** Notes the newest chunk id, and empties the cache if that reveals a restore. */
+  void observe(List<ChunkInfo> chunks) {
     long highest = highest(chunks);
     if (isRestoreBetween(newest, highest)) {
       byStart.clear();
@@ -276,23 +276,23 @@ public final class ChunkLocationCache {
     return chunks.stream().mapToLong(each -> each.description().chunk().value()).max().orElse(0);
   }
 
-  private CompletableFuture<MasterReply.Chunks> list(ListChunks question, long deadlineNanos) {
-    long asked = context.now();
+  private CompletableFuture<MasterReply.Chunks> list(ListChunks request, long deadlineNanos) {
+    long startNanos = context.now();
     return context
         .masters()
-        .ask(question, MasterReply.Chunks.class, deadlineNanos)
+        .ask(request, MasterReply.Chunks.class, deadlineNanos)
         .thenApply(
             answer -> {
-              hear(answer.layoutOrPlain(), asked);
+              observe(answer.layoutOrPlain(), startNanos);
               return answer;
             });
   }
 
   /**
-   * Answers can overtake each other. One that goes back is believed only if it was asked for later,
-   * as after a restore.
+   * Applies a layout. Replies can be reordered, so one that goes backwards is accepted only if it
+   * was requested after the last change, as after a restore.
    */
-  private void hear(FileLayout layout, long askedNanos) {
+  private void observe(FileLayout layout, long askedNanos) {
     boolean fresh = askedNanos > changedNanos;
     long newer = layout.truncations().count() - truncations.count();
     if (newer > 0 || (newer < 0 && fresh)) {
@@ -307,43 +307,43 @@ public final class ChunkLocationCache {
   }
 
   /**
-   * Learns of the file's last chunks. What is told late of the last ones before a restore is not
-   * kept: their primaries may still answer.
+   * Caches the file's last chunks. Late news of chunks from before a restore is ignored, because
+   * their primaries may still answer.
    *
    * @param seen the number of truncations when the masters named these chunks
-   * @param provenLength a length of the file; if one of the chunks is open, this was committed
-   *     before the master was asked, or comes from that chunk's primary
+   * @param provenLength a length of the file. If one of the chunks is open, this was committed
+   *     before the master was asked, or comes from that chunk's primary.
    */
-  void learn(List<ChunkInfo> chunks, long seen, long provenLength) {
-    hear(chunks);
+  void addChunks(List<ChunkInfo> chunks, long seen, long provenLength) {
+    observe(chunks);
     if (seen == truncations.count() && !isRestoreBetween(highest(chunks), newest)) {
-      keepAll(chunks, provenLength);
+      cacheAll(chunks, provenLength);
     }
   }
 
-  private void keepAll(List<ChunkInfo> chunks, long provenLength) {
+  private void cacheAll(List<ChunkInfo> chunks, long provenLength) {
     long unknown = chunks.stream().filter(each -> !byStart.containsKey(each.start())).count();
     if (byStart.size() + unknown > CHUNKS_MAX) {
       byStart.clear();
     }
-    chunks.forEach(each -> keep(each, provenLength - each.start()));
+    chunks.forEach(each -> cache(each, provenLength - each.start()));
   }
 
-  private void keep(ChunkInfo chunk, long committedIfOpen) {
-    Place at = byStart.get(chunk.start());
-    Place known = at != null && isSame(at.chunk(), chunk) ? at : null;
+  private void cache(ChunkInfo chunk, long committedIfOpen) {
+    CachedChunk at = byStart.get(chunk.start());
+    CachedChunk known = at != null && isSame(at.chunk(), chunk) ? at : null;
     if (chunk.sealedAt() != null) {
-      put(new Place(chunk, chunk.end() - chunk.start()));
+      put(new CachedChunk(chunk, chunk.end() - chunk.start()));
     } else if (known == null) {
-      put(new Place(chunk, committedIfOpen));
+      put(new CachedChunk(chunk, committedIfOpen));
     } else if (known.chunk().isOpen()) {
-      put(new Place(chunk, Math.max(known.committed(), committedIfOpen)));
+      put(new CachedChunk(chunk, Math.max(known.committed(), committedIfOpen)));
     }
   }
 
-  private void put(Place place) {
-    if (place.committed() > 0) {
-      byStart.put(place.start(), place);
+  private void put(CachedChunk cached) {
+    if (cached.committed() > 0) {
+      byStart.put(cached.start(), cached);
     }
   }
 }

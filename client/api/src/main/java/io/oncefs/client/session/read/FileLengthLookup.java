@@ -46,7 +46,8 @@ public final class FileLengthLookup {
               FileLayout layout = answer.layoutOrPlain();
               ChunkInfo tail = layout.openTail();
               if (tail == null) {
-                chunks.learn(answer.chunks(), layout.truncations().count(), layout.sealedLength());
+                chunks.addChunks(
+                    answer.chunks(), layout.truncations().count(), layout.sealedLength());
                 return CompletableFuture.completedFuture(
                     new Measured(layout.sealedLength(), layout, 0));
               }
@@ -78,7 +79,7 @@ public final class FileLengthLookup {
               CommittedTo committed = answered.reply();
               long length =
                   committed != null ? tail.start() + committed.length() : answered.chunk().end();
-              chunks.learn(List.of(answered.chunk()), layout.truncations().count(), length);
+              chunks.addChunks(List.of(answered.chunk()), layout.truncations().count(), length);
               return new Measured(
                   length, layout, committed == null ? 0 : appendedMillis(context, committed));
             });

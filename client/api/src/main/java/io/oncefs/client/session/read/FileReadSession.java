@@ -20,18 +20,18 @@ import java.util.stream.Stream;
  */
 public final class FileReadSession {
   /**
-   * Bytes asked of a replica at once. Below half of the smallest region of Java's default
-   * collector: larger arrays are a trouble of their own to it.
+   * The most bytes to request from a replica at once. It is below half of G1's smallest region, so
+   * that the arrays are not humongous objects.
    */
   public static final int PIECE_BYTES = 496 << 10;
 
   private final ClientContext context;
   private final ReadContext source;
   private final RestoreCheck restores;
-  private final ReadSizeEstimator speed;
+  private final ReadSizeEstimator sizeEstimator;
 
-  /** The greatest length that was told; for the loop. */
-  private long told;
+  /** The greatest length reported so far. Used only on the event loop. */
+  private long reportedLength;
 
   /** The number of truncations that the reported lengths refer to. Only the loop changes it. */
   private volatile long truncations;
@@ -45,12 +45,12 @@ public final class FileReadSession {
     this.context = source.context();
     this.source = source;
     this.restores = new RestoreCheck(context, source.chunks());
-    this.speed =
+    this.sizeEstimator =
         new ReadSizeEstimator(context.host().clock(), context.settings().readAttemptNanos());
   }
 
   /** Returns a reader that knows no length yet, for lengths that refer to this many truncations. */
-  FileReadSession afresh(long seenTruncations) {
+  FileReadSession reopen(long seenTruncations) {
     return new FileReadSession(source, seenTruncations);
   }
 
@@ -59,7 +59,7 @@ public final class FileReadSession {
    * reported.
    */
   public TailSession follow(long from, long readAheadBytes) {
-    return new TailSession(context, source.chunks(), afresh(truncations), from, readAheadBytes);
+    return new TailSession(context, source.chunks(), reopen(truncations), from, readAheadBytes);
   }
 
   long truncations() {
@@ -75,27 +75,30 @@ public final class FileReadSession {
     return source.chunks().file();
   }
 
-  /** Room for pieces that nobody waits for yet, of all readers of this client. */
-  Semaphore piecesAhead() {
-    return context.piecesAhead();
-  }
-
-  /** So many bytes of this reader would come well in time, if asked for together. */
-  int bytesInTime() {
-    return speed.bytesInTime();
+  /** Returns the read-ahead budget, in pieces, that all readers of this client share. */
+  Semaphore readAheadPermits() {
+    return context.readAheadPermits();
   }
 
   /**
-   * The file's committed length at some instant between this call and the future's completion.
-   * Fails if masters were restored to less of the file than was told before, or if it was truncated
-   * to less.
+   * Returns how many bytes this reader can request together and still receive well within the
+   * timeout.
+   */
+  int bytesInTime() {
+    return sizeEstimator.bytesInTime();
+  }
+
+  /**
+   * Returns the file's committed length at some instant between this call and the future's
+   * completion. Fails if a restore of the masters or a truncation has cut the file below a length
+   * that was reported before.
    */
   public CompletableFuture<Long> length() {
     return context.onLoop(this::measure);
   }
 
   private CompletableFuture<Long> measure() {
-    long before = told;
+    long before = reportedLength;
     long seenBefore = truncations;
     return FileLengthLookup.measure(context, source.chunks(), context.deadline())
         .thenCompose(
@@ -105,31 +108,31 @@ public final class FileReadSession {
                 // A later lookup has overtaken this one.
                 return measure();
               }
-              Failure cut = source.chunks().cutBelow(known, truncations, told);
+              Failure cut = source.chunks().cutBelow(known, truncations, reportedLength);
               if (cut != null) {
                 return OperationFailed.future(cut);
               }
               truncations = known.count();
-              return confirmed(measured.length(), before);
+              return confirmLength(measured.length(), before);
             });
   }
 
-  private CompletableFuture<Long> confirmed(long length, long before) {
+  private CompletableFuture<Long> confirmLength(long length, long before) {
     if (length < before) {
-      return OperationFailed.future(restores.lost(before));
+      return OperationFailed.future(restores.rolledBack(before));
     }
     if (restores.isDue()) {
-      return restores.check(before).thenCompose(same -> confirmed(length, before));
+      return restores.check(before).thenCompose(same -> confirmLength(length, before));
     }
-    told = Math.max(told, length);
+    reportedLength = Math.max(reportedLength, length);
     return CompletableFuture.completedFuture(length);
   }
 
   /**
-   * All of these bytes, in runs that follow one another. Fails once it is heard that masters were
-   * restored to less of the file than the proven length.
+   * Reads exactly these bytes, as consecutive slices. Fails once the client learns that the masters
+   * were restored to less than the proven length.
    *
-   * @param provenLength a length of the file that {@link #length} or an acknowledgement told
+   * @param provenLength a length of the file from {@link #length} or from an acknowledgement
    */
   public CompletableFuture<List<Slice>> read(long offset, int count, long provenLength) {
     Checks.argument(
@@ -138,106 +141,107 @@ public final class FileReadSession {
         count,
         offset,
         provenLength);
-    return begun(
-        all -> {
-          if (count <= ReadSizeEstimator.FIRST_BYTES) {
-            readOn(offset, count, provenLength, List.of(), all);
+    return start(
+        result -> {
+          if (count <= ReadSizeEstimator.INITIAL_BYTES) {
+            readFully(offset, count, provenLength, List.of(), result);
           } else {
-            readInSteps(offset, count, provenLength, List.of(), all);
+            readInSteps(offset, count, provenLength, List.of(), result);
           }
         });
   }
 
-  /** The same for at most {@link #PIECE_BYTES}, in one question. */
-  CompletableFuture<List<Slice>> piece(long offset, int count, long provenLength) {
-    return speed.timed(
-        count, () -> begun(all -> readOn(offset, count, provenLength, List.of(), all)));
+  /** Reads at most {@link #PIECE_BYTES} without splitting them, and measures the time. */
+  CompletableFuture<List<Slice>> readPiece(long offset, int count, long provenLength) {
+    return sizeEstimator.timed(
+        count, () -> start(result -> readFully(offset, count, provenLength, List.of(), result)));
   }
 
-  /** What a read ends in; it is not begun if the client is closed. */
-  private CompletableFuture<List<Slice>> begun(Consumer<CompletableFuture<List<Slice>>> read) {
-    CompletableFuture<List<Slice>> all = new CompletableFuture<>();
-    context.work().add(all);
-    if (!all.isDone()) {
-      read.accept(all);
+  /** Starts a read and returns its future. The read is not started if the client is closed. */
+  private CompletableFuture<List<Slice>> start(Consumer<CompletableFuture<List<Slice>>> read) {
+    CompletableFuture<List<Slice>> result = new CompletableFuture<>();
+    context.pending().add(result);
+    if (!result.isDone()) {
+      read.accept(result);
     }
-    return all;
+    return result;
   }
 
-  /** As much at once as comes in time. */
+  /** Reads in steps that are small enough to arrive in time. */
   private void readInSteps(
       long offset,
       int count,
       long provenLength,
       List<Slice> before,
-      CompletableFuture<List<Slice>> all) {
-    int step = Math.min(count, speed.bytesInTime());
+      CompletableFuture<List<Slice>> result) {
+    int step = Math.min(count, sizeEstimator.bytesInTime());
     context.when(
-        inPieces(offset, step, provenLength),
-        runs -> {
+        readPieces(offset, step, provenLength),
+        slices -> {
           if (step == count) {
-            all.complete(joined(before, runs));
+            result.complete(joined(before, slices));
           } else {
-            readInSteps(offset + step, count - step, provenLength, joined(before, runs), all);
+            readInSteps(offset + step, count - step, provenLength, joined(before, slices), result);
           }
         },
-        failure -> context.fail(all, failure));
+        failure -> context.fail(result, failure));
   }
 
-  /** All pieces are asked for at once. */
-  private CompletableFuture<List<Slice>> inPieces(long offset, int count, long provenLength) {
+  /** Requests all pieces in parallel. */
+  private CompletableFuture<List<Slice>> readPieces(long offset, int count, long provenLength) {
     List<CompletableFuture<List<Slice>>> pieces = new ArrayList<>();
     for (int done = 0; done < count; done += PIECE_BYTES) {
-      pieces.add(piece(offset + done, Math.min(PIECE_BYTES, count - done), provenLength));
+      pieces.add(readPiece(offset + done, Math.min(PIECE_BYTES, count - done), provenLength));
     }
     return CompletableFuture.allOf(pieces.toArray(CompletableFuture<?>[]::new))
         .thenApply(
             ready -> pieces.stream().map(CompletableFuture::join).flatMap(List::stream).toList());
   }
 
-  /** Until all of it is there: one replica serves no more than its chunk has. */
-  private void readOn(
+  /** Reads until all bytes have arrived. One reply never crosses the end of a chunk. */
+  private void readFully(
       long offset,
       int count,
       long provenLength,
       List<Slice> before,
-      CompletableFuture<List<Slice>> all) {
+      CompletableFuture<List<Slice>> result) {
     Failure refused = source.chunks().refusal(truncations, offset, offset + count);
     if (refused != null) {
-      context.fail(all, refused);
+      context.fail(result, refused);
       return;
     }
     if (restores.isDue()) {
       context.when(
           restores.check(provenLength),
-          same -> readOn(offset, count, provenLength, before, all),
-          failure -> context.fail(all, failure));
+          same -> readFully(offset, count, provenLength, before, result),
+          failure -> context.fail(result, failure));
       return;
     }
     context.when(
         ReplicaRead.read(source, offset, count, provenLength, truncations),
-        run -> {
+        slice -> {
           // The bytes may come from a chunk that was appended after a truncation.
           if (restores.isDue()
               || source
                       .chunks()
                       .cutBelow(source.chunks().truncations(), truncations, offset + count)
                   != null) {
-            readOn(offset, count, provenLength, before, all);
+            readFully(offset, count, provenLength, before, result);
             return;
           }
-          List<Slice> runs = joined(before, List.of(run));
-          if (run.length() == count) {
-            all.complete(runs);
+          List<Slice> slices = joined(before, List.of(slice));
+          if (slice.length() == count) {
+            result.complete(slices);
           } else {
-            readOn(offset + run.length(), count - run.length(), provenLength, runs, all);
+            readFully(
+                offset + slice.length(), count - slice.length(), provenLength, slices, result);
           }
         },
         failure -> {
           if (failure.kind() == Failure.Kind.STALE) {
-            readOn(offset, count, provenLength, before, all);
+            readFully(offset, count, provenLength, before, result);
           } else {
-            context.fail(all, failure);
+            context.fail(result, failure);
           }
         });
   }

@@ -8,17 +8,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open chunk whose primary a follower listens to. A primary that was cut off does not know that
- * the file went on without it, so the masters are asked every few seconds; while none leads, the
- * chunk stays the tail. For the loop.
+ * Tracks the open chunk whose primary a tailer polls. A partitioned primary does not know that the
+ * file has continued without it, so the masters are asked every few seconds. While they have no
+ * leader, the chunk stays the tail. Used on the event loop.
  */
 final class FollowedTail {
-  private static final long KNOWN_NANOS = 3_000_000_000L;
+  private static final long CHECK_INTERVAL_NANOS = 3_000_000_000L;
 
   private final ClientContext context;
   private final FileId file;
   private @Nullable ChunkInfo chunk;
-  private long seenNanos;
+  private long checkedNanos;
   private boolean checking;
 
   FollowedTail(ClientContext context, FileId file) {
@@ -26,39 +26,39 @@ final class FollowedTail {
     this.file = file;
   }
 
-  /** Null if it has to be looked for. */
+  /** Returns the chunk, or null if it has to be looked up. */
   @Nullable ChunkInfo chunk() {
     return chunk;
   }
 
-  /** The masters have just named it. */
-  void is(ChunkInfo open) {
+  /** Sets the chunk that the masters have just reported. */
+  void set(ChunkInfo open) {
     chunk = open;
-    seenNanos = context.now();
+    checkedNanos = context.now();
   }
 
   void forget() {
     chunk = null;
   }
 
-  /** Asks whether the file has gone on elsewhere, if that is due; nobody waits for it. */
+  /** Checks in the background whether the tail has changed, if a check is due. */
   void check() {
     ChunkInfo checked = chunk;
-    if (checked == null || checking || context.now() - seenNanos <= KNOWN_NANOS) {
+    if (checked == null || checking || context.now() - checkedNanos <= CHECK_INTERVAL_NANOS) {
       return;
     }
     checking = true;
     context.when(
-        context.lastChunkAside(file, context.deadline()),
+        context.lastChunkInBackground(file, context.deadline()),
         last -> checked(checked.equals(chunk) && !last.equals(Optional.of(checked))),
-        // Who waits is told so when the tail is looked for.
+        // The next tail lookup reports the deletion to the reader.
         failure -> checked(failure.kind() == Failure.Kind.NOT_FOUND));
   }
 
-  private void checked(boolean gone) {
+  private void checked(boolean replaced) {
     checking = false;
-    seenNanos = context.now();
-    if (gone) {
+    checkedNanos = context.now();
+    if (replaced) {
       forget();
     }
   }

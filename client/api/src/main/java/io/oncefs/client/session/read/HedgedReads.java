@@ -18,88 +18,89 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class HedgedReads {
   private static final long TICK_NANOS = 5_000_000L;
 
-  /** Shorter waits are no trouble, and on a busy machine quite usual. */
+  /** Shorter waits are harmless, and common on a busy machine. */
   private static final long WAIT_NANOS_MIN = 10_000_000L;
 
   private static final long WAIT_NANOS_MAX = 1_000_000_000L;
 
-  /** Reads of more than this have a usual time of their own. */
+  /** Larger reads have a latency estimate of their own. */
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
   private static final int ONE_IN = 20;
-  private static final int IN_A_ROW_MAX = 16;
+  private static final int BURST_MAX = 16;
 
   private final EventLoop loop;
   private final LatencyEstimator small = new LatencyEstimator();
   private final LatencyEstimator large = new LatencyEstimator();
-  private final Queue<ReplicaRead> begun = new ConcurrentLinkedQueue<>();
+  private final Queue<ReplicaRead> started = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean ticking = new AtomicBoolean();
 
-  /** Only the loop touches these. */
+  /** This and the next field are used only on the event loop. */
   private final Deque<ReplicaRead> waiting = new ArrayDeque<>();
 
-  /** Reads that may still be asked twice, in shares of one. */
-  private int shares = ONE_IN * IN_A_ROW_MAX;
+  /** A token bucket. Each read adds one token, and a hedged read costs {@link #ONE_IN}. */
+  private int tokens = ONE_IN * BURST_MAX;
 
   public HedgedReads(EventLoop loop) {
     this.loop = loop;
   }
 
-  /** From any thread: a read that has just been asked of one replica, of several. */
+  /** Watches a read that was just sent to one of several replicas. Thread-safe. */
   void watch(ReplicaRead read) {
-    begun.add(read);
-    tickLater();
+    started.add(read);
+    scheduleTick();
   }
 
-  /** From any thread: so long it took until a read of so many bytes was answered. */
-  void answered(int bytes, long nanos) {
-    kindOf(bytes).add(nanos);
+  /** Records the latency of a read. Thread-safe. */
+  void recordLatency(int bytes, long nanos) {
+    estimatorFor(bytes).add(nanos);
   }
 
-  private LatencyEstimator kindOf(int bytes) {
+  private LatencyEstimator estimatorFor(int bytes) {
     return bytes <= SMALL_BYTES_MAX ? small : large;
   }
 
-  private void tickLater() {
+  private void scheduleTick() {
     if (!ticking.get() && ticking.compareAndSet(false, true)) {
       loop.after(TICK_NANOS, this::tick);
     }
   }
 
   private void tick() {
-    for (ReplicaRead each = begun.poll(); each != null; each = begun.poll()) {
-      shares = Math.min(shares + 1, ONE_IN * IN_A_ROW_MAX);
-      if (!each.isOver()) {
+    for (ReplicaRead each = started.poll(); each != null; each = started.poll()) {
+      tokens = Math.min(tokens + 1, ONE_IN * BURST_MAX);
+      if (!each.isDone()) {
         waiting.add(each);
       }
     }
-    waiting.removeIf(ReplicaRead::isOver);
+    waiting.removeIf(ReplicaRead::isDone);
     if (!waiting.isEmpty()) {
       hedge();
     }
     ticking.set(false);
-    if (!waiting.isEmpty() || !begun.isEmpty()) {
-      tickLater();
+    if (!waiting.isEmpty() || !started.isEmpty()) {
+      scheduleTick();
     }
   }
 
   private void hedge() {
-    long longForSmall = tooLong(small);
-    long longForLarge = Math.max(longForSmall, tooLong(large));
+    long smallThreshold = threshold(small);
+    long largeThreshold = Math.max(smallThreshold, threshold(large));
     waiting.removeIf(
         each -> {
           boolean isLate =
-              each.waitedNanos() >= (kindOf(each.bytes()) == small ? longForSmall : longForLarge);
-          if (!isLate || shares < ONE_IN) {
+              each.waitedNanos()
+                  >= (estimatorFor(each.bytes()) == small ? smallThreshold : largeThreshold);
+          if (!isLate || tokens < ONE_IN) {
             return false;
           }
-          shares -= ONE_IN;
-          each.askAnother();
+          tokens -= ONE_IN;
+          each.hedge();
           return true;
         });
   }
 
-  private static long tooLong(LatencyEstimator usual) {
-    return Math.max(WAIT_NANOS_MIN, Math.min(WAIT_NANOS_MAX, 2 * usual.nanos()));
+  private static long threshold(LatencyEstimator latency) {
+    return Math.max(WAIT_NANOS_MIN, Math.min(WAIT_NANOS_MAX, 2 * latency.nanos()));
   }
 }

@@ -7,42 +7,42 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * and one thread reads.
  */
 final class LatencyEstimator {
-  private static final int POWERS = 64;
+  private static final int BUCKETS = 64;
 
-  /** Nothing shorter is usual before {@link #ANSWERS_MIN} have come. */
-  static final long FIRST_NANOS = 50_000_000L;
+  /** The lowest estimate until there are {@link #SAMPLES_MIN} samples. */
+  static final long INITIAL_NANOS = 50_000_000L;
 
-  private static final int ANSWERS_MIN = 128;
+  private static final int SAMPLES_MIN = 128;
 
-  private static final int ANSWERS_KEPT = 4_096;
+  private static final int SAMPLES_KEPT = 4_096;
 
-  /** Of so many answers one may take longer. */
+  /** One sample in this many may exceed the estimate. */
   private static final int ONE_IN = 100;
 
-  private final AtomicIntegerArray counts = new AtomicIntegerArray(POWERS);
+  private final AtomicIntegerArray counts = new AtomicIntegerArray(BUCKETS);
 
   void add(long nanos) {
     counts.incrementAndGet(Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, nanos)));
   }
 
-  /** A time within which 99 of 100 answers came, at most twice as long as it need be. */
+  /** Returns the 99th percentile, rounded up to a power of two. */
   long nanos() {
-    int[] seen = new int[POWERS];
-    int all = 0;
-    for (int i = 0; i < POWERS; i++) {
-      seen[i] = counts.get(i);
-      all += seen[i];
+    int[] snapshot = new int[BUCKETS];
+    int total = 0;
+    for (int i = 0; i < BUCKETS; i++) {
+      snapshot[i] = counts.get(i);
+      total += snapshot[i];
     }
-    if (all >= ANSWERS_KEPT) {
-      for (int i = 0; i < POWERS; i++) {
-        counts.addAndGet(i, -(seen[i] / 2));
+    if (total >= SAMPLES_KEPT) {
+      for (int i = 0; i < BUCKETS; i++) {
+        counts.addAndGet(i, -(snapshot[i] / 2));
       }
     }
     int longer = 0;
-    long least = all < ANSWERS_MIN ? FIRST_NANOS : 0;
-    for (int i = POWERS - 2; i > 0; i--) {
-      longer += seen[i];
-      if (longer > all / ONE_IN) {
+    long least = total < SAMPLES_MIN ? INITIAL_NANOS : 0;
+    for (int i = BUCKETS - 2; i > 0; i--) {
+      longer += snapshot[i];
+      if (longer > total / ONE_IN) {
         return Math.max(least, 1L << (i + 1));
       }
     }

@@ -9,83 +9,85 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
- * Reads a file from front to back with several pieces on their way at once, across chunks; over a
- * slow link with fewer and smaller ones, so that the last of them is not given up as late. Who
- * reads only the beginning gets a small piece, and no other is asked for. All of a client share the
- * room for what comes ahead: who finds none gets one piece after the other. For one thread; any may
- * end it.
+ * Reads a file sequentially, with several pieces in flight across chunks. Over a slow link it uses
+ * fewer and smaller pieces, so that none times out. It starts with a single small piece, in case
+ * the reader wants no more. All readers of a client share one budget, and a reader that gets none
+ * of it fetches one piece at a time. One thread reads, and any thread may end it.
  */
 public final class ReadAhead {
   private final FileReadSession file;
   private final long end;
-  private final int pieces;
-  private final Deque<CompletableFuture<List<Slice>>> coming = new ArrayDeque<>();
-  private long askedTo;
-  private int pieceBytes = ReadSizeEstimator.FIRST_BYTES;
+  private final int windowMax;
+  private final Deque<CompletableFuture<List<Slice>>> inFlight = new ArrayDeque<>();
+  private long requestedTo;
+  private int pieceBytes = ReadSizeEstimator.INITIAL_BYTES;
 
-  /** How many are to be on their way besides the one that is waited for. */
+  /** How many pieces to keep in flight in addition to the one that the reader waits for. */
   private int window;
 
   private boolean ended;
 
   /**
-   * @param end where to stop; a proven length of the file
-   * @param bytes at most so many are asked for ahead, at least one piece
+   * @param end the offset at which to stop, which must be a proven length of the file
+   * @param bytes the read-ahead limit, which is raised to at least one piece
    */
   public ReadAhead(FileReadSession file, long from, long end, long bytes) {
     Checks.argument(from >= 0 && from <= end, "%s is not within %s", from, end);
     this.file = file;
     this.end = end;
-    this.pieces = (int) Math.max(1, bytes / FileReadSession.PIECE_BYTES);
-    this.askedTo = from;
+    this.windowMax = (int) Math.max(1, bytes / FileReadSession.PIECE_BYTES);
+    this.requestedTo = from;
   }
 
-  /** Room for so many bytes of all readers, counted in pieces. */
-  public static Semaphore room(long bytes) {
+  /** Creates a budget of this many bytes for all readers, counted in pieces. */
+  public static Semaphore newBudget(long bytes) {
     return new Semaphore((int) Math.min(Integer.MAX_VALUE, bytes / FileReadSession.PIECE_BYTES));
   }
 
-  /** Whether {@link #next} has been given everything. */
+  /** Whether {@link #next} has returned all pieces. */
   public boolean isAtEnd() {
-    return coming.isEmpty() && askedTo == end;
+    return inFlight.isEmpty() && requestedTo == end;
   }
 
-  /** The next piece; not at the end. Each time more is asked for ahead, until this is ended. */
+  /** Returns the next piece, and widens the read-ahead window. It must not be called at the end. */
   public synchronized CompletableFuture<List<Slice>> next() {
     Checks.argument(!isAtEnd(), "read past the end");
-    CompletableFuture<List<Slice>> piece = coming.poll();
+    CompletableFuture<List<Slice>> piece = inFlight.poll();
     if (piece == null) {
-      piece = ask();
+      piece = requestPiece();
     } else if (!ended) {
-      file.piecesAhead().release();
+      file.readAheadPermits().release();
     }
-    askAhead(Math.min(window, Math.max(1, file.bytesInTime() / FileReadSession.PIECE_BYTES)));
-    window = Math.min(pieces, Math.max(1, window * 2));
+    fillWindow(Math.min(window, Math.max(1, file.bytesInTime() / FileReadSession.PIECE_BYTES)));
+    window = Math.min(windowMax, Math.max(1, window * 2));
     return piece;
   }
 
-  /** To be called when no more is wanted: what is still to come gives its room back as it comes. */
+  /** Stops reading ahead. The pieces in flight release their permits when they arrive. */
   public synchronized void end() {
     if (!ended) {
       ended = true;
-      for (CompletableFuture<List<Slice>> each : coming) {
+      for (CompletableFuture<List<Slice>> each : inFlight) {
         CompletableFuture<List<Slice>> unused =
-            each.whenComplete((runs, failed) -> file.piecesAhead().release());
+            each.whenComplete((slices, failed) -> file.readAheadPermits().release());
       }
     }
   }
 
-  private void askAhead(int together) {
-    while (!ended && coming.size() < together && askedTo < end && file.piecesAhead().tryAcquire()) {
-      coming.add(ask());
+  private void fillWindow(int limit) {
+    while (!ended
+        && inFlight.size() < limit
+        && requestedTo < end
+        && file.readAheadPermits().tryAcquire()) {
+      inFlight.add(requestPiece());
     }
   }
 
-  private CompletableFuture<List<Slice>> ask() {
-    long from = askedTo;
+  private CompletableFuture<List<Slice>> requestPiece() {
+    long from = requestedTo;
     int count = (int) Math.min(Math.min(pieceBytes, file.bytesInTime()), end - from);
-    askedTo += count;
+    requestedTo += count;
     pieceBytes = Math.min(FileReadSession.PIECE_BYTES, pieceBytes * 2);
-    return file.piece(from, count, end);
+    return file.readPiece(from, count, end);
   }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * The state that all reads of one reader share. Thread-safe.
  *
- * @param preferred with which replica it begins where readers are to differ
+ * @param preferred chooses the first replica at the end of the file, where readers should differ
  */
 public record ReadContext(
     ClientContext context,
@@ -16,25 +16,25 @@ public record ReadContext(
     ReplicaHealth health,
     HedgedReads hedging,
     int preferred) {
-  /** So much in a row comes from one server, which reads it in one go; the next from the next. */
+  /** This many consecutive bytes come from one server, so that it reads them sequentially. */
   static final int STRIPE_BYTES = 16 << 20;
 
   /**
-   * The replicas in the order to ask for what is at this offset of the file.
+   * Returns the replicas in the order in which to try them for this file offset.
    *
-   * @param length that the file is known to have
+   * @param length the known length of the file
    */
   List<ReplicaLocation> inOrder(List<ReplicaLocation> replicas, long offset, long length) {
-    long first = first(chunks.file(), preferred, offset, length);
-    return health.inOrder(replicas, Math.floorMod(first, replicas.size()));
+    long firstReplica = firstReplica(chunks.file(), preferred, offset, length);
+    return health.inOrder(replicas, Math.floorMod(firstReplica, replicas.size()));
   }
 
   /**
-   * Which replica to begin with, counted round. All readers begin with the same one, so that what
-   * one has read is in that server's page cache for the next, and a third of a file in each; but
-   * not where the file ends: small files are read there, and by many who follow.
+   * Returns the replica to try first, modulo the replica count. All readers choose the same one for
+   * a stripe, so that they share its page cache. The last stripe is spread over all replicas,
+   * because it holds small files and is read by every tailer.
    */
-  static long first(FileId file, int preferred, long offset, long length) {
+  static long firstReplica(FileId file, int preferred, long offset, long length) {
     long stripe = offset / STRIPE_BYTES;
     boolean isLast = stripe == (length - 1) / STRIPE_BYTES;
     return stripe + (isLast ? preferred : file.value());

@@ -10,47 +10,50 @@ import java.util.function.Supplier;
  * crosses the link, so requests that are too large would make no progress. Thread-safe.
  */
 final class ReadSizeEstimator {
-  /** So much is taken to come in time over a link of which nothing is known. */
-  static final int FIRST_BYTES = 64 << 10;
+  /** The request size for a link whose speed is not known yet. */
+  static final int INITIAL_BYTES = 64 << 10;
 
-  private static final int LEAST_BYTES = 16 << 10;
+  private static final int MIN_BYTES = 16 << 10;
 
   private final Clock clock;
-  private final long promptNanos;
-  private final AtomicLong onTheWay = new AtomicLong();
-  private volatile int inTime = FIRST_BYTES;
+  private final long targetNanos;
+  private final AtomicLong bytesInFlight = new AtomicLong();
+  private volatile int currentEstimate = INITIAL_BYTES;
 
   /**
-   * @param attemptNanos after which an answer is given up; a quarter of it is in time
+   * @param attemptNanos the timeout of a read. A reply should arrive within a quarter of it.
    */
   ReadSizeEstimator(Clock clock, long attemptNanos) {
     this.clock = clock;
-    this.promptNanos = attemptNanos / 4;
+    this.targetNanos = attemptNanos / 4;
   }
 
-  /** So many bytes would come well in time, if asked for together. */
+  /** Returns how many bytes can be requested together and still arrive well within the timeout. */
   int bytesInTime() {
-    return inTime;
+    return currentEstimate;
   }
 
-  /** Asks for a piece of so many bytes, and learns from how long it takes. */
-  <T> CompletableFuture<T> timed(int bytes, Supplier<CompletableFuture<T>> ask) {
-    long together = onTheWay.addAndGet(bytes);
-    long asked = clock.nanos();
-    return ask.get()
+  /** Runs a read of this many bytes, and updates the estimate from its duration. */
+  <T> CompletableFuture<T> timed(int bytes, Supplier<CompletableFuture<T>> read) {
+    long totalInFlight = bytesInFlight.addAndGet(bytes);
+    long startNanos = clock.nanos();
+    return read.get()
         .whenComplete(
-            (came, failed) -> {
-              onTheWay.addAndGet(-bytes);
-              learn(together, Math.max(1, clock.nanos() - asked), failed == null);
+            (value, failed) -> {
+              bytesInFlight.addAndGet(-bytes);
+              update(totalInFlight, Math.max(1, clock.nanos() - startNanos), failed == null);
             });
   }
 
-  /** What is a little late may only come from afar: less would come no sooner. */
-  private void learn(long bytes, long tookNanos, boolean came) {
-    int estimate = (int) Math.max(LEAST_BYTES, (double) bytes * promptNanos / tookNanos);
-    boolean aLittleLate = tookNanos > promptNanos && tookNanos <= 2 * promptNanos;
-    if (estimate > inTime ? came : !aLittleLate) {
-      inTime = estimate;
+  /**
+   * Ignores a slightly late reply. Its cause may be distance, which a smaller request would not
+   * help.
+   */
+  private void update(long bytes, long tookNanos, boolean succeeded) {
+    int estimate = (int) Math.max(MIN_BYTES, (double) bytes * targetNanos / tookNanos);
+    boolean slightlyLate = tookNanos > targetNanos && tookNanos <= 2 * targetNanos;
+    if (estimate > currentEstimate ? succeeded : !slightlyLate) {
+      currentEstimate = estimate;
     }
   }
 }

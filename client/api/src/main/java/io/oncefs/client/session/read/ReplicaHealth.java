@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which chunkservers failed this client lately, or kept it waiting, so that readers ask them last.
- * For any thread.
+ * Remembers which chunkservers recently failed or were slow, so that readers try them last.
+ * Thread-safe.
  */
 public final class ReplicaHealth {
-  private static final long REMEMBER_NANOS = 5_000_000_000L;
+  private static final long PENALTY_NANOS = 5_000_000_000L;
   private static final int STORES_MAX = 1_024;
 
   private final Clock clock;
@@ -26,36 +26,34 @@ public final class ReplicaHealth {
   void failed(StoreId store) {
     long now = clock.nanos();
     if (failedNanos.size() >= STORES_MAX) {
-      failedNanos.values().removeIf(failed -> now - failed >= REMEMBER_NANOS);
+      failedNanos.values().removeIf(failed -> now - failed >= PENALTY_NANOS);
     }
     if (failedNanos.size() < STORES_MAX) {
       failedNanos.put(store, now);
     }
   }
 
-  /** It was the first to answer, and with what it was asked for. */
-  void served(StoreId store) {
+  /** Notes that the server was the first to answer a read correctly. */
+  void onSuccess(StoreId store) {
     if (!failedNanos.isEmpty()) {
       failedNanos.remove(store);
     }
   }
 
-  /**
-   * The replicas in the order to ask: from the preferred one round, those that failed lately last.
-   */
+  /** Orders the replicas round-robin from the preferred one, with the recently failed ones last. */
   List<ReplicaLocation> inOrder(List<ReplicaLocation> replicas, int preferred) {
     List<ReplicaLocation> good = new ArrayList<>(replicas.size());
     List<ReplicaLocation> bad = new ArrayList<>(0);
     for (int i = 0; i < replicas.size(); i++) {
       ReplicaLocation each = replicas.get(Math.floorMod(preferred + i, replicas.size()));
-      (hasFailedLately(each.store()) ? bad : good).add(each);
+      (failedRecently(each.store()) ? bad : good).add(each);
     }
     good.addAll(bad);
     return good;
   }
 
-  private boolean hasFailedLately(StoreId store) {
+  private boolean failedRecently(StoreId store) {
     Long failed = failedNanos.isEmpty() ? null : failedNanos.get(store);
-    return failed != null && clock.nanos() - failed < REMEMBER_NANOS;
+    return failed != null && clock.nanos() - failed < PENALTY_NANOS;
   }
 }

@@ -4,7 +4,7 @@ import io.oncefs.client.core.Backoff;
 import io.oncefs.client.core.Failure;
 import io.oncefs.client.session.common.OperationFailed;
 import io.oncefs.client.session.context.ClientContext;
-import io.oncefs.client.session.read.ChunkLocationCache.Place;
+import io.oncefs.client.session.read.ChunkLocationCache.CachedChunk;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Slice;
 import io.oncefs.protocol.ChunkReply;
@@ -20,20 +20,22 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a run of bytes known to be committed, from whichever replica has them: checks what comes
- * against its checksum, goes to another replica on any failure, and asks the master where the bytes
- * are now when none could serve, until the deadline.
+ * Reads a range of committed bytes from any replica, and verifies their checksum. After a failure
+ * it tries the next replica. If none can serve them, it asks the masters for the current locations
+ * and starts again, until the deadline.
  *
- * <p>A read of a chunk whose place is known goes out on the thread of whoever asks, and an answer
- * in order ends it on the thread that brings it: no hand-over on the way. All else is for the loop.
+ * <p>If the chunk's location is cached, the caller's thread sends the request, and the thread that
+ * receives a good reply completes it. Everything else runs on the event loop.
  */
 final class ReplicaRead {
   private static final long BACKOFF_FIRST_NANOS = 10_000_000L;
   private static final long BACKOFF_CAP_NANOS = 1_000_000_000L;
   private static final int ROUNDS_IF_CORRUPT = 2;
 
-  /** What masters have to say where a chunk is now, before the same replicas are asked again. */
-  private static final long LOOK_NANOS = 1_000_000_000L;
+  /**
+   * How long to wait for new locations from the masters before the same replicas are tried again.
+   */
+  private static final long REFRESH_WAIT_NANOS = 1_000_000_000L;
 
   private final ReadContext source;
   private final ClientContext context;
@@ -41,11 +43,14 @@ final class ReplicaRead {
   private final int max;
   private final long provenLength;
   private final long truncations;
-  private final long newestAtFirst;
+  private final long initialNewestChunk;
   private final long deadlineNanos;
   private final CompletableFuture<Slice> bytes = new CompletableFuture<>();
 
-  /** What follows is the loop's, but for the first request of a chunk whose place is known. */
+  /**
+   * The fields from here on belong to the event loop, except in the first request for a cached
+   * chunk.
+   */
   private final List<String> problems = new ArrayList<>(0);
 
   private @Nullable Backoff backoff;
@@ -56,18 +61,21 @@ final class ReplicaRead {
 
   private boolean deniedBefore;
 
-  /** One round: each replica is asked at most once. */
-  private @Nullable Place place;
+  /** The chunk of the current round, in which each replica is asked at most once. */
+  private @Nullable CachedChunk current;
 
   private List<ReplicaLocation> replicas = List.of();
-  private long askedNanos;
-  private int asked;
+  private long sentNanos;
+  private int tried;
   private int unanswered;
 
-  /** Whether a replica of this round has bad bytes, and whether another may have good ones. */
+  /**
+   * Whether a replica of this round has bad bytes. The next field says whether another may have
+   * good ones.
+   */
   private boolean corrupt;
 
-  private boolean hope;
+  private boolean mayRecover;
 
   private ReplicaRead(
       ReadContext source, long offset, int max, long provenLength, long truncations) {
@@ -77,13 +85,13 @@ final class ReplicaRead {
     this.max = max;
     this.provenLength = provenLength;
     this.truncations = truncations;
-    this.newestAtFirst = source.chunks().newest();
+    this.initialNewestChunk = source.chunks().newest();
     this.deadlineNanos = context.deadline();
   }
 
   /**
-   * Reads at least one byte and at most {@code max}, fewer where a chunk ends. For any thread; what
-   * hangs on the future must not block.
+   * Reads from one to {@code max} bytes, and stops at the end of a chunk. Any thread may call it.
+   * The future's callbacks must not block.
    *
    * @param offset below {@code provenLength}
    * @param provenLength a length of the file that is known to be committed
@@ -92,9 +100,9 @@ final class ReplicaRead {
   static CompletableFuture<Slice> read(
       ReadContext source, long offset, int max, long provenLength, long truncations) {
     ReplicaRead read = new ReplicaRead(source, offset, max, provenLength, truncations);
-    Place known = source.chunks().known(offset);
+    CachedChunk known = source.chunks().known(offset);
     if (known != null) {
-      read.beginWith(known);
+      read.startRound(known);
     } else {
       read.context.loop().execute(read::locate);
     }
@@ -102,8 +110,8 @@ final class ReplicaRead {
   }
 
   private void locate() {
-    if (ChunkLocationCache.isRestoreBetween(newestAtFirst, source.chunks().newest())) {
-      // The length was proven by the masters before: it says nothing of a chunk of these.
+    if (ChunkLocationCache.isRestoreBetween(initialNewestChunk, source.chunks().newest())) {
+      // The length was proven before the restore, so it says nothing about the new chunks.
       fail(ChunkLocationCache.restoredMeanwhile());
       return;
     }
@@ -114,95 +122,95 @@ final class ReplicaRead {
           if (refused != null) {
             fail(refused);
           } else if (found.isPresent()) {
-            beginWith(found.get());
+            startRound(found.get());
           } else {
             problems.add("the master knows no chunk at offset " + offset);
-            startOver(this::locate);
+            nextRound(this::locate);
           }
         },
         this::fail);
   }
 
-  private void relocate(Place was) {
-    CompletableFuture<Boolean> looked = source.chunks().lookAgain(was.chunk());
-    long patience = Math.min(LOOK_NANOS, Math.max(0, deadlineNanos - context.now()) / 2);
-    context.loop().after(patience, () -> looked.complete(false));
-    context.when(looked, answered -> locate(), this::fail);
+  private void relocate(CachedChunk stale) {
+    CompletableFuture<Boolean> refreshed = source.chunks().refresh(stale.chunk());
+    long waitNanos = Math.min(REFRESH_WAIT_NANOS, Math.max(0, deadlineNanos - context.now()) / 2);
+    context.loop().after(waitNanos, () -> refreshed.complete(false));
+    context.when(refreshed, answered -> locate(), this::fail);
   }
 
-  private void beginWith(Place found) {
+  private void startRound(CachedChunk found) {
     if (found.chunk().description().replicas().isEmpty()) {
       problems.add("the masters know no replica of " + found.chunk().description().chunk());
-      context.loop().execute(() -> startOver(() -> relocate(found)));
+      context.loop().execute(() -> nextRound(() -> relocate(found)));
       return;
     }
-    place = found;
+    current = found;
     replicas = source.inOrder(found.chunk().description().replicas(), offset, provenLength);
-    asked = 0;
+    tried = 0;
     unanswered = 0;
     boolean several = replicas.size() > 1;
-    askNext(found);
+    sendToNext(found);
     if (several) {
       source.hedging().watch(this);
     }
   }
 
-  /** Must touch nothing once the request is out: its answer may be here by then. */
-  private void askNext(Place in) {
-    ReplicaLocation replica = replicas.get(asked);
-    asked++;
+  /** Sends the request last, because its reply may be handled on another thread at once. */
+  private void sendToNext(CachedChunk cached) {
+    ReplicaLocation replica = replicas.get(tried);
+    tried++;
     unanswered++;
-    ChunkId chunk = in.chunk().description().chunk();
-    long skipped = in.chunk().offsetInChunk();
-    long within = offset - in.start();
-    int wanted = (int) Math.min(max, in.committed() - within);
+    ChunkId chunk = cached.chunk().description().chunk();
+    long skipped = cached.chunk().offsetInChunk();
+    long offsetInExtent = offset - cached.start();
+    int wanted = (int) Math.min(max, cached.committed() - offsetInExtent);
     long now = context.now();
-    askedNanos = now;
+    sentNanos = now;
     long timeout = Math.min(context.settings().readAttemptNanos(), deadlineNanos - now);
     context
         .chunkCalls()
         .call(
             replica.destination(),
-            new Read(chunk, skipped + within, wanted, skipped + in.committed(), 0),
+            new Read(chunk, skipped + offsetInExtent, wanted, skipped + cached.committed(), 0),
             Math.max(1, timeout),
-            new Attempt(in, replica, wanted, now));
+            new Attempt(cached, replica, wanted, now));
   }
 
-  /** Whether nobody waits for it any more. For any thread. */
-  boolean isOver() {
+  /** Whether the read has completed. Thread-safe. */
+  boolean isDone() {
     return bytes.isDone();
   }
 
-  /** Since a replica was asked last. */
+  /** Returns the time since the last request was sent. */
   long waitedNanos() {
-    return context.now() - askedNanos;
+    return context.now() - sentNanos;
   }
 
   int bytes() {
     return max;
   }
 
-  /** Asks a second replica beside one that is slow, and has others ask that one last. */
-  void askAnother() {
-    Place in = place;
-    if (in != null && !isOver() && asked < replicas.size()) {
-      source.health().failed(replicas.get(asked - 1).store());
-      askNext(in);
+  /** Sends a hedged request to the next replica, and marks the slow one for other readers. */
+  void hedge() {
+    CachedChunk cached = current;
+    if (cached != null && !isDone() && tried < replicas.size()) {
+      source.health().failed(replicas.get(tried - 1).store());
+      sendToNext(cached);
     }
   }
 
-  /** One question to one replica. */
+  /** One request to one replica. */
   private final class Attempt implements CallListener<ChunkReply> {
-    private final Place in;
+    private final CachedChunk cached;
     private final ReplicaLocation replica;
     private final int wanted;
-    private final long askedNanos;
+    private final long sentNanos;
 
-    Attempt(Place in, ReplicaLocation replica, int wanted, long askedNanos) {
-      this.in = in;
+    Attempt(CachedChunk cached, ReplicaLocation replica, int wanted, long sentNanos) {
+      this.cached = cached;
       this.replica = replica;
       this.wanted = wanted;
-      this.askedNanos = askedNanos;
+      this.sentNanos = sentNanos;
     }
 
     @Override
@@ -210,9 +218,9 @@ final class ReplicaRead {
       if (!(reply instanceof ReadBytes read) || read.bytes().length() == 0 || !isIntact(read)) {
         context.loop().execute(() -> onProblem(reply));
       } else if (bytes.complete(read.bytes())) {
-        // Not those that another replica was quicker than.
-        source.health().served(replica.store());
-        source.hedging().answered(max, context.now() - askedNanos);
+        // Only the replica that answered first counts.
+        source.health().onSuccess(replica.store());
+        source.hedging().recordLatency(max, context.now() - sentNanos);
       }
     }
 
@@ -222,9 +230,9 @@ final class ReplicaRead {
           .loop()
           .execute(
               () -> {
-                hope = true;
+                mayRecover = true;
                 source.health().failed(replica.store());
-                next(failure + " " + detail);
+                onAttemptFailed(failure + " " + detail);
               });
     }
 
@@ -236,46 +244,47 @@ final class ReplicaRead {
       if (reply instanceof ReadBytes read && read.bytes().length() > 0) {
         corrupt = true;
         source.health().failed(replica.store());
-        context.reportDamage(in.chunk().description().chunk(), replica.store());
-        next("checksum mismatch");
+        context.reportDamage(cached.chunk().description().chunk(), replica.store());
+        onAttemptFailed("checksum mismatch");
       } else if (reply instanceof ReadBytes) {
-        hope = true;
-        next("no data at offset " + offset);
+        mayRecover = true;
+        onAttemptFailed("no data at offset " + offset);
       } else if (reply instanceof Refused refused) {
         if (refused.code() == Refused.Code.PERMISSION_DENIED) {
           denial = refused.message();
-          next(denial);
+          onAttemptFailed(denial);
           return;
         }
         boolean bad = refused.code() == Refused.Code.CORRUPT;
         corrupt |= bad;
-        hope |= !bad;
-        // Others are asked first for a while; where they are is known, also while no master leads.
+        mayRecover |= !bad;
+        // Other replicas are tried first for a while, which works even while no master leads.
         source.health().failed(replica.store());
-        next(refused.code() + " " + refused.message());
+        onAttemptFailed(refused.code() + " " + refused.message());
       } else {
-        next("unexpected response type");
+        onAttemptFailed("unexpected response type");
       }
     }
 
-    private void next(String problem) {
+    private void onAttemptFailed(String problem) {
       unanswered--;
-      source.chunks().doubt(in.chunk());
-      if (isOver()) {
+      source.chunks().maybeRefresh(cached.chunk());
+      if (isDone()) {
         return;
       }
-      problems.add(in.chunk().description().chunk() + " at " + replica.address() + ": " + problem);
-      if (asked < replicas.size()) {
-        askNext(in);
+      problems.add(
+          cached.chunk().description().chunk() + " at " + replica.address() + ": " + problem);
+      if (tried < replicas.size()) {
+        sendToNext(cached);
       } else if (unanswered == 0) {
-        startOver(() -> relocate(in));
+        nextRound(() -> relocate(cached));
       }
     }
   }
 
-  /** A replica that is away for a moment may have what another one has lost. */
-  private void startOver(Runnable then) {
-    place = null;
+  /** Starts another round, because a briefly unreachable replica may have what another has lost. */
+  private void nextRound(Runnable then) {
+    current = null;
     if (denial != null && deniedBefore) {
       // The second round had a token that the masters issued for this read.
       fail(Failure.of(Failure.Kind.PERMISSION_DENIED, denial));
@@ -283,8 +292,8 @@ final class ReplicaRead {
     }
     deniedBefore = denial != null;
     denial = null;
-    boolean hopeless = corrupt && !hope;
-    corruptRounds += hopeless ? 1 : 0;
+    boolean allCorrupt = corrupt && !mayRecover;
+    corruptRounds += allCorrupt ? 1 : 0;
     Backoff pauses =
         backoff != null
             ? backoff
@@ -295,24 +304,24 @@ final class ReplicaRead {
     if (tooLate || corruptRounds >= ROUNDS_IF_CORRUPT) {
       fail(
           Failure.of(
-              hopeless ? Failure.Kind.CORRUPT : Failure.Kind.UNAVAILABLE,
+              allCorrupt ? Failure.Kind.CORRUPT : Failure.Kind.UNAVAILABLE,
               "no replica could serve offset "
                   + offset
                   + " of "
                   + source.chunks().file()
                   + (tooLate ? " " + context.within(context.settings().requestNanos()) : "")
                   + ": "
-                  + latest()));
+                  + describeProblems()));
     } else {
-      context.stalls().met(latest(), bytes);
+      context.stalls().onRetry(describeProblems(), bytes);
       problems.clear();
       corrupt = false;
-      hope = false;
+      mayRecover = false;
       context.loop().after(pause, then);
     }
   }
 
-  private String latest() {
+  private String describeProblems() {
     return problems.isEmpty() ? "none answered" : String.join("; ", problems);
   }
 

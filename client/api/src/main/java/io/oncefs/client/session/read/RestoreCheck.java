@@ -10,16 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Whether what one reader knows of a file is still so. Masters that are restored from an earlier
- * state do not know the chunks that were opened after it, and what is appended then lies at the
- * same offsets in others: who goes on there goes on in the middle of something else. For any
- * thread.
+ * Checks whether a restore of the masters has invalidated what one reader knows of a file. Restored
+ * masters do not know the chunks that were opened after their backup, so new appends reuse the same
+ * offsets. A reader that continued there would mix unrelated data. Thread-safe.
  */
 final class RestoreCheck {
   private final ClientContext context;
   private final ChunkLocationCache chunks;
 
-  /** The file's newest chunk when all that the reader knew was so; 0 if there was none. */
+  /** The file's newest chunk when the reader's knowledge was last valid, or 0 if it had none. */
   private final AtomicLong seen;
 
   RestoreCheck(ClientContext context, ChunkLocationCache chunks) {
@@ -28,7 +27,7 @@ final class RestoreCheck {
     this.seen = new AtomicLong(chunks.newest());
   }
 
-  /** Whether masters were restored since, as far as this client has heard. */
+  /** Whether this client has learned of a restore since then. */
   boolean isDue() {
     long before = seen.get();
     long newest = chunks.newest();
@@ -42,8 +41,8 @@ final class RestoreCheck {
   }
 
   /**
-   * Gives the length back if the file still has so many of the bytes it had, else fails: they are
-   * there as long as the last of them is in a chunk from before the restore.
+   * Returns the length if the file still has that many of its earlier bytes, and otherwise fails.
+   * It has them if the last one is in a chunk from before the restore.
    */
   CompletableFuture<Long> check(long length) {
     long before = seen.get();
@@ -62,23 +61,24 @@ final class RestoreCheck {
                     context.deadline())
                 .thenCompose(
                     answer -> {
-                      if (answer.chunks().stream().noneMatch(each -> had(each, length, before))) {
-                        return OperationFailed.future(lost(length));
+                      if (answer.chunks().stream()
+                          .noneMatch(each -> holdsOldEnd(each, length, before))) {
+                        return OperationFailed.future(rolledBack(length));
                       }
                       seen.accumulateAndGet(newest, Math::max);
                       return CompletableFuture.completedFuture(length);
                     }));
   }
 
-  private static boolean had(ChunkInfo chunk, long length, long newestThen) {
+  private static boolean holdsOldEnd(ChunkInfo chunk, long length, long newestThen) {
     long start = chunk.start();
     return !ChunkLocationCache.isRestoreBetween(newestThen, chunk.description().chunk().value())
         && start < length
         && (chunk.sealedAt() == null || length <= chunk.end());
   }
 
-  /** What a reader is told who knew of so many bytes. */
-  Failure lost(long length) {
+  /** Returns the failure for a reader that has seen this length. */
+  Failure rolledBack(long length) {
     return Failure.of(
         Failure.Kind.ROLLED_BACK,
         "the masters were restored to a state in which "

@@ -27,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Known bytes are read ahead. At the end of the file, it long-polls the primary of the open
  * chunk. It asks the masters for the tail when that chunk ends, and every few seconds ({@link
  * FollowedTail}). If restored masters lack bytes that were already delivered, every further call
- * fails. The same holds if a truncation cuts off such bytes; one above them goes unnoticed.
+ * fails. The same holds if a truncation cuts off such bytes; a truncation above them goes
+ * unnoticed.
  *
  * <pre>
- * BEHIND  --all that is known was given-->  AT_END
- * AT_END  --more is known committed-->      BEHIND
+ * BEHIND  --all known bytes are delivered-->  AT_END
+ * AT_END  --more bytes are committed-->      BEHIND
  * AT_END  --the chunk ended, or no answer-->  ask the masters; the open chunk is sealed if its primary is gone
  * </pre>
  */
@@ -39,19 +40,19 @@ public final class TailSession {
   private static final int WAIT_MILLIS = 1_000;
 
   /**
-   * Bytes asked for at the end, where an answer may be long in coming. A server counts them among
-   * what a client's reads there may ask for together for as long as it holds the answer back, so
-   * hundreds of files can be followed. What else is committed is read as what lies behind is.
+   * The size of a long poll. The server charges it to the client's read budget while it holds the
+   * poll, so it is small enough to follow hundreds of files. Further committed bytes are read ahead
+   * as usual.
    */
-  static final int AT_END_BYTES = 64 << 10;
+  static final int POLL_BYTES = 64 << 10;
 
   private static final long PAUSE_FIRST_NANOS = 5_000_000L;
   private static final long PAUSE_CAP_NANOS = 250_000_000L;
 
-  /** Between looks at a file that nobody appends to, after some seconds of shorter ones. */
+  /** The polling interval for a file without an open chunk, after some seconds of shorter ones. */
   private static final long IDLE_PAUSE_NANOS = 2_000_000_000L;
 
-  private static final int LOOKS_BEFORE_IDLE = 20;
+  private static final int LOOKUPS_BEFORE_IDLE = 20;
 
   private final ClientContext context;
   private final ChunkLocationCache chunks;
@@ -59,32 +60,32 @@ public final class TailSession {
   private final long readAheadBytes;
   private final Backoff pauses;
   private final FollowedTail tail;
-  private FileReadSession reading;
+  private FileReadSession reader;
 
-  private @Nullable CompletableFuture<List<Slice>> waiting;
+  private @Nullable CompletableFuture<List<Slice>> pending;
   private boolean ended;
   private long position;
 
-  /** So much of the file is committed, at least. */
-  private long proven;
+  /** The length up to which the file is known to be committed. */
+  private long provenLength;
 
-  private @Nullable ReadAhead behind;
+  private @Nullable ReadAhead readAhead;
 
-  /** The last chunk whose primary said that it ended. */
-  private @Nullable ChunkId over;
+  /** The last chunk that its primary reported as sealed. */
+  private @Nullable ChunkId lastSealed;
 
-  /** How often in a row the masters knew of no open chunk and of no more bytes. */
-  private int looksInVain;
+  /** How many consecutive lookups found neither an open chunk nor new bytes. */
+  private int emptyLookups;
 
   public TailSession(
       ClientContext context,
       ChunkLocationCache chunks,
-      FileReadSession reading,
+      FileReadSession reader,
       long from,
       long readAheadBytes) {
     this.context = context;
     this.chunks = chunks;
-    this.reading = reading;
+    this.reader = reader;
     this.restores = new RestoreCheck(context, chunks);
     this.tail = new FollowedTail(context, chunks.file());
     this.position = from;
@@ -97,16 +98,16 @@ public final class TailSession {
   }
 
   /**
-   * What comes next, at least one byte, however long that takes; nothing at the end of a finished
-   * file. One call at a time; after a failure the next call goes on at the same byte.
+   * Waits for the next bytes, without a timeout. Returns none at the end of a finished file. Only
+   * one call may be pending. After a failure, the next call continues at the same byte.
    */
   public CompletableFuture<List<Slice>> next() {
     return context.onLoop(
         () -> {
           CompletableFuture<List<Slice>> next = new CompletableFuture<>();
-          waiting = next;
+          pending = next;
           if (ended) {
-            context.fail(next, noLonger());
+            context.fail(next, closedFailure());
           } else {
             advance(next);
           }
@@ -114,21 +115,21 @@ public final class TailSession {
         });
   }
 
-  /** Fails what is waited for. Idempotent, from any thread. */
+  /** Stops following, and fails the pending call. Idempotent and thread-safe. */
   public void end() {
     context
         .loop()
         .execute(
             () -> {
               ended = true;
-              leaveBehind();
-              if (waiting != null) {
-                context.fail(waiting, noLonger());
+              stopReadAhead();
+              if (pending != null) {
+                context.fail(pending, closedFailure());
               }
             });
   }
 
-  private static Failure noLonger() {
+  private static Failure closedFailure() {
     return Failure.of(Failure.Kind.CLOSED, "the file is no longer followed");
   }
 
@@ -139,7 +140,7 @@ public final class TailSession {
     ChunkInfo open = tail.chunk();
     if (isTruncated()) {
       Truncations known = chunks.truncations();
-      Failure cut = chunks.cutBelow(known, reading.truncations(), position);
+      Failure cut = chunks.cutBelow(known, reader.truncations(), position);
       if (cut == null) {
         startOver(known.count(), next);
       } else {
@@ -148,57 +149,55 @@ public final class TailSession {
     } else if (restores.isDue()) {
       context.when(
           restores.check(position),
-          same -> startOver(reading.truncations(), next),
+          same -> startOver(reader.truncations(), next),
           failure -> context.fail(next, failure));
-    } else if (position < proven) {
+    } else if (position < provenLength) {
       catchUp(next);
     } else if (open == null) {
       findTail(next);
     } else {
       tail.check();
-      awaitMore(open, false, next);
+      poll(open, false, next);
     }
   }
 
-  /**
-   * Whether the client has heard of a truncation that {@link #proven} does not take into account.
-   */
+  /** Whether the client has learned of a truncation that {@link #provenLength} does not reflect. */
   private boolean isTruncated() {
-    long seen = reading.truncations();
+    long seen = reader.truncations();
     return seen != ChunkLocationCache.ANY_TRUNCATIONS && seen != chunks.truncations().count();
   }
 
   /** Whether the lengths in this layout can be compared with those known so far. */
   private boolean isCurrent(FileLayout layout) {
-    if (reading.truncations() == ChunkLocationCache.ANY_TRUNCATIONS) {
-      reading = reading.afresh(layout.truncations().count());
+    if (reader.truncations() == ChunkLocationCache.ANY_TRUNCATIONS) {
+      reader = reader.reopen(layout.truncations().count());
     }
-    return reading.truncations() == layout.truncations().count();
+    return reader.truncations() == layout.truncations().count();
   }
 
   /**
-   * After a restore or a truncation, the delivered bytes are in the file; others that were known
-   * need not be.
+   * Forgets all but the delivered bytes, because a restore or a truncation may have removed the
+   * others.
    */
   private void startOver(long truncations, CompletableFuture<List<Slice>> next) {
-    reading = reading.afresh(truncations);
-    leaveBehind();
-    proven = position;
+    reader = reader.reopen(truncations);
+    stopReadAhead();
+    provenLength = position;
     tail.forget();
     advance(next);
   }
 
   private void catchUp(CompletableFuture<List<Slice>> next) {
     ReadAhead ahead =
-        behind == null || behind.isAtEnd()
-            ? new ReadAhead(reading, position, proven, readAheadBytes)
-            : behind;
-    behind = ahead;
+        readAhead == null || readAhead.isAtEnd()
+            ? new ReadAhead(reader, position, provenLength, readAheadBytes)
+            : readAhead;
+    readAhead = ahead;
     context.when(
         context.backOnLoop(ahead.next()),
-        runs -> give(runs, next),
+        slices -> deliver(slices, next),
         failure -> {
-          leaveBehind();
+          stopReadAhead();
           if (restores.isDue() || isTruncated()) {
             advance(next);
           } else {
@@ -207,24 +206,24 @@ public final class TailSession {
         });
   }
 
-  private void leaveBehind() {
-    if (behind != null) {
-      behind.end();
+  private void stopReadAhead() {
+    if (readAhead != null) {
+      readAhead.end();
     }
-    behind = null;
+    readAhead = null;
   }
 
-  private void give(List<Slice> runs, CompletableFuture<List<Slice>> next) {
+  private void deliver(List<Slice> slices, CompletableFuture<List<Slice>> next) {
     if (next.isDone()) {
-      // Nobody hears it: it is read again, if anybody asks again.
-      leaveBehind();
+      // The call has already ended, so the next one reads these bytes again.
+      stopReadAhead();
       return;
     }
-    runs.forEach(each -> position += each.length());
-    proven = Math.max(proven, position);
+    slices.forEach(each -> position += each.length());
+    provenLength = Math.max(provenLength, position);
     pauses.reset();
-    looksInVain = 0;
-    next.complete(runs);
+    emptyLookups = 0;
+    next.complete(slices);
   }
 
   private void findTail(CompletableFuture<List<Slice>> next) {
@@ -232,7 +231,7 @@ public final class TailSession {
         chunks.end(false, context.deadline()),
         found -> {
           tail.forget();
-          lookAt(found, next);
+          onTailLookup(found, next);
         },
         failure -> {
           if (failure.kind() == Failure.Kind.NOT_FOUND) {
@@ -244,8 +243,8 @@ public final class TailSession {
   }
 
   /**
-   * Nothing more is waited for; but all that the file has still comes. Its last chunk takes appends
-   * until it is sealed, which masters do in their own time.
+   * Delivers the rest of a deleted file. Its last chunk accepts appends until it is sealed, so this
+   * seals it first.
    */
   private void readToTheEnd(Failure deleted, CompletableFuture<List<Slice>> next) {
     tail.forget();
@@ -256,42 +255,42 @@ public final class TailSession {
           if (last == null) {
             readTo(found, next, () -> context.fail(next, deleted));
           } else {
-            sealAndLookAgain(last, next);
+            sealAndFindTail(last, next);
           }
         },
         failure -> context.fail(next, failure));
   }
 
-  private void sealAndLookAgain(ChunkInfo last, CompletableFuture<List<Slice>> next) {
+  private void sealAndFindTail(ChunkInfo last, CompletableFuture<List<Slice>> next) {
     context.when(
         LastTailSealer.of(context, last.description().chunk(), context.deadline()),
         decided -> findTail(next),
         failure -> context.fail(next, failure));
   }
 
-  private void lookAt(MasterReply.Chunks found, CompletableFuture<List<Slice>> next) {
+  private void onTailLookup(MasterReply.Chunks found, CompletableFuture<List<Slice>> next) {
     FileLayout layout = found.layoutOrPlain();
     ChunkInfo last = layout.openTail();
     if (last == null) {
       readTo(
           found,
           next,
-          layout.finished() ? () -> next.complete(List.of()) : () -> pauseInVain(next));
+          layout.finished() ? () -> next.complete(List.of()) : () -> pauseWithoutTail(next));
     } else if (!isCurrent(layout)) {
       advance(next);
     } else {
-      chunks.hear(List.of(last));
-      looksInVain = 0;
-      tail.is(last);
-      proven = Math.max(proven, last.description().start());
+      chunks.observe(List.of(last));
+      emptyLookups = 0;
+      tail.set(last);
+      provenLength = Math.max(provenLength, last.description().start());
       advance(next);
     }
   }
 
   /**
-   * Gives what the file has up to the end of its last chunk.
+   * Delivers the file up to the end of its last sealed chunk.
    *
-   * @param atEnd done instead if that was given
+   * @param atEnd runs instead if all of that was already delivered
    */
   private void readTo(
       MasterReply.Chunks found, CompletableFuture<List<Slice>> next, Runnable atEnd) {
@@ -299,24 +298,24 @@ public final class TailSession {
       advance(next);
       return;
     }
-    chunks.hear(found.chunks());
+    chunks.observe(found.chunks());
     long end = found.layoutOrPlain().sealedLength();
-    proven = Math.max(proven, end);
+    provenLength = Math.max(provenLength, end);
     if (end < position) {
-      context.fail(next, restores.lost(position));
-    } else if (position < proven) {
+      context.fail(next, restores.rolledBack(position));
+    } else if (position < provenLength) {
       advance(next);
     } else {
       atEnd.run();
     }
   }
 
-  /** Goes on if there is more than was given; otherwise looks again in a moment. */
-  private void learn(long length, CompletableFuture<List<Slice>> next) {
-    proven = Math.max(proven, length);
+  /** Continues if there are undelivered bytes, and otherwise polls again after a pause. */
+  private void onLength(long length, CompletableFuture<List<Slice>> next) {
+    provenLength = Math.max(provenLength, length);
     if (length < position) {
-      context.fail(next, restores.lost(position));
-    } else if (position < proven) {
+      context.fail(next, restores.rolledBack(position));
+    } else if (position < provenLength) {
       advance(next);
     } else {
       pause(next);
@@ -324,20 +323,20 @@ public final class TailSession {
   }
 
   /**
-   * @param again whether the last question ended with its connection
+   * @param retried whether the previous poll failed with a broken connection
    */
-  private void awaitMore(ChunkInfo chunk, boolean again, CompletableFuture<List<Slice>> next) {
-    long within = position - chunk.description().start();
+  private void poll(ChunkInfo chunk, boolean retried, CompletableFuture<List<Slice>> next) {
+    long offsetInChunk = position - chunk.description().start();
     ChunkId id = chunk.description().chunk();
-    long asked = context.now();
+    long sentNanos = context.now();
     context.call(
         chunk.description().primary().destination(),
-        new Read(id, within, AT_END_BYTES, 0, WAIT_MILLIS),
+        new Read(id, offsetInChunk, POLL_BYTES, 0, WAIT_MILLIS),
         WAIT_MILLIS * 1_000_000L + context.settings().writer().silenceNanos(),
-        reply -> onReply(chunk, asked, reply, next),
+        reply -> onReply(chunk, sentNanos, reply, next),
         (failure, detail) -> {
-          if (RetryCause.of(failure) == RetryCause.BROKEN && !again) {
-            awaitMore(chunk, true, next);
+          if (RetryCause.of(failure) == RetryCause.BROKEN && !retried) {
+            poll(chunk, true, next);
           } else {
             measure(next);
           }
@@ -345,35 +344,37 @@ public final class TailSession {
   }
 
   private void onReply(
-      ChunkInfo chunk, long asked, ChunkReply reply, CompletableFuture<List<Slice>> next) {
+      ChunkInfo chunk, long sentNanos, ChunkReply reply, CompletableFuture<List<Slice>> next) {
     if (reply instanceof ReadBytes read) {
       long committed = chunk.description().start() + read.committedLength();
       if (read.bytes().length() > 0) {
-        chunks.learn(List.of(chunk), reading.truncations(), committed);
-        proven = Math.max(proven, committed);
+        chunks.addChunks(List.of(chunk), reader.truncations(), committed);
+        provenLength = Math.max(provenLength, committed);
         onBytes(chunk, read, next);
       } else if (read.sealed()) {
-        onEnd(chunk.description().chunk(), next);
-      } else if (context.now() - asked < WAIT_MILLIS * 1_000_000L / 2) {
-        // It holds too many such answers back already.
+        onSealed(chunk.description().chunk(), next);
+      } else if (context.now() - sentNanos < WAIT_MILLIS * 1_000_000L / 2) {
+        // The server is already holding too many long polls.
         pause(next);
       } else {
         advance(next);
       }
-    } else if (reply instanceof Refused no && no.code() == Refused.Code.PERMISSION_DENIED) {
-      context.fail(next, Failures.ofRefusal(no));
-    } else if (reply instanceof Refused no && RetryCause.of(no.code()) == RetryCause.BUSY) {
+    } else if (reply instanceof Refused refused
+        && refused.code() == Refused.Code.PERMISSION_DENIED) {
+      context.fail(next, Failures.ofRefusal(refused));
+    } else if (reply instanceof Refused refused
+        && RetryCause.of(refused.code()) == RetryCause.BUSY) {
       pause(next);
     } else {
       measure(next);
     }
   }
 
-  /** Masters that were restored may take it for open until somebody has it sealed again. */
-  private void onEnd(ChunkId chunk, CompletableFuture<List<Slice>> next) {
-    boolean again = chunk.equals(over);
-    over = chunk;
-    if (again) {
+  /** Restored masters may consider the chunk open. The length lookup has it sealed again. */
+  private void onSealed(ChunkId chunk, CompletableFuture<List<Slice>> next) {
+    boolean reportedBefore = chunk.equals(lastSealed);
+    lastSealed = chunk;
+    if (reportedBefore) {
       measure(next);
     } else {
       findTail(next);
@@ -382,27 +383,27 @@ public final class TailSession {
 
   private void onBytes(ChunkInfo chunk, ReadBytes read, CompletableFuture<List<Slice>> next) {
     if (read.bytes().crc32c() == read.crc32c()) {
-      give(List.of(read.bytes()), next);
+      deliver(List.of(read.bytes()), next);
     } else {
       context.reportDamage(chunk.description().chunk(), chunk.description().primary().store());
       advance(next);
     }
   }
 
-  /** Finds out how long the file is without the answer that did not come. */
+  /** Looks up the file's length after a failed poll. */
   private void measure(CompletableFuture<List<Slice>> next) {
     context.when(
         FileLengthLookup.measure(context, chunks, context.deadline()),
         measured -> {
           tail.forget();
           if (isCurrent(measured.layout())) {
-            learn(measured.length(), next);
+            onLength(measured.length(), next);
           } else {
             advance(next);
           }
         },
         failure -> {
-          // Without masters there is nobody to ask but the same primary.
+          // While the masters are unavailable, the same primary is the only source.
           if (failure.kind() != Failure.Kind.UNAVAILABLE) {
             tail.forget();
           }
@@ -410,10 +411,12 @@ public final class TailSession {
         });
   }
 
-  /** There is nobody to wait for but whoever appends next, and that may be never. */
-  private void pauseInVain(CompletableFuture<List<Slice>> next) {
-    looksInVain++;
-    if (looksInVain <= LOOKS_BEFORE_IDLE) {
+  /**
+   * Pauses while the file has no open chunk. The next append may never come, so the pauses grow.
+   */
+  private void pauseWithoutTail(CompletableFuture<List<Slice>> next) {
+    emptyLookups++;
+    if (emptyLookups <= LOOKUPS_BEFORE_IDLE) {
       pause(next);
     } else {
       context.loop().after(IDLE_PAUSE_NANOS, () -> advance(next));

@@ -13,48 +13,50 @@ import org.jspecify.annotations.Nullable;
  * reply or timer if it leaves appends here.
  */
 final class AppendQueue {
-  private final Queue<AppendTicket> asked = new ConcurrentLinkedQueue<>();
-  private final AtomicLong sizes = new AtomicLong();
+  private final Queue<AppendTicket> tickets = new ConcurrentLinkedQueue<>();
+  private final AtomicLong queuedSize = new AtomicLong();
   private final AtomicBoolean awake = new AtomicBoolean();
   private final Runnable wake;
   private volatile long wakeAt = 1;
 
   /**
-   * @param wake has the loop call {@link #attended} and look
+   * @param wake makes the loop call {@link #onWake} and poll this queue
    */
   AppendQueue(Runnable wake) {
     this.wake = wake;
   }
 
   void add(AppendTicket ticket) {
-    asked.add(ticket);
-    sizes.addAndGet(sizeOf(ticket));
+    tickets.add(ticket);
+    queuedSize.addAndGet(sizeOf(ticket));
     wakeIfDue();
   }
 
-  /** The loop is about to look. */
-  void attended() {
+  /** Notes that the loop is about to poll, so that a later append wakes it again. */
+  void onWake() {
     awake.set(false);
   }
 
-  /** The next one, in the order they came. */
+  /** Removes the oldest append, or returns null if there is none. */
   @Nullable AppendTicket poll() {
-    AppendTicket next = asked.poll();
+    AppendTicket next = tickets.poll();
     if (next != null) {
-      sizes.addAndGet(-sizeOf(next));
+      queuedSize.addAndGet(-sizeOf(next));
     }
     return next;
   }
 
-  /** The loop need not look before so much is here, in sizes. */
-  void wakeAt(long enough) {
-    wakeAt = enough;
+  /**
+   * Sets the {@linkplain WriterSession#sizeOf size} that must be queued before the loop is woken.
+   */
+  void wakeAt(long size) {
+    wakeAt = size;
     wakeIfDue();
   }
 
   private void wakeIfDue() {
-    long here = sizes.get();
-    if (here > 0 && here >= wakeAt && awake.compareAndSet(false, true)) {
+    long queued = queuedSize.get();
+    if (queued > 0 && queued >= wakeAt && awake.compareAndSet(false, true)) {
       wake.run();
     }
   }

@@ -27,9 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One writer of one file, from anywhere: runs a {@link WriterSession} on the client's loop. Public
- * methods may be called from any thread; appends are taken in the order of the calls. Futures
- * complete on the loop, with {@link io.oncefs.client.session.common.OperationFailed} if not well.
+ * Drives the {@link WriterSession} of one writer of one file on the client's event loop. Any thread
+ * may call the public methods, and appends keep the order of the calls. Futures complete on the
+ * loop, and fail with {@link io.oncefs.client.session.common.OperationFailed}.
  */
 public final class AppendSession {
   private final ClientContext context;
@@ -37,10 +37,10 @@ public final class AppendSession {
   private final WriterId writer;
   private final WriterSession<AppendTicket> session;
   private final RecordSearch search;
-  private final DuplicateResolver repeats;
-  private final SequenceResolver resolving;
-  private final AppendQueue asked;
-  private final Outside outside = new Outside();
+  private final DuplicateResolver duplicates;
+  private final SequenceResolver resolver;
+  private final AppendQueue queue;
+  private final EffectSink effectSink = new EffectSink();
   private final FlushTracker flushes;
 
   /** For each run of sequences, the id of the earliest chunk that they can have been sent to. */
@@ -49,15 +49,15 @@ public final class AppendSession {
   private volatile long lastRecorded;
   private volatile @Nullable Failure closed;
 
-  /** No two records are under way, as far as their numbers tell. */
-  private volatile boolean alone = true;
+  /** Whether at most one record is in flight, judging by the sequences. */
+  private volatile boolean singleInFlight = true;
 
   private @Nullable Timer timer;
   private long timerNanos = Long.MAX_VALUE;
   private boolean stepping;
 
-  /** Nobody else can append until the primary has heard of it. */
-  private CompletableFuture<Void> turnReturned = CompletableFuture.completedFuture(null);
+  /** Completes when the primary has the last grant back. No other writer can append until then. */
+  private CompletableFuture<Void> grantReturned = CompletableFuture.completedFuture(null);
 
   private boolean stepAgain;
 
@@ -74,7 +74,7 @@ public final class AppendSession {
     this.search = new RecordSearch(context, tails.file(), writer, session::epoch);
     TruncationCheck truncations =
         new TruncationCheck(context, tails.file(), writer, session::epoch);
-    this.repeats =
+    this.duplicates =
         new DuplicateResolver(
             context,
             search,
@@ -83,41 +83,42 @@ public final class AppendSession {
             writer,
             session::lastRecorded,
             recorded);
-    this.resolving =
+    this.resolver =
         new SequenceResolver(context, tails, search, truncations, session, writer, this::step);
     this.flushes = new FlushTracker(context.loop());
-    this.asked = new AppendQueue(this::wake);
+    this.queue = new AppendQueue(this::wake);
     this.lastRecorded = session.lastRecorded();
   }
 
-  /** A writer that begins with its first append. */
+  /** Creates an anonymous writer, which the file learns of with its first append. */
   public static AppendSession random(
-      ClientContext context, FileTail tails, Id128 id, WriterSettings terms) {
+      ClientContext context, FileTail tails, Id128 id, WriterSettings settings) {
     WriterId writer = WriterId.random(id);
     WriterSession<AppendTicket> session =
-        new WriterSession<>(writer, new WriterEpoch(0), 0, terms, context.seed());
+        new WriterSession<>(writer, new WriterEpoch(0), 0, settings, context.seed());
     return new AppendSession(context, tails, writer, session, List.of());
   }
 
-  /** A writer that was taken over. */
+  /** Creates a named writer from the row that opening it returned. */
   public static AppendSession named(
-      ClientContext context, FileTail tails, WriterRow row, WriterSettings terms) {
+      ClientContext context, FileTail tails, WriterRow row, WriterSettings settings) {
     WriterSession<AppendTicket> session =
-        new WriterSession<>(row.writer(), row.epoch(), row.lastSequence(), terms, context.seed());
+        new WriterSession<>(
+            row.writer(), row.epoch(), row.lastSequence(), settings, context.seed());
     return new AppendSession(context, tails, row.writer(), session, row.results());
   }
 
   /**
-   * A writer of a finished file. It answers duplicates, and fails every new append with {@code
-   * finished}.
+   * Creates a writer of a finished file. It answers duplicates, and fails every new append with
+   * {@code finished}.
    */
   public static AppendSession finished(
       ClientContext context,
       FileTail tails,
       WriterRow row,
-      WriterSettings terms,
+      WriterSettings settings,
       Failure finished) {
-    AppendSession opened = named(context, tails, row, terms);
+    AppendSession opened = named(context, tails, row, settings);
     opened.session.abandon(finished);
     return opened;
   }
@@ -126,23 +127,23 @@ public final class AppendSession {
     return writer;
   }
 
-  /** The highest seq known to be on record: at the opening, or acknowledged since. */
+  /** Returns the highest sequence known to be recorded, at the opening or since. */
   public long lastSequence() {
     return lastRecorded;
   }
 
-  /** Appends under the next seq. */
+  /** Appends a record under the next sequence. */
   public CompletableFuture<Appended> append(Slice bytes) {
     return append(AppendTicket.NEXT, bytes, AppendRecord.ANY_LENGTH);
   }
 
   /**
-   * Appends.
+   * Appends a record.
    *
-   * @param sequence at least 1; 0 for the next one. One at or below the last is a repetition and
-   *     gets the original's outcome
-   * @param bytes not changed any more by the caller
-   * @param ifLength only if the file is exactly so long; {@link AppendRecord#ANY_LENGTH} for any
+   * @param sequence at least 1, or 0 for the next one. One at or below the last is a repeat, and
+   *     gets the original outcome.
+   * @param bytes must not be changed afterwards
+   * @param ifLength the length that the file must have, or {@link AppendRecord#ANY_LENGTH}
    */
   public CompletableFuture<Appended> append(long sequence, Slice bytes, long ifLength) {
     Failure refused = closed;
@@ -150,50 +151,51 @@ public final class AppendSession {
       return OperationFailed.future(refused);
     }
     CompletableFuture<Appended> outcome = new CompletableFuture<>();
-    asked.add(new AppendTicket(sequence, bytes, bytes.crc32c(), ifLength, context.now(), outcome));
+    queue.add(new AppendTicket(sequence, bytes, bytes.crc32c(), ifLength, context.now(), outcome));
     if (closed != null) {
-      // Closed meanwhile. Only the loop fails what is in its queue, so that a flush there misses
-      // none; but it may have ended, too.
-      context.work().add(outcome);
+      // The session was closed meanwhile. Only the loop fails queued appends, so that a flush
+      // misses none. The loop may have ended too, so the client must also track this one.
+      context.pending().add(outcome);
     }
     return outcome;
   }
 
-  /** Done when every append asked for so far has its outcome, good or bad. */
+  /** Returns a future that completes when all appends so far have succeeded or failed. */
   public CompletableFuture<Void> flush() {
     return context.onLoop(
         () -> {
-          takeAsked();
+          processQueue();
           return flushes.flush();
         });
   }
 
   /**
-   * Finds out about a seq for good: raises the writer's epoch first, so that no earlier attempt can
-   * come in any more. A random-id writer has no epochs: for it an absent seq is {@code
-   * OUTCOME_UNKNOWN}.
+   * Determines the final outcome of a sequence. It raises the writer's epoch first, so that no
+   * earlier attempt can still be written. An anonymous writer has no epochs, so an absent sequence
+   * fails with {@code OUTCOME_UNKNOWN}.
    *
-   * @return where it is, or empty: never, under any epoch so far
+   * @return the record's location, or empty if no attempt so far will ever be written
    */
   public CompletableFuture<Optional<Appended>> resolve(long sequence) {
     return context.onLoop(
         () -> {
-          // What was asked for and waits for others would go out later, under the new epoch.
-          takeAsked();
-          return resolving.resolve(sequence);
+          // A queued append would otherwise be sent later, under the new epoch.
+          processQueue();
+          return resolver.resolve(sequence);
         });
   }
 
-  /** Nothing that is asked for from now on is sent; from any thread. */
+  /** Fails all further appends. Thread-safe. */
   public void refuseMore(Failure failure) {
     closed = failure;
   }
 
   /**
-   * Ends the session, on the loop: what has no outcome yet fails. A random-id writer says goodbye,
-   * if it can.
+   * Ends the session and fails its pending records. An anonymous writer also tells the primary that
+   * it has closed, if it can. Called on the event loop.
    *
-   * @return done when the primary has heard that nothing more comes, or that was given up
+   * @return a future that completes when the primary has confirmed the end, or the attempt was
+   *     given up
    */
   public CompletableFuture<Void> end(Failure failure) {
     refuseMore(failure);
@@ -202,58 +204,63 @@ public final class AppendSession {
     boolean clean = session.isIdle() && session.stopped() == null;
     session.abandon(failure);
     step();
-    flushes.end(each -> leftOpen(each, failure));
+    flushes.end(each -> unknownAtClose(each, failure));
     if (clean && tail != null && !writer.isNamed() && session.lastRecorded() > 0) {
-      return WriterClose.say(context, tail, writer, session.epoch());
+      return WriterClose.send(context, tail, writer, session.epoch());
     }
-    return turnReturned;
+    return grantReturned;
   }
 
-  /** For a repetition that is still looked for, and for all if the client broke. */
-  private Failure leftOpen(long asked, Failure failure) {
-    long sequence = asked == AppendTicket.NEXT ? session.lastRecorded() + 1 : asked;
+  /**
+   * Returns the failure for a repeat that is still being searched for, or for any append after a
+   * fault.
+   */
+  private Failure unknownAtClose(long requested, Failure failure) {
+    long sequence = requested == AppendTicket.NEXT ? session.lastRecorded() + 1 : requested;
     return Failures.outcomeUnknown(writer, sequence, failure.message());
   }
 
-  private void failAsked(Failure failure) {
-    for (AppendTicket each = asked.poll(); each != null; each = asked.poll()) {
+  private void failQueued(Failure failure) {
+    for (AppendTicket each = queue.poll(); each != null; each = queue.poll()) {
       context.fail(each.outcome(), failure);
     }
   }
 
   /**
-   * The answer to one append alone waits for no other thread. Many at once come in larger batches
-   * when they do: what is asked for meanwhile goes along. A thread of an application is never lent
-   * the loop: it may stop anywhere, for any time.
+   * Runs a task for the event loop. With a single append in flight, it runs on this network thread
+   * if possible, which saves a thread switch. With more, the switch lets new appends join the next
+   * request. An application thread must never run it, because that thread may pause at any time.
    */
-  private void hear(Runnable task) {
-    if (alone) {
+  private void dispatch(Runnable task) {
+    if (singleInFlight) {
       context.loop().hereOrThere(task);
     } else {
       context.loop().execute(task);
     }
   }
 
-  /** Likewise one append alone is made up by the thread that sends it. */
+  /**
+   * Has the queue processed. A single append is processed by the network thread that will send it.
+   */
   private void wake() {
-    if (!alone || !context.chunkCalls().runOnSender(() -> hear(this::takeAsked))) {
-      context.loop().execute(this::takeAsked);
+    if (!singleInFlight || !context.chunkCalls().runOnSender(() -> dispatch(this::processQueue))) {
+      context.loop().execute(this::processQueue);
     }
   }
 
-  private void takeAsked() {
-    asked.attended();
+  private void processQueue() {
+    queue.onWake();
     step();
   }
 
-  private void takeAll() {
-    for (AppendTicket each = asked.poll(); each != null; each = asked.poll()) {
+  private void submitAll() {
+    for (AppendTicket each = queue.poll(); each != null; each = queue.poll()) {
       flushes.add(each);
-      take(each);
+      submit(each);
     }
   }
 
-  private void take(AppendTicket ticket) {
+  private void submit(AppendTicket ticket) {
     long last = session.lastOffered();
     long sequence = ticket.sequence() == AppendTicket.NEXT ? last + 1 : ticket.sequence();
     if (sequence > last) {
@@ -264,13 +271,16 @@ public final class AppendSession {
           ticket.bytes(),
           ticket.crc32c(),
           ticket.ifLength(),
-          ticket.askedNanos());
+          ticket.startNanos());
     } else {
-      repeats.take(ticket, sequence, session.unresolved(sequence), ifAbsent(sequence));
+      duplicates.resolve(ticket, sequence, session.unresolved(sequence), ifAbsent(sequence));
     }
   }
 
-  /** Once this session has stopped, what it sent may still arrive, unless it was fenced. */
+  /**
+   * Returns the failure for a repeat that is not found. What a stopped session sent may still
+   * arrive, unless it was fenced.
+   */
   private Failure ifAbsent(long sequence) {
     Failure stopped = session.stopped();
     if (stopped != null && stopped.kind() == Failure.Kind.WRITER_FENCED) {
@@ -306,7 +316,7 @@ public final class AppendSession {
     return run == null ? 0 : run.getValue();
   }
 
-  /** Runs effects until there are none, then waits for the next instant that matters. */
+  /** Runs effects until there are none, and then sets the timer. */
   private void step() {
     stepAgain = true;
     if (stepping) {
@@ -318,9 +328,9 @@ public final class AppendSession {
     } finally {
       stepping = false;
     }
-    alone = session.lastOffered() - lastRecorded <= 1;
+    singleInFlight = session.lastOffered() - lastRecorded <= 1;
     setTimer(session.wakeNanos());
-    asked.wakeAt(session.wantedSize());
+    queue.wakeAt(session.wantedSize());
   }
 
   private void stepUntilDone() {
@@ -328,18 +338,21 @@ public final class AppendSession {
       stepAgain = false;
       Failure ended = closed;
       if (ended == null) {
-        takeAll();
+        submitAll();
       } else {
-        failAsked(ended);
+        failQueued(ended);
       }
       List<WriterEffect<AppendTicket>> effects = session.effects(context.now());
-      // Before anybody hears of an outcome: who has heard of it may ask.
+      // Updated before any outcome is reported, because its receiver may read the last sequence.
       lastRecorded = session.lastRecorded();
-      effects.forEach(each -> each.runOn(outside));
+      effects.forEach(each -> each.runOn(effectSink));
     }
   }
 
-  /** A timer that fires too early does no harm: it is set anew then, not at every step. */
+  /**
+   * Resets the timer only to an earlier time. If it fires early, it is set again, which is cheaper
+   * than resetting it at every step.
+   */
   private void setTimer(long wakeNanos) {
     if (wakeNanos >= timerNanos) {
       return;
@@ -360,8 +373,8 @@ public final class AppendSession {
                 });
   }
 
-  /** Does what the session asks for. */
-  private final class Outside implements WriterEffect.Outside<AppendTicket> {
+  /** Performs the session's effects. */
+  private final class EffectSink implements WriterEffect.Sink<AppendTicket> {
     @Override
     public void send(WriterEffect.Send<AppendTicket> effect) {
       long number = effect.number();
@@ -369,7 +382,7 @@ public final class AppendSession {
           effect.to(),
           effect.append(),
           effect.timeoutNanos(),
-          AppendSession.this::hear,
+          AppendSession.this::dispatch,
           reply -> {
             if (!isAllOutcomes(reply)) {
               context.events().requestRepeated();
@@ -396,7 +409,7 @@ public final class AppendSession {
           effect.to(),
           effect.prepare(),
           effect.timeoutNanos(),
-          AppendSession.this::hear,
+          AppendSession.this::dispatch,
           reply -> {
             session.onVote(number, effect.replica(), reply, context.now());
             step();
@@ -410,11 +423,11 @@ public final class AppendSession {
     @Override
     public void returnTurn(WriterEffect.ReturnTurn<AppendTicket> effect) {
       CompletableFuture<Void> returned = new CompletableFuture<>();
-      turnReturned = returned;
+      grantReturned = returned;
       context.call(
           effect.to(),
           effect.turn(),
-          WriterClose.PATIENCE_NANOS,
+          WriterClose.TIMEOUT_NANOS,
           reply -> returned.complete(null),
           (noAnswer, detail) -> returned.complete(null));
     }
@@ -422,21 +435,21 @@ public final class AppendSession {
     @Override
     public void needTail(WriterEffect.NeedTail<AppendTicket> effect) {
       context.when(
-          tails.find(effect.need(), effect.deadlineNanos()),
+          tails.find(effect.request(), effect.deadlineNanos()),
           found -> {
-            session.onTail(effect.question(), found, context.now());
+            session.onTail(effect.lookupId(), found, context.now());
             noteTail();
             step();
           },
           failure -> {
-            session.onTailFailed(effect.question(), failure, context.now());
+            session.onTailFailed(effect.lookupId(), failure, context.now());
             step();
           });
     }
 
     @Override
     public void stalled(WriterEffect.Stalled<AppendTicket> effect) {
-      context.stalls().met(effect.problem(), effect.ticket().outcome());
+      context.stalls().onRetry(effect.problem(), effect.ticket().outcome());
     }
 
     @Override
@@ -445,7 +458,7 @@ public final class AppendSession {
       Appended appended = effect.appended();
       context
           .events()
-          .appended(context.now() - ticket.askedNanos(), appended.length(), appended.duplicate());
+          .appended(context.now() - ticket.startNanos(), appended.length(), appended.duplicate());
       ticket.outcome().complete(appended);
     }
 
@@ -469,7 +482,7 @@ public final class AppendSession {
             lastRecorded = session.lastRecorded();
           },
           session::onSearchFailed);
-      repeats.searchSent(
+      duplicates.searchSent(
           effect.ticket(), effect.sequence(), firstChunk(effect.sequence()), effect.ifAbsent());
     }
   }

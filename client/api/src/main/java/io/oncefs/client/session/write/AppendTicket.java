@@ -5,17 +5,17 @@ import io.oncefs.common.Slice;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One append that was asked for.
+ * One append, with the future for its outcome.
  *
- * @param sequence {@link #NEXT} to be given the next one
- * @param askedNanos when the caller asked
+ * @param sequence {@link #NEXT} for the writer's next sequence
+ * @param startNanos when the caller made the append
  */
 record AppendTicket(
     long sequence,
     Slice bytes,
     int crc32c,
     long ifLength,
-    long askedNanos,
+    long startNanos,
     CompletableFuture<Appended> outcome) {
   static final long NEXT = 0;
 

@@ -33,32 +33,35 @@ final class ChunkRecordLookup {
   private static final long BACKOFF_CAP_NANOS = 1_000_000_000L;
 
   private final ClientContext context;
-  private final FindRecords question;
+  private final FindRecords request;
   private final long deadlineNanos;
   private final Backoff backoff;
   private final int firstReplica;
   private final CompletableFuture<OpenChunkResult<FoundRecords>> answer = new CompletableFuture<>();
 
-  /** For one replica, which goes through all records of the chunk; more each time none was done. */
+  /**
+   * The timeout for one replica, which scans all records of the chunk. It doubles after each failed
+   * round.
+   */
   private long attemptNanos;
 
   private String lastProblem = "no replica was asked";
 
-  private ChunkRecordLookup(ClientContext context, FindRecords question, long deadlineNanos) {
+  private ChunkRecordLookup(ClientContext context, FindRecords request, long deadlineNanos) {
     this.context = context;
-    this.question = question;
+    this.request = request;
     this.deadlineNanos = deadlineNanos;
     this.backoff = new Backoff(BACKOFF_FIRST_NANOS, BACKOFF_CAP_NANOS, context.seed());
     this.firstReplica = context.host().entropy().nextInt(64);
     this.attemptNanos = context.settings().readAttemptNanos();
   }
 
-  /** Asks; the reply of the answer is never null. */
+  /** Runs the lookup. The result's reply is never null. */
   static CompletableFuture<OpenChunkResult<FoundRecords>> find(
-      ClientContext context, ChunkInfo chunk, FindRecords question, long deadlineNanos) {
-    ChunkRecordLookup records = new ChunkRecordLookup(context, question, deadlineNanos);
-    records.ask(chunk);
-    return records.answer;
+      ClientContext context, ChunkInfo chunk, FindRecords request, long deadlineNanos) {
+    ChunkRecordLookup lookup = new ChunkRecordLookup(context, request, deadlineNanos);
+    lookup.ask(chunk);
+    return lookup.answer;
   }
 
   private void ask(ChunkInfo chunk) {
@@ -66,7 +69,7 @@ final class ChunkRecordLookup {
     if (sealedAt == null) {
       askPrimary(chunk);
     } else if (sealedAt.lsn() == 0) {
-      // It was never begun: no replica need know of it.
+      // The chunk never started, so no replica needs to know it.
       answer.complete(new OpenChunkResult<>(new FoundRecords(List.of(), true, true, 0), chunk));
     } else {
       askReplica(chunk, 0);
@@ -74,21 +77,21 @@ final class ChunkRecordLookup {
   }
 
   /**
-   * A primary that has left a turn to a writer may not know of that one's last append, and tells no
-   * length until it does. One that was restarted may not know all that was committed, and refuses
-   * to. So it is asked for the length before, and after.
+   * Asks the primary, and requests the committed length before and after. During a direct write,
+   * the primary may not know the last append, and delays the length until it does. A restarted
+   * primary may not know all commits, and refuses to report the length.
    */
   private void askPrimary(ChunkInfo chunk) {
     afterLength(
         chunk,
         () ->
             context.when(
-                OpenChunkCall.ask(context, chunk, question, FoundRecords.class, deadlineNanos),
-                this::onPrimarys,
+                OpenChunkCall.ask(context, chunk, request, FoundRecords.class, deadlineNanos),
+                this::onPrimaryReply,
                 this::fail));
   }
 
-  private void onPrimarys(OpenChunkResult<FoundRecords> found) {
+  private void onPrimaryReply(OpenChunkResult<FoundRecords> found) {
     if (found.reply() == null) {
       ask(found.chunk());
     } else if (found.reply().sealed()) {
@@ -98,14 +101,17 @@ final class ChunkRecordLookup {
     }
   }
 
-  /** If the chunk is sealed instead, its replicas are asked. */
+  /**
+   * Runs {@code next} once the primary has reported the length. If the chunk is sealed instead,
+   * asks its replicas.
+   */
   private void afterLength(ChunkInfo chunk, Runnable next) {
-    CommittedLength length = new CommittedLength(question.chunk());
+    CommittedLength length = new CommittedLength(request.chunk());
     context.when(
         OpenChunkCall.ask(context, chunk, length, CommittedTo.class, deadlineNanos),
-        told -> {
-          if (told.reply() == null) {
-            ask(told.chunk());
+        result -> {
+          if (result.reply() == null) {
+            ask(result.chunk());
           } else {
             next.run();
           }
@@ -116,7 +122,7 @@ final class ChunkRecordLookup {
   private void askReplica(ChunkInfo chunk, int tried) {
     List<ReplicaLocation> replicas = chunk.description().replicas();
     if (tried >= replicas.size()) {
-      startOver();
+      nextRound();
       return;
     }
     Destination replica = replicas.get((firstReplica + tried) % replicas.size()).destination();
@@ -125,36 +131,36 @@ final class ChunkRecordLookup {
           lastProblem = replica.address() + ": " + failure + " " + detail;
           askReplica(chunk, tried + 1);
         };
-    context.call(replica, question, attemptNanos, reply -> onFound(chunk, tried, reply), next);
+    context.call(replica, request, attemptNanos, reply -> onFound(chunk, tried, reply), next);
   }
 
   private void onFound(ChunkInfo chunk, int tried, ChunkReply reply) {
     if (reply instanceof FoundRecords found && found.sealed()) {
       answer.complete(new OpenChunkResult<>(found, chunk));
-    } else if (reply instanceof ChunkReply.Refused no
-        && no.code() == ChunkReply.Refused.Code.PERMISSION_DENIED) {
-      fail(Failures.ofRefusal(no));
+    } else if (reply instanceof ChunkReply.Refused refused
+        && refused.code() == ChunkReply.Refused.Code.PERMISSION_DENIED) {
+      fail(Failures.ofRefusal(refused));
     } else {
-      // One that has not heard of the seal may not know of all that is committed.
+      // A replica that does not know the seal may not know all commits.
       lastProblem = "a replica that should be sealed answered " + reply;
       askReplica(chunk, tried + 1);
     }
   }
 
-  private void startOver() {
+  private void nextRound() {
     if (context.now() >= deadlineNanos) {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
               "no replica of "
-                  + question.chunk()
+                  + request.chunk()
                   + " answered "
                   + context.within(context.settings().requestNanos())
                   + ": "
                   + lastProblem));
       return;
     }
-    context.stalls().met(lastProblem, answer);
+    context.stalls().onRetry(lastProblem, answer);
     attemptNanos = Math.min(2 * attemptNanos, context.settings().requestNanos());
     context
         .loop()
@@ -165,7 +171,7 @@ final class ChunkRecordLookup {
                     context
                         .masters()
                         .ask(
-                            new DescribeChunk(question.chunk()),
+                            new DescribeChunk(request.chunk()),
                             MasterReply.Chunk.class,
                             deadlineNanos),
                     described -> ask(described.chunk()),

@@ -29,7 +29,7 @@ final class DuplicateResolver {
   private final Map<Long, RecordedResult> recorded = new HashMap<>();
 
   /**
-   * @param recorded what the writer's row held when it was opened
+   * @param recorded the results in the writer's row when it was opened
    */
   DuplicateResolver(
       ClientContext context,
@@ -46,17 +46,18 @@ final class DuplicateResolver {
     this.writer = writer;
     this.lastRecorded = lastRecorded;
     recorded.forEach(each -> this.recorded.put(each.sequence(), each));
-    // What the row no longer has was recorded before these.
+    // Any result that the row no longer has was recorded before these.
     recorded.stream().mapToLong(RecordedResult::offset).min().ifPresent(search::beginAt);
   }
 
   /**
-   * Sees to an append at or below the last seq.
+   * Handles an append at or below the last sequence.
    *
-   * @param original the one under the same seq that has no outcome yet; null if none
-   * @param ifAbsent what it means if nothing is on record
+   * @param original the pending append with the same sequence, or null
+   * @param ifAbsent the failure if the sequence is not recorded
    */
-  void take(AppendTicket ticket, long sequence, @Nullable AppendTicket original, Failure ifAbsent) {
+  void resolve(
+      AppendTicket ticket, long sequence, @Nullable AppendTicket original, Failure ifAbsent) {
     RecordedResult known = recorded.get(sequence);
     if (original != null && !original.isSameContentAs(ticket)) {
       context.fail(ticket.outcome(), Failures.sequenceReused(sequence));
@@ -74,8 +75,8 @@ final class DuplicateResolver {
   }
 
   /**
-   * Looks up an append of this session, which lies near the end of the file or nowhere: for no
-   * longer than any request may take.
+   * Searches for an append that this session sent. It is near the end of the file or absent, so the
+   * whole search gets only one request timeout.
    */
   void searchSent(AppendTicket ticket, long sequence, long firstChunk, Failure ifAbsent) {
     search(ticket, sequence, firstChunk, ifAbsent);
@@ -94,7 +95,9 @@ final class DuplicateResolver {
                         ifAbsent)));
   }
 
-  /** Looks the seq up; one that was never recorded failed thus. */
+  /**
+   * Searches for the sequence, and fails the append with {@code ifAbsent} if it was never recorded.
+   */
   private void search(AppendTicket ticket, long sequence, long firstChunk, Failure ifAbsent) {
     CompletableFuture<Optional<RecordedResult>> answer =
         search.find(sequence, context.now(), firstChunk);
@@ -105,7 +108,7 @@ final class DuplicateResolver {
                 result -> answer(ticket, result, ifAbsent),
                 () -> context.fail(ticket.outcome(), ifAbsent)),
         failure -> searchFailed(ticket, sequence, firstChunk, failure, ifAbsent));
-    // Whoever closes the appender waits no longer: nobody is to go on through the whole file.
+    // Cancels the search when the appender is closed, so that it does not walk the whole file.
     context.when(
         ticket.outcome(),
         appended -> answer.complete(Optional.empty()),
@@ -166,7 +169,7 @@ final class DuplicateResolver {
       Appended found = new Appended(result.sequence(), result.offset(), result.length(), true);
       boolean repeat = result.sequence() <= lastRecorded.getAsLong();
       context.when(
-          truncations.mark(found, ticket.askedNanos()),
+          truncations.mark(found, ticket.startNanos()),
           ticket.outcome()::complete,
           failure -> {
             if (!repeat) {

@@ -17,32 +17,33 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a file is appended to. Shared by all who use the file in this client: one question to the
- * master serves all who wait, and a chunk is reported at most every {@value #SEAL_EVERY_MILLIS} ms.
+ * Finds the tail of one file for all its users in this client. Concurrent callers share one request
+ * to the masters, and the seal of a chunk is requested at most every {@value #SEAL_INTERVAL_MILLIS}
+ * ms.
  *
- * <p>A caller shares only a question that ends by its own deadline. That question may time out
+ * <p>A caller shares only a request that ends by its own deadline. That request may time out
  * earlier, so a caller that has time left must ask again.
  */
 public final class FileTail {
-  private static final long SEAL_EVERY_MILLIS = 500;
-  private static final long SEAL_ANOTHER_EVERY_MILLIS = 50;
+  private static final long SEAL_INTERVAL_MILLIS = 500;
+  private static final long OTHER_SEAL_INTERVAL_MILLIS = 50;
   private static final int STALE_MAX = 8;
 
   private final ClientContext context;
   private final FileId file;
-  private @Nullable Tail known;
-  private @Nullable Asked reading;
-  private @Nullable Asked sealing;
-  private @Nullable ChunkId sealAskedChunk;
-  private long sealAskedNanos;
+  private @Nullable Tail cached;
+  private @Nullable Lookup reading;
+  private @Nullable Lookup sealing;
+  private @Nullable ChunkId lastSealChunk;
+  private long lastSealNanos;
 
   public FileTail(ClientContext context, FileId file) {
     this.context = context;
     this.file = file;
   }
 
-  /** A question to the master that is under way, or was answered. */
-  private record Asked(CompletableFuture<Tail> tail, long sinceNanos, long deadlineNanos) {
+  /** A request to the masters that is in flight or has completed. */
+  private record Lookup(CompletableFuture<Tail> tail, long sinceNanos, long deadlineNanos) {
     boolean endsBy(long nanos) {
       return !tail.isDone() && deadlineNanos <= nanos;
     }
@@ -52,27 +53,27 @@ public final class FileTail {
     return file;
   }
 
-  /** A tail that meets the need, opened if the file has none; fails with why there is none. */
-  CompletableFuture<Tail> find(TailRequest need, long deadlineNanos) {
-    if (known != null && need.isMetBy(known)) {
-      return CompletableFuture.completedFuture(known);
+  /** Returns a tail that satisfies the request, and opens one if the file has none. */
+  CompletableFuture<Tail> find(TailRequest request, long deadlineNanos) {
+    if (cached != null && request.isMetBy(cached)) {
+      return CompletableFuture.completedFuture(cached);
     }
-    ChunkId ending = need.troubled();
-    if (ending != null && need.seal() != null && maySeal(ending)) {
-      return seal(ending, need.seal(), deadlineNanos);
+    ChunkId failedChunk = request.failedChunk();
+    if (failedChunk != null && request.seal() != null && maySeal(failedChunk)) {
+      return seal(failedChunk, request.seal(), deadlineNanos);
     }
-    return read(need.sinceNanos(), deadlineNanos);
+    return read(request.sinceNanos(), deadlineNanos);
   }
 
   private boolean maySeal(ChunkId chunk) {
-    long millis = chunk.equals(sealAskedChunk) ? SEAL_EVERY_MILLIS : SEAL_ANOTHER_EVERY_MILLIS;
-    return sealAskedChunk == null
+    long millis = chunk.equals(lastSealChunk) ? SEAL_INTERVAL_MILLIS : OTHER_SEAL_INTERVAL_MILLIS;
+    return lastSealChunk == null
         || isSealing(chunk)
-        || context.now() - sealAskedNanos >= millis * 1_000_000;
+        || context.now() - lastSealNanos >= millis * 1_000_000;
   }
 
   private boolean isSealing(ChunkId chunk) {
-    return sealing != null && !sealing.tail().isDone() && chunk.equals(sealAskedChunk);
+    return sealing != null && !sealing.tail().isDone() && chunk.equals(lastSealChunk);
   }
 
   private CompletableFuture<Tail> seal(ChunkId chunk, SealReason reason, long deadlineNanos) {
@@ -80,9 +81,9 @@ public final class FileTail {
       return sealing.tail();
     }
     long since = context.now();
-    sealAskedChunk = chunk;
-    sealAskedNanos = since;
-    CompletableFuture<Tail> asked =
+    lastSealChunk = chunk;
+    lastSealNanos = since;
+    CompletableFuture<Tail> started =
         context
             .masters()
             .ask(
@@ -90,89 +91,96 @@ public final class FileTail {
                 MasterReply.SealDecided.class,
                 deadlineNanos)
             .thenCompose(decided -> next(decided, since, deadlineNanos))
-            .exceptionallyCompose(thrown -> unknown(chunk, thrown, since, deadlineNanos));
-    sealing = new Asked(asked, since, deadlineNanos);
-    return asked;
+            .exceptionallyCompose(thrown -> onSealFailed(chunk, thrown, since, deadlineNanos));
+    sealing = new Lookup(started, since, deadlineNanos);
+    return started;
   }
 
   private CompletableFuture<Tail> next(
       MasterReply.SealDecided decided, long sinceNanos, long deadlineNanos) {
     ChunkInfo next = decided.nextTail();
     return next != null && next.isOpen()
-        ? CompletableFuture.completedFuture(learn(new Tail(next, sinceNanos)))
+        ? CompletableFuture.completedFuture(update(new Tail(next, sinceNanos)))
         : read(sinceNanos, deadlineNanos);
   }
 
-  /** The masters do not know the chunk: its file was deleted, or they were restored. */
-  private CompletableFuture<Tail> unknown(
+  /**
+   * Handles a failed seal. If the masters do not know the chunk, its file was deleted or they were
+   * restored.
+   */
+  private CompletableFuture<Tail> onSealFailed(
       ChunkId chunk, Throwable thrown, long sinceNanos, long deadlineNanos) {
     Failure failure = OperationFailed.failureOf(thrown);
     if (failure.kind() != Failure.Kind.NOT_FOUND) {
       return OperationFailed.future(failure);
     }
-    if (known != null && known.chunk().equals(chunk)) {
-      known = null;
+    if (cached != null && cached.chunk().equals(chunk)) {
+      cached = null;
     }
     return read(sinceNanos, deadlineNanos);
   }
 
   private CompletableFuture<Tail> read(long sinceNanos, long deadlineNanos) {
-    Asked under = reading;
-    if (under != null && under.endsBy(deadlineNanos) && under.sinceNanos() >= sinceNanos) {
-      return under.tail();
+    Lookup current = reading;
+    if (current != null && current.endsBy(deadlineNanos) && current.sinceNanos() >= sinceNanos) {
+      return current.tail();
     }
     long since = context.now();
-    Asked asked = new Asked(readFrom(since, deadlineNanos, 0), since, deadlineNanos);
-    reading = asked;
-    return asked.tail();
+    Lookup started = new Lookup(readFrom(since, deadlineNanos, 0), since, deadlineNanos);
+    reading = started;
+    return started.tail();
   }
 
-  private CompletableFuture<Tail> readFrom(long sinceNanos, long deadlineNanos, int stale) {
+  private CompletableFuture<Tail> readFrom(long sinceNanos, long deadlineNanos, int staleAttempts) {
     return context
         .lastChunk(file, deadlineNanos)
         .thenCompose(
             found -> {
               ChunkInfo last = found.orElse(null);
               return last != null && last.isOpen()
-                  ? CompletableFuture.completedFuture(learn(new Tail(last, sinceNanos)))
-                  : open(last, sinceNanos, deadlineNanos, stale);
+                  ? CompletableFuture.completedFuture(update(new Tail(last, sinceNanos)))
+                  : open(last, sinceNanos, deadlineNanos, staleAttempts);
             });
   }
 
   private CompletableFuture<Tail> open(
-      @Nullable ChunkInfo last, long sinceNanos, long deadlineNanos, int stale) {
+      @Nullable ChunkInfo last, long sinceNanos, long deadlineNanos, int staleAttempts) {
     ChunkId predecessor = last == null ? null : last.description().chunk();
     return context
         .masters()
-        .ask(new OpenTail(file, predecessor, beside()), MasterReply.Chunk.class, deadlineNanos)
-        .thenApply(opened -> learn(new Tail(opened.chunk(), sinceNanos)))
-        .exceptionallyCompose(thrown -> again(thrown, sinceNanos, deadlineNanos, stale));
+        .ask(new OpenTail(file, predecessor, affinity()), MasterReply.Chunk.class, deadlineNanos)
+        .thenApply(opened -> update(new Tail(opened.chunk(), sinceNanos)))
+        .exceptionallyCompose(
+            thrown -> retryIfStale(thrown, sinceNanos, deadlineNanos, staleAttempts));
   }
 
-  /** Small appends to files with the same servers travel and are synced together. */
-  private @Nullable Id128 beside() {
+  /**
+   * Returns this client's id if its appends are small. Files on the same servers share requests and
+   * syncs.
+   */
+  private @Nullable Id128 affinity() {
     return context.appendSize().isSmall() ? context.masters().client() : null;
   }
 
-  private CompletableFuture<Tail> again(
-      Throwable thrown, long sinceNanos, long deadlineNanos, int stale) {
+  private CompletableFuture<Tail> retryIfStale(
+      Throwable thrown, long sinceNanos, long deadlineNanos, int staleAttempts) {
     Failure failure = OperationFailed.failureOf(thrown);
-    return failure.kind() == Failure.Kind.STALE && stale < STALE_MAX
-        ? readFrom(sinceNanos, deadlineNanos, stale + 1)
+    return failure.kind() == Failure.Kind.STALE && staleAttempts < STALE_MAX
+        ? readFrom(sinceNanos, deadlineNanos, staleAttempts + 1)
         : OperationFailed.future(failure);
   }
 
-  /** Keeps the newest; says what who has asked for it may go on with. */
-  private Tail learn(Tail found) {
-    Tail before = known;
+  /** Caches the newest tail, and returns the one that the caller should use. */
+  private Tail update(Tail found) {
+    Tail before = cached;
     if (before == null || found.isNewerThan(before)) {
       if (before != null && !before.chunk().equals(found.chunk())) {
         context.events().tailChanged();
       }
-      known = found;
+      cached = found;
     } else if (found.chunk().compareTo(before.chunk()) < 0) {
-      known = new Tail(before.info(), Math.max(before.readNanos(), found.readNanos()));
-      return known;
+      cached = new Tail(before.info(), Math.max(before.readNanos(), found.readNanos()));
+      return cached;
     }
     return found;
   }

@@ -13,29 +13,32 @@ import java.util.function.LongFunction;
 final class FlushTracker {
   private final EventLoop loop;
 
-  /** In the order they were asked for; those at the front that are done are let go. */
-  private final Deque<Open> open = new ArrayDeque<>();
+  /** The appends in order. Completed ones are dropped from the front. */
+  private final Deque<Pending> pending = new ArrayDeque<>();
 
-  /** Without the bytes: those are no longer wanted once there is an outcome. */
-  private record Open(long sequence, CompletableFuture<?> outcome) {}
+  /** An append without its bytes, so that they can be collected once it has an outcome. */
+  private record Pending(long sequence, CompletableFuture<?> outcome) {}
 
   FlushTracker(EventLoop loop) {
     this.loop = loop;
   }
 
-  /** One more append; its outcome completes on the loop. */
+  /** Tracks an append, whose outcome completes on the loop. */
   void add(AppendTicket append) {
     dropDone();
-    open.add(new Open(append.sequence(), append.outcome()));
+    pending.add(new Pending(append.sequence(), append.outcome()));
   }
 
-  /** Done when all that was added has its outcome, and whoever hangs on the outcomes has heard. */
+  /**
+   * Returns a future that completes when all tracked appends have their outcomes, and their
+   * callbacks have run.
+   */
   CompletableFuture<Void> flush() {
     dropDone();
     CompletableFuture<Void> flushed = new CompletableFuture<>();
     CompletableFuture<?>[] outcomes =
-        open.stream().map(Open::outcome).toArray(CompletableFuture<?>[]::new);
-    // Later: others that hang on the same outcome may not have been told yet.
+        pending.stream().map(Pending::outcome).toArray(CompletableFuture<?>[]::new);
+    // Completes in a later task, because other callbacks of the same outcome may not have run yet.
     CompletableFuture<Void> unused =
         CompletableFuture.allOf(outcomes)
             .whenComplete((value, thrown) -> loop.execute(() -> flushed.complete(null)));
@@ -43,19 +46,19 @@ final class FlushTracker {
   }
 
   /**
-   * Fails what has no outcome even now: nobody is to wait for ever.
+   * Fails the appends that still have no outcome, so that no caller waits forever.
    *
-   * @param failureOf by the seq that was asked for
+   * @param failureOf gives the failure for a requested sequence
    */
   void end(LongFunction<Failure> failureOf) {
-    for (Open each : List.copyOf(open)) {
+    for (Pending each : List.copyOf(pending)) {
       each.outcome().completeExceptionally(new OperationFailed(failureOf.apply(each.sequence())));
     }
   }
 
   private void dropDone() {
-    while (!open.isEmpty() && open.peek().outcome().isDone()) {
-      open.remove();
+    while (!pending.isEmpty() && pending.peek().outcome().isDone()) {
+      pending.remove();
     }
   }
 }

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryCall<R extends ChunkReply> {
   private final ClientContext context;
   private final FileTail tails;
-  private final Function<ChunkId, ChunkRequest> question;
+  private final Function<ChunkId, ChunkRequest> requestFor;
   private final Class<R> expected;
   private final long beganNanos;
   private final long deadlineNanos;
-  private final RetryPolicy retries;
+  private final RetryPolicy retryPolicy;
   private final CompletableFuture<R> answer = new CompletableFuture<>();
   private @Nullable Tail tail;
   private String lastProblem = "the file's last chunk was not found";
@@ -36,44 +36,45 @@ final class PrimaryCall<R extends ChunkReply> {
   private PrimaryCall(
       ClientContext context,
       FileTail tails,
-      Function<ChunkId, ChunkRequest> question,
+      Function<ChunkId, ChunkRequest> requestFor,
       Class<R> expected,
       long deadlineNanos) {
     this.context = context;
     this.tails = tails;
-    this.question = question;
+    this.requestFor = requestFor;
     this.expected = expected;
     this.beganNanos = context.now();
     this.deadlineNanos = deadlineNanos;
-    this.retries = new RetryPolicy(context.seed());
+    this.retryPolicy = new RetryPolicy(context.seed());
   }
 
-  /** Asks. The question must be one that may be repeated. */
+  /** Sends the request, which must be idempotent. */
   static <R extends ChunkReply> CompletableFuture<R> ask(
       ClientContext context,
       FileTail tails,
-      Function<ChunkId, ChunkRequest> question,
+      Function<ChunkId, ChunkRequest> requestFor,
       Class<R> expected,
       long deadlineNanos) {
-    PrimaryCall<R> ask = new PrimaryCall<>(context, tails, question, expected, deadlineNanos);
+    PrimaryCall<R> ask = new PrimaryCall<>(context, tails, requestFor, expected, deadlineNanos);
     ask.findTail(TailRequest.fresh(ask.beganNanos));
     return ask.answer;
   }
 
-  private void findTail(TailRequest need) {
-    context.when(tails.find(need, deadlineNanos), this::onTail, failure -> onNoTail(need, failure));
+  private void findTail(TailRequest wanted) {
+    context.when(
+        tails.find(wanted, deadlineNanos), this::onTail, failure -> onNoTail(wanted, failure));
   }
 
   /** The lookup may have been another caller's, with an earlier deadline. */
-  private void onNoTail(TailRequest need, Failure failure) {
+  private void onNoTail(TailRequest wanted, Failure failure) {
     if (!failure.isTransient()) {
       fail(failure);
       return;
     }
     long leftNanos = Math.max(0, deadlineNanos - context.now());
-    long pauseNanos = retries.tailPauseNanos();
+    long pauseNanos = retryPolicy.tailPauseNanos();
     if (pauseNanos < leftNanos) {
-      context.loop().after(pauseNanos, () -> findTail(need));
+      context.loop().after(pauseNanos, () -> findTail(wanted));
     } else {
       context.loop().after(leftNanos, () -> fail(failure));
     }
@@ -82,7 +83,7 @@ final class PrimaryCall<R extends ChunkReply> {
   private void onTail(Tail found) {
     boolean same = tail != null && tail.chunk().equals(found.chunk());
     tail = found;
-    retries.onTail(same, context.now());
+    retryPolicy.onTail(same, context.now());
     sendWhenDue(found);
   }
 
@@ -93,8 +94,8 @@ final class PrimaryCall<R extends ChunkReply> {
           Failure.of(
               Failure.Kind.UNAVAILABLE,
               "no answer " + context.within(deadlineNanos - beganNanos) + ": " + lastProblem));
-    } else if (retries.retryNanos() > now) {
-      long pause = Math.min(retries.retryNanos(), deadlineNanos) - now;
+    } else if (retryPolicy.retryNanos() > now) {
+      long pause = Math.min(retryPolicy.retryNanos(), deadlineNanos) - now;
       context.loop().after(pause, () -> sendWhenDue(to));
     } else {
       send(to, Math.min(context.settings().writer().silenceNanos(), deadlineNanos - now));
@@ -104,24 +105,24 @@ final class PrimaryCall<R extends ChunkReply> {
   private void send(Tail to, long timeoutNanos) {
     context.call(
         to.primary(),
-        question.apply(to.chunk()),
+        requestFor.apply(to.chunk()),
         timeoutNanos,
         reply -> onReply(to, reply),
-        (failure, detail) -> onTrouble(to, RetryCause.of(failure), failure + ": " + detail));
+        (failure, detail) -> onFailure(to, RetryCause.of(failure), failure + ": " + detail));
   }
 
   private void onReply(Tail from, ChunkReply reply) {
     if (expected.isInstance(reply)) {
       answer.complete(expected.cast(reply));
     } else if (reply instanceof Refused refused) {
-      RetryCause trouble = RetryCause.of(refused.code());
-      if (trouble == RetryCause.FINAL || trouble == RetryCause.NEGATIVE) {
+      RetryCause cause = RetryCause.of(refused.code());
+      if (cause == RetryCause.FINAL || cause == RetryCause.NEGATIVE) {
         fail(failureOf(refused));
       } else {
-        onTrouble(from, trouble, refused.code() + ": " + refused.message());
+        onFailure(from, cause, refused.code() + ": " + refused.message());
       }
     } else {
-      onTrouble(from, RetryCause.BUSY, "unexpected response type");
+      onFailure(from, RetryCause.BUSY, "unexpected response type");
     }
   }
 
@@ -133,14 +134,14 @@ final class PrimaryCall<R extends ChunkReply> {
         : Failures.ofRefusal(refused);
   }
 
-  private void onTrouble(Tail from, RetryCause trouble, String problem) {
+  private void onFailure(Tail from, RetryCause cause, String problem) {
     lastProblem = problem;
-    context.stalls().met(problem, answer);
-    TailRequest need = retries.onTrouble(trouble, from.chunk(), context.now());
-    if (need == null) {
+    context.stalls().onRetry(problem, answer);
+    TailRequest wanted = retryPolicy.onFailure(cause, from.chunk(), context.now());
+    if (wanted == null) {
       sendWhenDue(from);
     } else {
-      findTail(need);
+      findTail(wanted);
     }
   }
 

@@ -35,11 +35,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the original result of an append at any age, by following the file's chunks back from its
- * end. One search at a time; the next one profits from what the last one learned. A deadline is one
- * for each question, not for the whole way: a file may have any number of chunks. What a later
- * incarnation of the writer recorded is not found: it may have given the same seq to another
- * append.
+ * Finds the original result of an append of any age, by following the file's chunks back from its
+ * end. Searches run one at a time, and share a cache. The deadline applies to each request, not to
+ * the whole search, because a file may have any number of chunks. Records of a later incarnation of
+ * the writer are ignored, because it may have used the same sequence for another append.
  *
  * <p>Truncation and trimming free chunks, and their records with them. If the record could have
  * been in such a chunk, the search fails with {@code TRUNCATED} or {@code RECORD_TRIMMED}. A
@@ -52,29 +51,29 @@ final class RecordSearch {
   private final Supplier<WriterEpoch> epoch;
   private final RecordIndex index = new RecordIndex();
 
-  /** The chunks before the last one that were come by: some hundred bytes for each. */
+  /** The visited chunks before the last one. Each costs a few hundred bytes. */
   private final Map<ChunkId, ChunkInfo> sealed = new HashMap<>();
 
-  private final Deque<Wanted> queue = new ArrayDeque<>();
+  private final Deque<Search> queue = new ArrayDeque<>();
 
   /**
-   * Questions that had no answer, by the chunk they were about, none for the end of the file. A
-   * search that waited in the queue repeats them only for the rest of its own request timeout.
+   * The failed requests, by chunk, or under the empty key for the end of the file. A search that
+   * waited in the queue repeats them only for the rest of its own request timeout.
    */
-  private final Map<Optional<ChunkId>, Failure> unanswered = new HashMap<>();
+  private final Map<Optional<ChunkId>, Failure> failedRequests = new HashMap<>();
 
   private long beginOffset = Long.MAX_VALUE;
   private @Nullable Tail end;
   private @Nullable ChunkInfo last;
   private long lastReadNanos = Long.MIN_VALUE;
-  private boolean walking;
+  private boolean running;
   private boolean starting;
 
   /** Why the current search cannot tell that its record is absent; null if it can. */
   private @Nullable Failure gap;
 
   /**
-   * @param epoch the writer's own, which it may raise
+   * @param epoch supplies the writer's current epoch, which may rise
    */
   RecordSearch(ClientContext context, FileId file, WriterId writer, Supplier<WriterEpoch> epoch) {
     this.context = context;
@@ -83,140 +82,139 @@ final class RecordSearch {
     this.epoch = epoch;
   }
 
-  private record Wanted(
+  private record Search(
       long sequence,
       long sinceNanos,
       long firstChunk,
       CompletableFuture<Optional<RecordedResult>> answer) {}
 
   /**
-   * The recorded result of a seq, or empty if it is in no chunk of the file as it was after {@code
-   * sinceNanos}. Whoever no longer wants it completes the future, and the search ends.
+   * Returns the recorded result of a sequence, or empty if it is in no chunk that the file had
+   * after {@code sinceNanos}. The caller cancels the search by completing the future.
    */
   CompletableFuture<Optional<RecordedResult>> find(long sequence, long sinceNanos) {
     return find(sequence, sinceNanos, 0);
   }
 
-  /** The same for a record that cannot be in a chunk with an id below {@code firstChunk}. */
+  /** Searches for a record that cannot be in a chunk with an id below {@code firstChunk}. */
   CompletableFuture<Optional<RecordedResult>> find(
       long sequence, long sinceNanos, long firstChunk) {
     CompletableFuture<Optional<RecordedResult>> answer = new CompletableFuture<>();
-    queue.add(new Wanted(sequence, sinceNanos, firstChunk, answer));
+    queue.add(new Search(sequence, sinceNanos, firstChunk, answer));
     next();
     return answer;
   }
 
   /**
-   * The first search begins here, at a record of the writer's, and not at the end of the file. What
-   * is not found from there on back is looked for from the end all the same.
-   *
-   * @param offset in the file
+   * Makes the first search start at this file offset, where the writer has a record. If the
+   * sequence is not found from there backwards, the search starts again from the end of the file.
    */
   void beginAt(long offset) {
     beginOffset = offset;
   }
 
   /**
-   * The writer sends nothing behind this tail, and nothing more at all: its records end there,
-   * whatever became of the file.
+   * Notes that the writer has stopped, and sent nothing beyond this tail. Searches then start
+   * there, whatever happened to the file.
    */
   void endAt(Tail tail) {
     end = tail;
   }
 
-  /** Starts the next search, unless one is under way. Many in a row end at once: no recursion. */
+  /**
+   * Starts the next search, unless one is running. It loops instead of recursing, because many may
+   * finish at once.
+   */
   private void next() {
     if (starting) {
       return;
     }
     starting = true;
-    while (!walking && !queue.isEmpty()) {
-      Wanted wanted = queue.remove();
-      if (wanted.answer().isDone()) {
+    while (!running && !queue.isEmpty()) {
+      Search search = queue.remove();
+      if (search.answer().isDone()) {
         continue;
       }
-      RecordedResult onPage = index.find(wanted.sequence());
-      walking = true;
+      RecordedResult cached = index.find(search.sequence());
+      running = true;
       gap = null;
-      if (onPage != null) {
-        done(wanted, onPage);
+      if (cached != null) {
+        complete(search, cached);
       } else if (last != null) {
-        visit(wanted, last);
+        visit(search, last);
       } else if (beginOffset < Long.MAX_VALUE && end == null) {
-        start(wanted, deadline -> context.chunkAt(file, beginOffset, deadline), Long.MIN_VALUE);
+        start(search, deadline -> context.chunkAt(file, beginOffset, deadline), Long.MIN_VALUE);
       } else {
-        refresh(wanted);
+        refresh(search);
       }
     }
     starting = false;
-    if (!walking) {
-      unanswered.clear();
+    if (!running) {
+      failedRequests.clear();
     }
   }
 
-  /** Asks a question, which takes its deadline as an argument. */
+  /** Sends a request, which takes its deadline as an argument. */
   private <T> void ask(
-      Wanted wanted,
+      Search search,
       Optional<ChunkId> about,
-      LongFunction<CompletableFuture<T>> question,
+      LongFunction<CompletableFuture<T>> request,
       Consumer<T> then) {
-    Failure before = unanswered.get(about);
+    Failure before = failedRequests.get(about);
     long deadlineNanos =
         before == null
             ? context.deadline()
-            : wanted.sinceNanos() + context.settings().requestNanos();
+            : search.sinceNanos() + context.settings().requestNanos();
     if (before != null && deadlineNanos <= context.now()) {
-      fail(wanted, before);
+      fail(search, before);
       return;
     }
     context.when(
-        question.apply(deadlineNanos),
+        request.apply(deadlineNanos),
         answer -> {
-          unanswered.remove(about);
+          failedRequests.remove(about);
           then.accept(answer);
         },
         failure -> {
           if (about.isPresent() && failure.kind() == Failure.Kind.NOT_FOUND) {
-            // The chunk was freed after it was learned.
+            // The chunk was freed after it was cached.
             sealed.remove(about.get());
-            refresh(wanted);
+            refresh(search);
             return;
           }
-          unanswered.put(about, failure);
-          fail(wanted, failure);
+          failedRequests.put(about, failure);
+          fail(search, failure);
         });
   }
 
-  private void refresh(Wanted wanted) {
-    start(wanted, deadline -> lastChunk(wanted, deadline), context.now());
+  private void refresh(Search search) {
+    start(search, deadline -> lastChunk(search, deadline), context.now());
   }
 
   /**
-   * Goes back from a chunk.
+   * Searches backwards from the chunk that the request returns.
    *
-   * @param readNanos the file ended with it at some instant after this
+   * @param readNanos that chunk was the file's last at some instant after this
    */
   private void start(
-      Wanted wanted,
-      LongFunction<CompletableFuture<Optional<ChunkInfo>>> question,
-      long readNanos) {
+      Search search, LongFunction<CompletableFuture<Optional<ChunkInfo>>> request, long readNanos) {
     ask(
-        wanted,
+        search,
         Optional.empty(),
-        question,
+        request,
         found -> {
           gap = null;
           last = found.orElse(null);
           lastReadNanos = readNanos;
           if (last == null) {
-            done(wanted, null);
+            complete(search, null);
           } else {
-            visit(wanted, last);
+            visit(search, last);
           }
         });
   }
 
-  private CompletableFuture<Optional<ChunkInfo>> lastChunk(Wanted wanted, long deadlineNanos) {
+  private CompletableFuture<Optional<ChunkInfo>> lastChunk(Search search, long deadlineNanos) {
     if (end == null) {
       return context.lastChunk(file, deadlineNanos);
     }
@@ -224,86 +222,86 @@ final class RecordSearch {
         LastTailSealer.of(context, end, deadlineNanos).thenApply(Optional::of);
     // If that chunk is freed, an earlier one that got the record may live on in the target of a
     // concat.
-    return wanted.firstChunk() < end.chunk().value()
+    return search.firstChunk() < end.chunk().value()
         ? sealedEnd
-        : sealedEnd.exceptionallyCompose(RecordSearch::emptied);
+        : sealedEnd.exceptionallyCompose(RecordSearch::emptyIfFreed);
   }
 
-  /** A chunk that the masters do not know was freed, with all its records. */
-  private static CompletableFuture<Optional<ChunkInfo>> emptied(Throwable thrown) {
+  /** Treats a chunk that the masters do not know as freed, with all its records. */
+  private static CompletableFuture<Optional<ChunkInfo>> emptyIfFreed(Throwable thrown) {
     Failure failure = OperationFailed.failureOf(thrown);
     return failure.kind() == Failure.Kind.NOT_FOUND
         ? CompletableFuture.completedFuture(Optional.empty())
         : OperationFailed.future(failure);
   }
 
-  private void visit(Wanted wanted, ChunkInfo chunk) {
-    visit(wanted, chunk, index.lowest(chunk.description().chunk()));
+  private void visit(Search search, ChunkInfo chunk) {
+    visit(search, chunk, index.lowest(chunk.description().chunk()));
   }
 
   /**
-   * Goes back from a chunk for as long as what is known tells the way. That may be past many
-   * thousands of chunks: a loop, and no calls one within the other.
+   * Walks backwards from a chunk as far as the cache allows. That may be thousands of chunks, so it
+   * loops instead of recursing.
    *
-   * @param lowestThere the lowest seq recorded in the chunk; null if that is not known
+   * @param lowestInChunk the lowest sequence recorded in the chunk, or null if it is unknown
    */
-  private void visit(Wanted wanted, ChunkInfo from, @Nullable Long lowestThere) {
-    if (wanted.answer().isDone()) {
-      goOn();
+  private void visit(Search search, ChunkInfo from, @Nullable Long lowestInChunk) {
+    if (search.answer().isDone()) {
+      finishSearch();
       return;
     }
     ChunkInfo chunk = from;
-    Long lowest = lowestThere;
-    while (lowest != null && lowest > wanted.sequence()) {
-      if (lowest != RecordIndex.NOTHING) {
+    Long lowest = lowestInChunk;
+    while (lowest != null && lowest > search.sequence()) {
+      if (lowest != RecordIndex.NO_RECORDS) {
         gap = null;
       }
       Predecessor before = chunk.description().predecessor();
       if (before == null) {
-        done(wanted, null);
+        complete(search, null);
         return;
       }
       ChunkInfo known = sealed.get(before.chunk());
       if (known == null) {
-        describe(wanted, before.chunk(), chunk);
+        describe(search, before.chunk(), chunk);
         return;
       }
       chunk = known;
       lowest = index.lowest(before.chunk());
     }
     if (lowest == null) {
-      askForLowest(wanted, chunk);
+      fetchLowest(search, chunk);
     } else {
-      lookInto(wanted, chunk);
+      searchChunk(search, chunk);
     }
   }
 
-  private void askForLowest(Wanted wanted, ChunkInfo chunk) {
+  private void fetchLowest(Search search, ChunkInfo chunk) {
     ask(
-        wanted,
+        search,
         chunk,
         1,
         0,
         1,
         answered -> {
           List<RecordedResult> results = found(answered).results();
-          long first = results.isEmpty() ? RecordIndex.NOTHING : results.get(0).sequence();
+          long first = results.isEmpty() ? RecordIndex.NO_RECORDS : results.get(0).sequence();
           if (!results.isEmpty() || !answered.chunk().isOpen()) {
-            index.learnLowest(chunk.description().chunk(), first);
+            index.putLowest(chunk.description().chunk(), first);
           }
-          visit(wanted, answered.chunk(), first);
+          visit(search, answered.chunk(), first);
         });
   }
 
-  private void lookInto(Wanted wanted, ChunkInfo chunk) {
+  private void searchChunk(Search search, ChunkInfo chunk) {
     ChunkId id = chunk.description().chunk();
-    long sequence = wanted.sequence();
+    long sequence = search.sequence();
     if (gap == null && index.covers(id, sequence)) {
-      done(wanted, index.find(sequence));
+      complete(search, index.find(sequence));
       return;
     }
     ask(
-        wanted,
+        search,
         chunk,
         sequence,
         index.nextLsn(id, sequence),
@@ -311,29 +309,29 @@ final class RecordSearch {
         answered -> {
           FoundRecords found = found(answered);
           gap = found.results().isEmpty() ? gap : null;
-          index.learnPage(id, sequence, found.results(), found.nextLsn());
-          done(wanted, index.find(sequence));
+          index.putPage(id, sequence, found.results(), found.nextLsn());
+          complete(search, index.find(sequence));
         });
   }
 
-  private void describe(Wanted wanted, ChunkId chunk, ChunkInfo successor) {
+  private void describe(Search search, ChunkId chunk, ChunkInfo successor) {
     ask(
-        wanted,
+        search,
         Optional.of(chunk),
         deadline ->
             context
                 .masters()
                 .ask(new DescribeChunk(chunk), MasterReply.Chunk.class, deadline)
                 .thenApply(described -> Optional.of(described.chunk()))
-                .exceptionallyCompose(RecordSearch::emptied),
+                .exceptionallyCompose(RecordSearch::emptyIfFreed),
         described -> {
           if (described.isPresent()) {
-            learn(described.get());
-            visit(wanted, described.get());
-          } else if (chunk.value() < wanted.firstChunk()) {
-            done(wanted, null);
+            cacheChunk(described.get());
+            visit(search, described.get());
+          } else if (chunk.value() < search.firstChunk()) {
+            complete(search, null);
           } else {
-            crossGap(wanted, chunk, successor.start(), successor.start());
+            crossGap(search, chunk, successor.start(), successor.start());
           }
         });
   }
@@ -345,12 +343,12 @@ final class RecordSearch {
    * @param gapEnd where the successor of the freed chunk starts
    * @param offset the extents from here on have been looked at
    */
-  private void crossGap(Wanted wanted, ChunkId freed, long gapEnd, long offset) {
-    ListChunks question = new ListChunks(file, Math.max(0, offset - 1), 1, true);
+  private void crossGap(Search search, ChunkId freed, long gapEnd, long offset) {
+    ListChunks request = new ListChunks(file, Math.max(0, offset - 1), 1, true);
     ask(
-        wanted,
+        search,
         Optional.empty(),
-        deadline -> context.masters().ask(question, MasterReply.Chunks.class, deadline),
+        deadline -> context.masters().ask(request, MasterReply.Chunks.class, deadline),
         answer -> {
           FileLayout layout = answer.layoutOrPlain();
           ChunkInfo before =
@@ -361,18 +359,18 @@ final class RecordSearch {
           if (before != null
               && !(before.wasAppendedTo(file)
                   && before.description().chunk().compareTo(freed) < 0)) {
-            crossGap(wanted, freed, gapEnd, before.start());
+            crossGap(search, freed, gapEnd, before.start());
             return;
           }
           if (before == null && layout.firstOffset() > 0) {
-            gap = Failures.recordTrimmed(wanted.sequence());
+            gap = Failures.recordTrimmed(search.sequence());
           } else if (mayBeCutWithin(layout, before == null ? 0 : before.end(), gapEnd)) {
             gap = Failure.of(Failure.Kind.TRUNCATED, "its chunk was cut off");
           }
           if (before == null) {
-            done(wanted, null);
+            complete(search, null);
           } else {
-            visit(wanted, before);
+            visit(search, before);
           }
         });
   }
@@ -388,8 +386,8 @@ final class RecordSearch {
     return forgotten || cuts.stream().anyMatch(cut -> from <= cut.length() && cut.length() <= to);
   }
 
-  /** Keeps what is the newest known of a chunk: its replicas move. */
-  private void learn(ChunkInfo chunk) {
+  /** Caches the latest description of a chunk, because its replicas move. */
+  private void cacheChunk(ChunkInfo chunk) {
     ChunkId id = chunk.description().chunk();
     if (last != null && last.description().chunk().equals(id)) {
       last = chunk;
@@ -399,14 +397,14 @@ final class RecordSearch {
   }
 
   private void ask(
-      Wanted wanted,
+      Search search,
       ChunkInfo chunk,
       long fromSequence,
       long fromLsn,
       int max,
       Consumer<OpenChunkResult<FoundRecords>> then) {
     WriterEpoch latest = epoch.get();
-    FindRecords question =
+    FindRecords request =
         new FindRecords(
             chunk.description().chunk(),
             writer,
@@ -416,16 +414,16 @@ final class RecordSearch {
             fromLsn,
             max);
     ask(
-        wanted,
-        Optional.of(question.chunk()),
-        deadline -> ChunkRecordLookup.find(context, chunk, question, deadline),
+        search,
+        Optional.of(request.chunk()),
+        deadline -> ChunkRecordLookup.find(context, chunk, request, deadline),
         answered -> {
-          learn(answered.chunk());
+          cacheChunk(answered.chunk());
           if (latest.equals(epoch.get())) {
             then.accept(answered);
           } else {
-            // It may leave out what was appended since the epoch was raised.
-            ask(wanted, answered.chunk(), fromSequence, fromLsn, max, then);
+            // The reply may omit what was appended since the epoch was raised.
+            ask(search, answered.chunk(), fromSequence, fromLsn, max, then);
           }
         });
   }
@@ -438,26 +436,26 @@ final class RecordSearch {
     return reply;
   }
 
-  private void done(Wanted wanted, @Nullable RecordedResult result) {
-    if (result == null && lastReadNanos <= wanted.sinceNanos()) {
-      refresh(wanted);
+  private void complete(Search search, @Nullable RecordedResult result) {
+    if (result == null && lastReadNanos <= search.sinceNanos()) {
+      refresh(search);
       return;
     }
     if (result == null && gap != null) {
-      fail(wanted, gap);
+      fail(search, gap);
       return;
     }
-    wanted.answer().complete(Optional.ofNullable(result));
-    goOn();
+    search.answer().complete(Optional.ofNullable(result));
+    finishSearch();
   }
 
-  private void fail(Wanted wanted, Failure failure) {
-    wanted.answer().completeExceptionally(new OperationFailed(failure));
-    goOn();
+  private void fail(Search search, Failure failure) {
+    search.answer().completeExceptionally(new OperationFailed(failure));
+    finishSearch();
   }
 
-  private void goOn() {
-    walking = false;
+  private void finishSearch() {
+    running = false;
     next();
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * unknown whether the epoch was raised, because the writer could otherwise fence itself.
  */
 final class SequenceResolver {
-  private static final long AGAIN_NANOS = 100_000_000L;
+  private static final long RETRY_NANOS = 100_000_000L;
 
   private final ClientContext context;
   private final FileTail tails;
@@ -31,15 +31,15 @@ final class SequenceResolver {
   private final TruncationCheck truncations;
   private final WriterSession<AppendTicket> session;
   private final WriterId writer;
-  private final Runnable goOn;
+  private final Runnable step;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private boolean busy;
 
-  /** May have raised the epoch; null if that is known. */
+  /** The opener whose attempt may have raised the epoch, or null if the epoch is known. */
   private @Nullable WriterOpener inDoubt;
 
   /**
-   * @param goOn lets the session take its next steps
+   * @param step lets the session run its next effects
    */
   SequenceResolver(
       ClientContext context,
@@ -48,22 +48,22 @@ final class SequenceResolver {
       TruncationCheck truncations,
       WriterSession<AppendTicket> session,
       WriterId writer,
-      Runnable goOn) {
+      Runnable step) {
     this.context = context;
     this.tails = tails;
     this.search = search;
     this.truncations = truncations;
     this.session = session;
     this.writer = writer;
-    this.goOn = goOn;
+    this.step = step;
   }
 
-  /** Where the seq is; empty if no attempt so far will ever be anywhere. */
+  /** Returns the record's location, or empty if no attempt so far will ever be written. */
   CompletableFuture<Optional<Appended>> resolve(long sequence) {
-    CompletableFuture<Optional<Appended>> verdict = new CompletableFuture<>();
-    waiting.add(() -> begin(sequence, verdict));
+    CompletableFuture<Optional<Appended>> resolution = new CompletableFuture<>();
+    waiting.add(() -> begin(sequence, resolution));
     next();
-    return verdict.thenCompose(
+    return resolution.thenCompose(
         found ->
             found.isEmpty() || found.get().truncated()
                 ? CompletableFuture.completedFuture(found)
@@ -76,18 +76,20 @@ final class SequenceResolver {
     }
   }
 
-  private void begin(long sequence, CompletableFuture<Optional<Appended>> verdict) {
+  private void begin(long sequence, CompletableFuture<Optional<Appended>> resolution) {
     if (session.unresolved(sequence) != null) {
       context.fail(
-          verdict,
+          resolution,
           Failure.of(
               Failure.Kind.INVALID_ARGUMENT,
               "sequence " + sequence + " is still pending in this appender; wait for its result"));
       next();
     } else if (writer.isNamed()) {
-      raise(row -> look(row, sequence, verdict), failure -> notRaised(failure, sequence, verdict));
+      raise(
+          row -> lookUp(row, sequence, resolution),
+          failure -> onRaiseFailed(failure, sequence, resolution));
     } else {
-      lookWithoutFence(sequence, verdict);
+      lookUpWithoutFence(sequence, resolution);
       next();
     }
   }
@@ -95,18 +97,18 @@ final class SequenceResolver {
   private void raise(Consumer<WriterRow> raised, Consumer<Failure> failed) {
     busy = true;
     session.suspend();
-    WriterOpener opening = inDoubt == null ? new WriterOpener(context, tails, writer) : inDoubt;
+    WriterOpener opener = inDoubt == null ? new WriterOpener(context, tails, writer) : inDoubt;
     context.when(
-        opening.raise(session.epoch()),
+        opener.raise(session.epoch()),
         row -> {
           resume(row.epoch());
           raised.accept(row);
         },
         failure -> {
           if (failure.isTransient()) {
-            inDoubt = opening;
+            inDoubt = opener;
             busy = false;
-            context.loop().after(AGAIN_NANOS, this::raiseAgain);
+            context.loop().after(RETRY_NANOS, this::retryRaise);
             next();
           } else {
             resume(session.epoch());
@@ -116,22 +118,25 @@ final class SequenceResolver {
   }
 
   /** A finished file needs no fence, because nothing can be appended to it any more. */
-  private void notRaised(
-      Failure failure, long sequence, CompletableFuture<Optional<Appended>> verdict) {
+  private void onRaiseFailed(
+      Failure failure, long sequence, CompletableFuture<Optional<Appended>> resolution) {
     if (failure.kind() != Failure.Kind.FINISHED) {
-      context.fail(verdict, failure);
+      context.fail(resolution, failure);
       return;
     }
     context.when(
         FinishedFileWriters.find(context, tails.file(), writer),
         row ->
             row.ifPresentOrElse(
-                found -> look(found, sequence, verdict), () -> verdict.complete(Optional.empty())),
-        unread -> context.fail(verdict, unread));
+                found -> lookUp(found, sequence, resolution),
+                () -> resolution.complete(Optional.empty())),
+        lookupFailure -> context.fail(resolution, lookupFailure));
   }
 
-  /** For the appends that wait: nobody may ask for another seq. */
-  private void raiseAgain() {
+  /**
+   * Retries for the sake of the waiting appends, because there may be no further call to resolve.
+   */
+  private void retryRaise() {
     if (!busy && inDoubt != null && session.stopped() == null) {
       raise(row -> {}, failure -> {});
     }
@@ -141,41 +146,42 @@ final class SequenceResolver {
     inDoubt = null;
     busy = false;
     session.resume(epoch);
-    goOn.run();
+    step.run();
     next();
   }
 
-  private void look(WriterRow row, long sequence, CompletableFuture<Optional<Appended>> verdict) {
+  private void lookUp(
+      WriterRow row, long sequence, CompletableFuture<Optional<Appended>> resolution) {
     Optional<RecordedResult> inRow =
         row.results().stream().filter(each -> each.sequence() == sequence).findAny();
     if (inRow.isPresent()) {
-      verdict.complete(inRow.flatMap(SequenceResolver::verdictOf));
+      resolution.complete(inRow.flatMap(SequenceResolver::locationOf));
     } else if (sequence > row.lastSequence()) {
-      verdict.complete(Optional.empty());
+      resolution.complete(Optional.empty());
     } else {
       context.when(
           search.find(sequence, context.now()),
-          found -> verdict.complete(found.flatMap(SequenceResolver::verdictOf)),
+          found -> resolution.complete(found.flatMap(SequenceResolver::locationOf)),
           failure -> {
             if (failure.kind() == Failure.Kind.TRUNCATED) {
-              verdict.complete(
+              resolution.complete(
                   Optional.of(new Appended(sequence, Appended.UNKNOWN_OFFSET, 0, true, true)));
             } else {
-              context.fail(verdict, failure);
+              context.fail(resolution, failure);
             }
           });
     }
   }
 
-  private void lookWithoutFence(long sequence, CompletableFuture<Optional<Appended>> verdict) {
+  private void lookUpWithoutFence(long sequence, CompletableFuture<Optional<Appended>> resolution) {
     context.when(
         search.find(sequence, context.now()),
         found -> {
           if (found.isPresent()) {
-            verdict.complete(found.flatMap(SequenceResolver::verdictOf));
+            resolution.complete(found.flatMap(SequenceResolver::locationOf));
           } else {
-            String why = "the record was not found, but an anonymous writer cannot be fenced";
-            context.fail(verdict, Failures.outcomeUnknown(writer, sequence, why));
+            String problem = "the record was not found, but an anonymous writer cannot be fenced";
+            context.fail(resolution, Failures.outcomeUnknown(writer, sequence, problem));
           }
         },
         failure -> {
@@ -183,7 +189,7 @@ final class SequenceResolver {
               failure.kind() == Failure.Kind.TRUNCATED
                   || failure.kind() == Failure.Kind.RECORD_TRIMMED;
           context.fail(
-              verdict,
+              resolution,
               freed
                   ? Failures.outcomeUnknown(
                       writer, sequence, "a chunk that could hold it was freed")
@@ -192,7 +198,7 @@ final class SequenceResolver {
   }
 
   /** A refused append never put bytes into the file. */
-  private static Optional<Appended> verdictOf(RecordedResult result) {
+  private static Optional<Appended> locationOf(RecordedResult result) {
     return result.kind() == RecordKind.APPEND
         ? Optional.of(new Appended(result.sequence(), result.offset(), result.length(), true))
         : Optional.empty();

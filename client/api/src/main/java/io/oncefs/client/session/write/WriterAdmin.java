@@ -38,7 +38,7 @@ public final class WriterAdmin {
         context, tails, chunk -> new RemoveWriter(chunk, writer), Done.class, context.deadline());
   }
 
-  /** Raises the epoch if it is still this one: whoever holds it is fenced. */
+  /** Raises the epoch if it is still {@code holder}, which fences that incarnation. */
   public CompletableFuture<WriterRow> fence(WriterId writer, WriterEpoch holder) {
     return new WriterOpener(context, tails, writer).raise(holder);
   }

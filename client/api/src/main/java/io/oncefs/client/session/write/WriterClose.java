@@ -16,65 +16,66 @@ import java.util.concurrent.CompletableFuture;
  * and is given up after a second.
  */
 final class WriterClose {
-  static final long PATIENCE_NANOS = 1_000_000_000L;
+  static final long TIMEOUT_NANOS = 1_000_000_000L;
 
   private final ClientContext context;
   private final WriterId writer;
   private final WriterEpoch epoch;
   private final long deadlineNanos;
-  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   private WriterClose(ClientContext context, WriterId writer, WriterEpoch epoch) {
     this.context = context;
     this.writer = writer;
     this.epoch = epoch;
-    this.deadlineNanos = context.now() + PATIENCE_NANOS;
+    this.deadlineNanos = context.now() + TIMEOUT_NANOS;
   }
 
-  /** Done when it was heard or given up; never fails. */
-  static CompletableFuture<Void> say(
+  /** Sends the request. The future completes when it is confirmed or given up, and never fails. */
+  static CompletableFuture<Void> send(
       ClientContext context, Tail last, WriterId writer, WriterEpoch epoch) {
-    WriterClose goodbye = new WriterClose(context, writer, epoch);
-    goodbye.sayAt(last.info().description());
-    return goodbye.over;
+    WriterClose close = new WriterClose(context, writer, epoch);
+    close.sendTo(last.info().description());
+    return close.done;
   }
 
-  private void sayAt(ChunkDescription chunk) {
+  private void sendTo(ChunkDescription chunk) {
     context.call(
         chunk.primary().destination(),
         new CloseWriter(chunk.chunk(), writer, epoch),
         deadlineNanos - context.now(),
         reply -> {
           if (reply instanceof ChunkReply.Done) {
-            over.complete(null);
+            done.complete(null);
           } else {
-            lookBehind(chunk);
+            findNextTail(chunk);
           }
         },
-        (noAnswer, detail) -> lookBehind(chunk));
+        (noAnswer, detail) -> findNextTail(chunk));
   }
 
-  private void lookBehind(ChunkDescription tried) {
-    if (isTooLate()) {
-      over.complete(null);
+  private void findNextTail(ChunkDescription tried) {
+    if (isExpired()) {
+      done.complete(null);
       return;
     }
     context.when(
-        context.lastChunkAside(tried.file(), deadlineNanos),
+        context.lastChunkInBackground(tried.file(), deadlineNanos),
         last ->
-            goOn(tried, last.filter(ChunkInfo::isOpen).map(ChunkInfo::description).orElse(tried)),
-        noMaster -> over.complete(null));
+            retryAt(
+                tried, last.filter(ChunkInfo::isOpen).map(ChunkInfo::description).orElse(tried)),
+        noMaster -> done.complete(null));
   }
 
-  private void goOn(ChunkDescription tried, ChunkDescription next) {
-    if (isTooLate() || next.chunk().compareTo(tried.chunk()) <= 0) {
-      over.complete(null);
+  private void retryAt(ChunkDescription tried, ChunkDescription next) {
+    if (isExpired() || next.chunk().compareTo(tried.chunk()) <= 0) {
+      done.complete(null);
     } else {
-      sayAt(next);
+      sendTo(next);
     }
   }
 
-  private boolean isTooLate() {
+  private boolean isExpired() {
     return deadlineNanos - context.now() <= 0;
   }
 }

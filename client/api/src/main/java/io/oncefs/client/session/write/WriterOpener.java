@@ -28,7 +28,7 @@ public final class WriterOpener {
     this.nonce = context.host().entropy().nextLong() | 1;
   }
 
-  /** Takes it over from whoever holds it; the row as it is then. */
+  /** Takes the writer over from its current incarnation, and returns its row. */
   public CompletableFuture<WriterRow> takeOver() {
     return takeOverFrom(new WriterEpoch(0), context.deadline());
   }
@@ -43,8 +43,8 @@ public final class WriterOpener {
   }
 
   /**
-   * Raises the epoch if it is still this one; else the caller itself is fenced. If that fails in
-   * doubt, whoever wants to go on as this writer must ask again, here: it may have been raised.
+   * Raises the epoch if it is still {@code holder}, and otherwise fails as fenced. After an unknown
+   * outcome, the caller must retry with this opener before it appends again.
    */
   CompletableFuture<WriterRow> raise(WriterEpoch holder) {
     return ask(holder, context.deadline())

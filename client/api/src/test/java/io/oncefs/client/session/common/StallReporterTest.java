@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who waits for long is told why. */
+/** Checks that a long wait is reported with its cause. */
 class StallReporterTest {
   private final World world = new World(1);
 
   @Test
-  void whatTheMasterAnswersIsSaidAfterSecondsAndNotAllTheTime() {
+  void reportsAMastersReplyAfterSecondsAndAtALimitedRate() {
     world.cluster.tooFewServers = true;
     CompletableFuture<Appended> append = world.random().append(World.bytes("a"));
     world.runMillis(1_900);
@@ -38,14 +38,14 @@ class StallReporterTest {
     assertEquals(3, world.stalls.size());
   }
 
-  /** A master takes its time to end a chunk whose servers are away. */
+  /** A master needs a long time to seal a chunk whose servers are down. */
   @Test
-  void whatWasHeardLastIsSaidThoughNothingMoreIsHeard() {
+  void reportsTheLastProblemEvenIfNoFurtherOneOccurs() {
     world.appendElsewhere("a");
     cutOffChunkservers();
-    world.cluster.asked.clear();
+    world.cluster.masterRequests.clear();
     CompletableFuture<Long> length = world.client.length(FakeCluster.FILE);
-    while (world.cluster.asked.isEmpty()) {
+    while (world.cluster.masterRequests.isEmpty()) {
       world.scheduler.step();
     }
     world.network.silent.addAll(FakeNetwork.MASTERS);
@@ -57,7 +57,7 @@ class StallReporterTest {
   }
 
   @Test
-  void anAppendSaysThatNoPrimaryIsReached() {
+  void reportsAnUnreachablePrimary() {
     AppendSession session = world.random();
     world.await(session.append(World.bytes("a")));
     cutOffChunkservers();
@@ -69,12 +69,12 @@ class StallReporterTest {
   }
 
   @Test
-  void aReadSaysThatNoReplicaIsReached() {
+  void reportsUnreachableReplicas() {
     world.appendElsewhere("a");
-    FileReadSession reading = world.await(world.client.reader(FakeCluster.FILE));
-    long length = world.await(reading.length());
+    FileReadSession reader = world.await(world.client.reader(FakeCluster.FILE));
+    long length = world.await(reader.length());
     cutOffChunkservers();
-    CompletableFuture<?> read = reading.read(0, 1, length);
+    CompletableFuture<?> read = reader.read(0, 1, length);
     world.runMillis(3_000);
     assertEquals(1, world.stalls.size());
     assertTrue(world.stalls.get(0).contains("UNREACHABLE refused"), world.stalls::toString);
@@ -83,7 +83,7 @@ class StallReporterTest {
   }
 
   @Test
-  void aMasterThatIsAwayIsNamed() {
+  void namesAnUnreachableMaster() {
     world.network.down.addAll(FakeNetwork.MASTERS);
     CompletableFuture<Long> length = world.client.length(FakeCluster.FILE);
     world.runMillis(3_000);
@@ -94,7 +94,7 @@ class StallReporterTest {
   }
 
   @Test
-  void whatALivingMasterSaysTellsMoreThanThatOthersAreAway() {
+  void prefersALiveMastersReplyToUnreachableMasters() {
     world.network.down.addAll(List.of("m1", "m2"));
     world.network.leader = "";
     CompletableFuture<Long> length = world.client.length(FakeCluster.FILE);
@@ -105,15 +105,15 @@ class StallReporterTest {
   }
 
   @Test
-  void questionsThatNobodyWaitsForAreNoNews() {
+  void doesNotReportBackgroundRequests() {
     world.network.down.addAll(FakeNetwork.MASTERS);
-    CompletableFuture<?> asked =
-        world.client.askAside(
+    CompletableFuture<?> background =
+        world.client.askInBackground(
             new MasterRequest.ListChunks(FakeCluster.FILE, 0, 1), MasterReply.Chunks.class);
     world.runMillis(10_000);
     assertEquals(List.of(), world.stalls);
     world.network.down.clear();
-    world.await(asked);
+    world.await(background);
   }
 
   private void cutOffChunkservers() {

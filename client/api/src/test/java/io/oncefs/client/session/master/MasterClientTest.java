@@ -37,16 +37,16 @@ class MasterClientTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final SimHost host = new SimHost(scheduler, new FailOnFault());
   private final EventLoop loop = host.newLoop("test");
-  private final List<String> askedOf = new ArrayList<>();
-  private final Set<MasterRequest> asked = new HashSet<>();
+  private final List<String> addresses = new ArrayList<>();
+  private final Set<MasterRequest> requests = new HashSet<>();
   private BiConsumer<String, CallListener<MasterReply>> masters = (address, listener) -> {};
-  private final MasterClient link =
+  private final MasterClient client =
       new MasterClient(
           host,
           loop,
           (address, request, timeout, listener) -> {
-            askedOf.add(address);
-            asked.add(request);
+            addresses.add(address);
+            requests.add(request);
             scheduler.after(100_000, () -> masters.accept(address, listener));
           },
           MASTERS,
@@ -60,36 +60,36 @@ class MasterClientTest {
         (address, listener) ->
             listener.onReply(address.equals("m3") ? new Deleted(1) : new NotLeader("m3"));
     assertEquals(new Deleted(1), ask().join());
-    assertTrue(askedOf.size() <= 2, askedOf::toString);
-    askedOf.clear();
+    assertTrue(addresses.size() <= 2, addresses::toString);
+    addresses.clear();
     assertEquals(new Deleted(1), ask().join());
-    assertEquals(List.of("m3"), askedOf);
+    assertEquals(List.of("m3"), addresses);
   }
 
-  /** The next read is on its way to the follower when it is found out who leads. */
+  /** The next read is already in flight to the follower when the client learns the leader. */
   @Test
-  void whoReadsAtAFollowerWithoutPauseComesToTheLeader() {
+  void continuousReadsMoveFromAFollowerToTheLeader() {
     ClusterId cluster = new ClusterId(new Id128(1, 1));
     List<String> read = new ArrayList<>();
     MasterCalls calls =
         (address, request, timeout, listener) -> {
-          boolean who = request instanceof MasterRequest.Identify;
-          if (!who) {
+          boolean isIdentify = request instanceof MasterRequest.Identify;
+          if (!isIdentify) {
             read.add(address);
           }
           String leader = MASTERS.get((MASTERS.indexOf(read.get(0)) + 1) % MASTERS.size());
           MasterReply reply =
-              who
+              isIdentify
                   ? new Identity(cluster, address, address.equals(leader), true, "", 1, -1)
                   : new Deleted(1);
-          scheduler.after(who ? 100_000 : 1_000_000, () -> listener.onReply(reply));
+          scheduler.after(isIdentify ? 100_000 : 1_000_000, () -> listener.onReply(reply));
         };
     StallReporter stalls = new StallReporter(host.clock(), loop, SessionEvents.NONE);
     MasterClient reader = new MasterClient(host, loop, calls, MASTERS, SECOND, 30 * SECOND, stalls);
     for (int i = 0; i < 30; i++) {
       CompletableFuture<Deleted> answer = new CompletableFuture<>();
       long deadline = host.clock().nanos() + SECOND;
-      reader.askAnywhere(new MasterRequest.Stat("/"), Deleted.class, deadline, answer);
+      reader.askFromAnyThread(new MasterRequest.Stat("/"), Deleted.class, deadline, answer);
       while (!answer.isDone()) {
         scheduler.step();
       }
@@ -97,17 +97,17 @@ class MasterClientTest {
     assertEquals(MASTERS.get((MASTERS.indexOf(read.get(0)) + 1) % MASTERS.size()), read.get(29));
   }
 
-  /** It hears the leader, and cannot call it. */
+  /** The follower gets the leader's heartbeats, but cannot call it. */
   @Test
-  void aFollowerThatCannotReadIsLeftForAnother() {
+  void skipsAFollowerThatCannotRead() {
     masters =
         (address, listener) ->
             listener.onReply(
-                address.equals(askedOf.get(0))
+                address.equals(addresses.get(0))
                     ? new Failed(Failed.Code.UNAVAILABLE, "no read index")
                     : new Deleted(1));
     CompletableFuture<Deleted> answer = new CompletableFuture<>();
-    link.askAnywhere(
+    client.askFromAnyThread(
         new MasterRequest.Stat("/"), Deleted.class, host.clock().nanos() + SECOND, answer);
     while (!answer.isDone()) {
       scheduler.step();
@@ -142,17 +142,17 @@ class MasterClientTest {
           }
         };
     ask().join();
-    assertEquals(7, askedOf.size());
-    assertEquals(1, asked.size());
+    assertEquals(7, addresses.size());
+    assertEquals(1, requests.size());
   }
 
   @Test
-  void twoThatNameEachOtherAreNotAskedWithoutPause() {
+  void pausesBetweenMastersThatReferToEachOther() {
     masters =
         (address, listener) -> listener.onReply(new NotLeader(address.equals("m1") ? "m2" : "m1"));
     CompletableFuture<Deleted> never = ask();
     assertEquals(Failure.Kind.UNAVAILABLE, failureOf(never).kind());
-    assertTrue(askedOf.size() < 500, "asked " + askedOf.size() + " times in ten seconds");
+    assertTrue(addresses.size() < 500, "asked " + addresses.size() + " times in ten seconds");
   }
 
   @Test
@@ -167,18 +167,18 @@ class MasterClientTest {
   }
 
   @Test
-  void whatIsRefusedForGoodIsNotRepeated() {
+  void doesNotRetryAPermanentFailure() {
     masters =
         (address, listener) -> listener.onReply(new Failed(Failed.Code.NOT_FOUND, "no such file"));
     assertEquals(Failure.Kind.NOT_FOUND, failureOf(ask()).kind());
-    assertEquals(1, askedOf.size());
+    assertEquals(1, addresses.size());
   }
 
   @Test
   void aDeadlineThatComesDuringACallDoesNotHideTheCause() {
     masters =
         (address, listener) -> {
-          if (askedOf.size() == 1) {
+          if (addresses.size() == 1) {
             listener.onReply(new Failed(Failed.Code.UNAVAILABLE, "too few chunkservers"));
           } else {
             scheduler.after(
@@ -190,7 +190,7 @@ class MasterClientTest {
   }
 
   @Test
-  void whatIsUnavailableIsAskedAgain() {
+  void retriesAnUnavailableReply() {
     int[] count = new int[1];
     masters =
         (address, listener) -> {
@@ -202,18 +202,18 @@ class MasterClientTest {
   }
 
   private CompletableFuture<Deleted> ask() {
-    List<CompletableFuture<Deleted>> begun = new ArrayList<>();
+    List<CompletableFuture<Deleted>> started = new ArrayList<>();
     loop.execute(
         () ->
-            begun.add(
-                link.ask(
-                    new MasterRequest.Delete(link.nextRequest(), "/a", false),
+            started.add(
+                client.ask(
+                    new MasterRequest.Delete(client.nextRequest(), "/a", false),
                     Deleted.class,
                     host.clock().nanos() + 10 * SECOND)));
-    while (begun.isEmpty()) {
+    while (started.isEmpty()) {
       scheduler.step();
     }
-    CompletableFuture<Deleted> answer = begun.get(0);
+    CompletableFuture<Deleted> answer = started.get(0);
     while (!answer.isDone() && scheduler.step()) {}
     return answer;
   }

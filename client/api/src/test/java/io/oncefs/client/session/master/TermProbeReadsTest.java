@@ -21,11 +21,13 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Master a is asked, and leads in term 7 if it says so; each has its name as its address. */
+/**
+ * Each read goes to master a, which claims to lead in term 7. A master's name is also its address.
+ */
 class TermProbeReadsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final ClusterId CLUSTER = new ClusterId(new Id128(1, 1));
-  private static final MasterRequest.Look LOOK = new MasterRequest.Stat("/f");
+  private static final MasterRequest.Look QUERY = new MasterRequest.Stat("/f");
   private static final MasterReply READ = new MasterReply.Deleted(1);
   private static final MasterReply PROVEN = new MasterReply.Deleted(2);
   private static final MasterReply CLAIMED =
@@ -37,17 +39,21 @@ class TermProbeReadsTest {
   private final SimScheduler scheduler = new SimScheduler(1);
   private final Clock clock = new SimHost(scheduler, new FailOnFault()).clock();
   private final Deque<Call> sent = new ArrayDeque<>();
-  private final List<Object> heard = new ArrayList<>();
+  private final List<Object> observed = new ArrayList<>();
   private final TermProbeReads reads =
       new TermProbeReads(
           (address, request, nanos, listener) ->
               sent.add(new Call(address, request, nanos, listener)),
           new TermProbeSelector(List.of("a", "b", "c"), 0, clock),
           clock,
-          heard::add);
+          observed::add);
 
   private void ask(MasterRequest request) {
-    reads.call("a", request, SECOND, CallListener.of(heard::add, (why, detail) -> heard.add(why)));
+    reads.call(
+        "a",
+        request,
+        SECOND,
+        CallListener.of(observed::add, (failure, detail) -> observed.add(failure)));
   }
 
   private CallListener<MasterReply> next(String address, MasterRequest request) {
@@ -57,171 +63,172 @@ class TermProbeReadsTest {
   }
 
   private CallListener<MasterReply> leader() {
-    return next("a", new MasterRequest.Witnessed(LOOK));
+    return next("a", new MasterRequest.Witnessed(QUERY));
   }
 
   private CallListener<MasterReply> witness(String address) {
     return next(address, new MasterRequest.Identify());
   }
 
-  private static MasterReply in(long term, String node, boolean leads) {
+  private static MasterReply identity(long term, String node, boolean leads) {
     return new MasterReply.Identity(CLUSTER, node, leads, true, "", term, -1);
   }
 
-  private void assertPlain() {
-    ask(LOOK);
-    next("a", LOOK).onReply(PROVEN);
+  private void assertReadWithoutWitnesses() {
+    ask(QUERY);
+    next("a", QUERY).onReply(PROVEN);
     assertTrue(sent.isEmpty());
   }
 
-  private void pass(long nanos) {
+  private void advance(long nanos) {
     scheduler.after(nanos, () -> {});
     scheduler.step();
   }
 
   @BeforeEach
   void theFirstReadsHaveNoWitnesses() {
-    for (int i = 0; i < TermProbeSelector.ALONE_MIN; i++) {
-      assertPlain();
+    for (int i = 0; i < TermProbeSelector.SERIAL_READS_MIN; i++) {
+      assertReadWithoutWitnesses();
     }
-    heard.clear();
+    observed.clear();
   }
 
   @Test
-  void whatWasReadCountsOnceBothAreHeardInWhateverOrder() {
-    ask(LOOK);
+  void completesOnceLeaderAndWitnessHaveRepliedInEitherOrder() {
+    ask(QUERY);
     leader().onReply(CLAIMED);
-    assertEquals(List.of(), heard);
-    witness("b").onReply(in(7, "b", false));
-    assertEquals(List.of(READ), heard);
-    ask(LOOK);
+    assertEquals(List.of(), observed);
+    witness("b").onReply(identity(7, "b", false));
+    assertEquals(List.of(READ), observed);
+    ask(QUERY);
     CallListener<MasterReply> leader = leader();
-    witness("b").onReply(in(7, "b", false));
+    witness("b").onReply(identity(7, "b", false));
     leader.onReply(CLAIMED);
-    assertEquals(List.of(READ, READ), heard);
+    assertEquals(List.of(READ, READ), observed);
     assertTrue(sent.isEmpty());
   }
 
   @Test
-  void aClaimThatIsNotBorneOutIsLeftToTheLeaderToProveInTheTimeThatIsLeft() {
-    ask(LOOK);
+  void repeatsAnUnconfirmedReadInTheRemainingTime() {
+    ask(QUERY);
     leader().onReply(CLAIMED);
-    pass(SECOND / 4);
-    witness("b").onReply(in(8, "b", false));
-    assertEquals(List.of(), heard);
+    advance(SECOND / 4);
+    witness("b").onReply(identity(8, "b", false));
+    assertEquals(List.of(), observed);
     assertEquals(SECOND - SECOND / 4, sent.element().nanos());
-    next("a", LOOK).onReply(PROVEN);
-    assertEquals(List.of(PROVEN), heard);
+    next("a", QUERY).onReply(PROVEN);
+    assertEquals(List.of(PROVEN), observed);
   }
 
-  private void askInVain(String silent) {
-    ask(LOOK);
+  private void askWithSilentWitness(String silent) {
+    ask(QUERY);
     leader().onReply(CLAIMED);
-    assertEquals(TermProbeReads.PATIENCE_NANOS, sent.element().nanos());
+    assertEquals(TermProbeReads.WITNESS_TIMEOUT_NANOS, sent.element().nanos());
     witness(silent).onFailure(CallFailure.TIMEOUT, "");
-    next("a", LOOK).onReply(PROVEN);
+    next("a", QUERY).onReply(PROVEN);
   }
 
   @Test
-  void anotherTakesThePlaceOfASilentWitnessAndWhenNoneHelpsTheyAreSeldomAsked() {
+  void replacesASilentWitnessAndBacksOffIfAllAreSilent() {
     for (int i = 0; i < 20; i++) {
-      askInVain(i % 2 == 0 ? "b" : "c");
-      pass(i == 0 ? 0 : 10 * SECOND);
+      askWithSilentWitness(i % 2 == 0 ? "b" : "c");
+      advance(i == 0 ? 0 : 10 * SECOND);
     }
-    askInVain("b");
-    pass(9 * SECOND);
-    assertPlain();
-    pass(SECOND);
-    ask(LOOK);
+    askWithSilentWitness("b");
+    advance(9 * SECOND);
+    assertReadWithoutWitnesses();
+    advance(SECOND);
+    ask(QUERY);
     leader().onReply(CLAIMED);
-    witness("c").onReply(in(7, "c", false));
-    askInVain("c");
-    askInVain("b");
+    witness("c").onReply(identity(7, "c", false));
+    askWithSilentWitness("c");
+    askWithSilentWitness("b");
   }
 
-  private void askAFollower(String witness, MasterReply says) {
-    ask(LOOK);
+  private void askAFollower(String witness, MasterReply reply) {
+    ask(QUERY);
     leader().onReply(PROVEN);
-    assertEquals(PROVEN, heard.remove(0), "an answer without a claim waits for nobody");
-    witness(witness).onReply(says);
+    assertEquals(
+        PROVEN, observed.remove(0), "a reply without a claim does not wait for the witness");
+    witness(witness).onReply(reply);
   }
 
   @Test
-  void aWitnessStaysThroughSomeAnswersWithoutClaimAndNotForEver() {
+  void replacesAWitnessAfterManyRepliesWithoutAClaim() {
     for (int i = 0; i < TermProbeSelector.USELESS_MAX; i++) {
-      askAFollower("b", in(7, "b", false));
+      askAFollower("b", identity(7, "b", false));
     }
-    askAFollower("c", in(7, "c", false));
+    askAFollower("c", identity(7, "c", false));
   }
 
   @Test
-  void aWitnessThatIsLateAgainAndAgainGivesWayToAnother() {
+  void replacesAWitnessThatIsRepeatedlyLate() {
     for (int i = 0; i < 3 * TermProbeSelector.USELESS_MAX; i++) {
-      ask(LOOK);
+      ask(QUERY);
       leader().onReply(CLAIMED);
       String witness = i < TermProbeSelector.USELESS_MAX ? "b" : "c";
-      pass(witness.equals("b") ? 10_000_000 : 100_000);
-      witness(witness).onReply(in(7, witness, false));
-      assertEquals(READ, heard.remove(0));
+      advance(witness.equals("b") ? 10_000_000 : 100_000);
+      witness(witness).onReply(identity(7, witness, false));
+      assertEquals(READ, observed.remove(0));
     }
   }
 
   @Test
-  void aWitnessThatLeadsIsNamedIfWhoWasAskedFollowsIt() {
-    askAFollower("b", in(6, "b", true));
-    witness("a").onReply(in(7, "a", false));
-    askAFollower("b", in(7, "b", true));
+  void reportsALeadingWitnessIfTheFirstMasterFollowsIt() {
+    askAFollower("b", identity(6, "b", true));
+    witness("a").onReply(identity(7, "a", false));
+    askAFollower("b", identity(7, "b", true));
     ClusterId other = new ClusterId(new Id128(2, 2));
     witness("a").onReply(new MasterReply.Identity(other, "a", false, true, "", 7, -1));
-    assertEquals(List.of(), heard);
-    askAFollower("b", in(7, "b", true));
-    witness("a").onReply(in(7, "a", false));
-    assertEquals(List.of("b"), heard);
+    assertEquals(List.of(), observed);
+    askAFollower("b", identity(7, "b", true));
+    witness("a").onReply(identity(7, "a", false));
+    assertEquals(List.of("b"), observed);
   }
 
   @Test
-  void aWitnessThatHasSucceededTheLeaderIsAskedInItsPlace() {
-    ask(LOOK);
+  void repeatsTheReadAtAWitnessThatIsTheNewLeader() {
+    ask(QUERY);
     leader().onReply(CLAIMED);
-    witness("b").onReply(in(8, "b", true));
-    next("b", LOOK).onReply(PROVEN);
-    assertEquals(List.of("b", PROVEN), heard);
+    witness("b").onReply(identity(8, "b", true));
+    next("b", QUERY).onReply(PROVEN);
+    assertEquals(List.of("b", PROVEN), observed);
   }
 
   @Test
-  void asManyAreWitnessesAsMakeAMajorityWithWhoIsAsked() {
+  void choosesEnoughWitnessesForAMajority() {
     List<String> all = List.of("a", "b", "c", "d", "e");
     for (int masters = 1; masters <= all.size(); masters++) {
-      TermProbeSelector choice = new TermProbeSelector(all.subList(0, masters), 0, clock);
-      for (int i = 0; i < TermProbeSelector.ALONE_MIN; i++) {
-        assertEquals(List.of(), choice.began("a"));
-        choice.ended();
+      TermProbeSelector selector = new TermProbeSelector(all.subList(0, masters), 0, clock);
+      for (int i = 0; i < TermProbeSelector.SERIAL_READS_MIN; i++) {
+        assertEquals(List.of(), selector.onReadStart("a"));
+        selector.onReadEnd();
       }
-      assertEquals(all.subList(1, 1 + masters / 2), choice.began("a"));
+      assertEquals(all.subList(1, 1 + masters / 2), selector.onReadStart("a"));
     }
   }
 
   @Test
-  void aFailureIsToldOnce() {
-    ask(LOOK);
+  void reportsAFailureOnce() {
+    ask(QUERY);
     leader().onFailure(CallFailure.BROKEN, "");
-    witness("b").onReply(in(7, "b", false));
-    assertEquals(List.of(CallFailure.BROKEN), heard);
+    witness("b").onReply(identity(7, "b", false));
+    assertEquals(List.of(CallFailure.BROKEN), observed);
     assertTrue(sent.isEmpty());
   }
 
   @Test
-  void readsThatComeTogetherHaveNoWitnesses() {
-    ask(LOOK);
+  void concurrentReadsHaveNoWitnesses() {
+    ask(QUERY);
     CallListener<MasterReply> leader = leader();
-    witness("b").onReply(in(7, "b", false));
-    assertPlain();
+    witness("b").onReply(identity(7, "b", false));
+    assertReadWithoutWitnesses();
     leader.onReply(CLAIMED);
-    assertPlain();
+    assertReadWithoutWitnesses();
   }
 
   @Test
-  void whatIsNoReadIsOnlyHandedOn() {
+  void passesOtherRequestsThrough() {
     ask(new MasterRequest.ListServers());
     next("a", new MasterRequest.ListServers()).onReply(PROVEN);
     assertTrue(sent.isEmpty());

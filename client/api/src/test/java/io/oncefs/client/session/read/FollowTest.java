@@ -38,9 +38,9 @@ class FollowTest {
     return text(world.await(file.next()));
   }
 
-  private static String text(List<Slice> runs) {
+  private static String text(List<Slice> slices) {
     StringBuilder all = new StringBuilder();
-    runs.forEach(each -> all.append(new String(each.toBytes(), StandardCharsets.UTF_8)));
+    slices.forEach(each -> all.append(new String(each.toBytes(), StandardCharsets.UTF_8)));
     return all.toString();
   }
 
@@ -58,88 +58,88 @@ class FollowTest {
     TailSession file = follow(0);
     assertEquals("one,", next(file));
     StringBuilder expected = new StringBuilder();
-    StringBuilder got = new StringBuilder();
+    StringBuilder actual = new StringBuilder();
     for (int i = 0; i < 40; i++) {
       append(i + ",");
       expected.append(i).append(',');
       if (i % 7 == 3) {
-        world.cluster.moveOn();
+        world.cluster.rollOver();
       }
       if (i % 3 == 0) {
-        got.append(next(file));
+        actual.append(next(file));
       }
     }
-    got.append(nextOf(file, expected.length() - got.length()));
-    assertEquals(expected.toString(), got.toString());
+    actual.append(nextOf(file, expected.length() - actual.length()));
+    assertEquals(expected.toString(), actual.toString());
   }
 
   @Test
-  void itBeginsAnywhere() {
+  void startsAtAnyOffset() {
     append("abcdef");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("ghi");
     assertEquals("efghi", nextOf(follow(4), 5));
   }
 
   @Test
-  void moreIsHeardOfSoonAndWithoutTheMasters() {
+  void deliversNewBytesPromptlyWithoutTheMasters() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(400);
     assertFalse(more.isDone());
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     append("b");
     world.runMillis(3);
-    assertTrue(more.isDone(), "not heard of");
+    assertTrue(more.isDone(), "not delivered");
     assertEquals("b", text(world.await(more)));
-    assertEquals(asked, world.cluster.asked.size());
+    assertEquals(requests, world.cluster.masterRequests.size());
   }
 
-  /** Of all that are held back a server keeps the bytes they ask for free. */
+  /** A server reserves the requested bytes of every long poll that it holds. */
   @Test
-  void hundredsWhoWaitAtOneServerHoldNoOtherReadUp() {
+  void hundredsOfLongPollsFitInOneStreamsBudget() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(100);
     assertFalse(more.isDone());
-    assertTrue(world.network.mostHeldBackBytes > 0);
+    assertTrue(world.network.largestLongPollBytes > 0);
     assertTrue(
-        500L * world.network.mostHeldBackBytes < Limits.STREAM_UNANSWERED_BYTES_MAX,
-        () -> "asks for " + world.network.mostHeldBackBytes + " bytes while it waits");
+        500L * world.network.largestLongPollBytes < Limits.STREAM_UNANSWERED_BYTES_MAX,
+        () -> "asks for " + world.network.largestLongPollBytes + " bytes while it waits");
   }
 
   @Test
-  void anAppendOfMoreThanWasAskedForComesWhole() {
+  void deliversAnAppendLargerThanThePoll() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(10);
-    String appended = "0123456789".repeat(TailSession.AT_END_BYTES / 4);
+    String appended = "0123456789".repeat(TailSession.POLL_BYTES / 4);
     append(appended);
     String first = text(world.await(more));
     assertEquals(appended, first + nextOf(file, appended.length() - first.length()));
   }
 
   @Test
-  void whatIsAppendedWhileNoMasterLeadsIsHeardOf() {
+  void deliversAppendsWhileNoMasterLeads() {
     TailSession file = followedWithoutMasters();
     for (int i = 0; i < 60; i++) {
       CompletableFuture<List<Slice>> more = file.next();
       world.runMillis(1_000);
       append("b");
       world.runMillis(3);
-      assertTrue(more.isDone(), "not heard of after " + i + " s");
+      assertTrue(more.isDone(), "not delivered after " + i + " s");
       assertEquals("b", text(world.await(more)));
     }
   }
 
   @Test
-  void aConnectionThatBreaksWhileNoMasterLeadsIsMadeAnew() {
+  void reconnectsWhileNoMasterLeads() {
     TailSession file = followedWithoutMasters();
     for (int i = 0; i < 3; i++) {
       CompletableFuture<List<Slice>> more = file.next();
@@ -147,7 +147,7 @@ class FollowTest {
       world.network.breakLanes(primary());
       append("b");
       world.runMillis(20);
-      assertTrue(more.isDone(), "not heard of");
+      assertTrue(more.isDone(), "not delivered");
       assertEquals("b", text(world.await(more)));
     }
   }
@@ -175,7 +175,7 @@ class FollowTest {
   }
 
   @Test
-  void thatTheFileIsDeletedIsHeardOfThoughItsPrimaryDoesNotKnow() {
+  void noticesADeletionThatThePrimaryDoesNotKnow() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
@@ -187,21 +187,24 @@ class FollowTest {
   }
 
   @Test
-  void whatADeletedFileHadComesBeforeThatItIsDeleted() {
+  void deliversTheRestOfADeletedFileBeforeFailing() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
     append("b");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("c");
     world.cluster.deleted = true;
     assertEquals("bc", nextOf(file, 2));
     world.awaitFailure(Failure.Kind.NOT_FOUND, file.next());
   }
 
-  /** Its last chunk is open until the masters come to seal it, and who appends hears of nothing. */
+  /**
+   * The last chunk stays open until the masters seal it, and its writer does not notice the
+   * deletion.
+   */
   @Test
-  void whatIsAcknowledgedAfterTheDeletionComesBeforeThatItIsDeleted() {
+  void deliversAppendsAcknowledgedAfterTheDeletion() {
     Set<Boolean> outcomes = new HashSet<>();
     for (long micros = 0; micros < 3_000; micros += 50) {
       World one = new World(micros);
@@ -219,10 +222,10 @@ class FollowTest {
     assertEquals(Set.of(true, false), outcomes);
   }
 
-  /** All that comes until there is no such file any more. */
+  /** Reads until the file is reported as deleted. */
   private static CompletableFuture<String> restOf(TailSession file) {
     return file.next()
-        .thenCompose(runs -> restOf(file).thenApply(rest -> text(runs) + rest))
+        .thenCompose(slices -> restOf(file).thenApply(rest -> text(slices) + rest))
         .exceptionally(
             thrown -> {
               assertEquals(Failure.Kind.NOT_FOUND, OperationFailed.failureOf(thrown).kind());
@@ -231,7 +234,7 @@ class FollowTest {
   }
 
   @Test
-  void aFileThatNobodyAppendedToYetIsWaitedFor() {
+  void waitsForTheFirstAppend() {
     World empty = new World(5);
     TailSession file = empty.await(empty.client.follow(FakeCluster.FILE, 0, READ_AHEAD_BYTES));
     CompletableFuture<List<Slice>> first = file.next();
@@ -242,34 +245,34 @@ class FollowTest {
   }
 
   @Test
-  void aFileThatNobodyAppendsToIsLookedAtEverLessOften() {
+  void pollsAnIdleFileLessAndLessOften() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
     world.cluster.tail().seal();
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(10_000);
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     world.runMillis(60_000);
-    assertTrue(world.cluster.asked.size() <= asked + 31, "asks all the time");
+    assertTrue(world.cluster.masterRequests.size() <= requests + 31, "polls too often");
     assertFalse(more.isDone());
     append("b");
     world.runMillis(2_100);
-    assertTrue(more.isDone(), "not heard of");
+    assertTrue(more.isDone(), "not delivered");
     assertEquals("b", text(world.await(more)));
 
     CompletableFuture<List<Slice>> soon = file.next();
     world.runMillis(10);
     world.cluster.tail().seal();
     world.runMillis(1_500);
-    AppendSession other = world.await(world.newClient().appender(FakeCluster.FILE, World.TERMS));
+    AppendSession other = world.await(world.newClient().appender(FakeCluster.FILE, World.SETTINGS));
     world.await(other.append(World.bytes("c")));
     world.runMillis(300);
-    assertTrue(soon.isDone(), "it is looked at often again after it was appended to");
+    assertTrue(soon.isDone(), "polling speeds up after an append");
   }
 
   @Test
-  void whatWasAcknowledgedComesAlthoughThePrimaryIsGoneAndNobodyAppends() {
+  void sealsTheTailOfADeadPrimaryToDeliverItsBytes() {
     append("abc");
     TailSession file = follow(0);
     world.network.down.add(world.cluster.tail().description.primary().address());
@@ -278,14 +281,14 @@ class FollowTest {
   }
 
   @Test
-  void aPrimaryThatFallsSilentIsNotWaitedForLong() {
+  void givesUpOnASilentPrimary() {
     append("abc");
     TailSession file = follow(0);
     assertEquals("abc", next(file));
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(10);
     world.network.silent.add(world.cluster.tail().description.primary().address());
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("def");
     world.runMillis(5_000);
     assertTrue(more.isDone(), "still waits for the silent one");
@@ -293,16 +296,16 @@ class FollowTest {
   }
 
   @Test
-  void aPrimaryThatHasNotHeardOfTheEndIsLeftInTheEnd() {
+  void leavesAPrimaryThatDoesNotKnowTheSeal() {
     append("abc");
     TailSession file = follow(0);
     assertEquals("abc", next(file));
     world.cluster.tail().uncommitted = World.bytes("!!!!").toBytes();
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("def");
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(6_000);
-    assertTrue(more.isDone(), "still waits for a primary of the past");
+    assertTrue(more.isDone(), "still waits for a replaced primary");
     assertEquals("def", text(world.await(more)));
   }
 
@@ -316,11 +319,13 @@ class FollowTest {
     append("def");
     assertEquals("def", text(world.await(more)));
     world.runMillis(100);
-    assertTrue(world.cluster.asked.stream().anyMatch(MasterRequest.ReportDamage.class::isInstance));
+    assertTrue(
+        world.cluster.masterRequests.stream()
+            .anyMatch(MasterRequest.ReportDamage.class::isInstance));
   }
 
   @Test
-  void afterAFailureItGoesOnAtTheSameByte() {
+  void resumesAtTheSameByteAfterAFailure() {
     append("abc");
     TailSession file = follow(1);
     world.network.down.addAll(FakeNetwork.MASTERS);
@@ -330,7 +335,7 @@ class FollowTest {
   }
 
   @Test
-  void whoeverWaitsHearsOfTheEnd() {
+  void endingFailsThePendingRead() {
     append("abc");
     TailSession file = follow(3);
     CompletableFuture<List<Slice>> more = file.next();
@@ -343,15 +348,17 @@ class FollowTest {
   private void awaitRolledBack(TailSession file) {
     CompletableFuture<List<Slice>> more = file.next();
     world.runMillis(6_000);
-    assertTrue(more.isDone(), "waits for bytes behind some that the file does not have");
+    assertTrue(more.isDone(), "still waits after the rollback");
     world.awaitFailure(Failure.Kind.ROLLED_BACK, more);
     world.awaitFailure(Failure.Kind.ROLLED_BACK, file.next());
   }
 
-  /** Has given twelve bytes, of which a restore of the masters leaves four. */
+  /**
+   * Returns a tailer that has delivered twelve bytes, of which a restore of the masters keeps four.
+   */
   private TailSession followPastARestore() {
     append("one,");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("two,lost");
     TailSession file = follow(0);
     assertEquals("one,two,lost", nextOf(file, 12));
@@ -360,22 +367,22 @@ class FollowTest {
   }
 
   @Test
-  void thatLessWasRestoredThanWasGivenIsSaidThoughNobodyAppends() {
+  void noticesARollbackOfAnIdleFile() {
     awaitRolledBack(followPastARestore());
   }
 
   @Test
-  void whatIsAppendedInPlaceOfBytesThatWereGivenDoesNotFollowThem() {
+  void noticesARollbackAfterNewAppends() {
     TailSession file = followPastARestore();
     world.appendElsewhere("TWO,THREE,FOUR,");
     awaitRolledBack(file);
   }
 
   @Test
-  void norDoesItWhenTheLastChunkBeginsBehindAllThatWasGiven() {
+  void noticesARollbackWhenTheTailStartsBeyondTheDeliveredBytes() {
     TailSession file = followPastARestore();
     world.appendElsewhere("TWO,THREE,FOUR,");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     world.appendElsewhere("FIVE,");
     awaitRolledBack(file);
   }
@@ -389,19 +396,19 @@ class FollowTest {
     world.cluster.tail().seal();
     world.cluster.restore(1);
     world.appendElsewhere("two,");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     world.appendElsewhere("three,");
     String first = text(world.await(more));
     assertEquals("two,three,", first + nextOf(file, 10 - first.length()));
   }
 
   @Test
-  void whatWasLostBeforeItWasGivenIsNotMissed() {
+  void ignoresARollbackOfUndeliveredBytes() {
     String first = "1".repeat(64 << 10);
     append(first);
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("lost");
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     append("lost, too");
     TailSession file = follow(0);
     assertEquals(first, next(file));
@@ -413,7 +420,7 @@ class FollowTest {
   }
 
   @Test
-  void mastersThatForgotASealAreNotAskedAllTheTimeWhatFollows() {
+  void doesNotFloodMastersThatForgotASeal() {
     append("a");
     TailSession file = follow(0);
     assertEquals("a", next(file));
@@ -423,6 +430,7 @@ class FollowTest {
     world.runMillis(10_000);
     assertFalse(more.isDone());
     assertTrue(
-        world.cluster.asked.size() < 300, () -> world.cluster.asked.size() + " questions in 10 s");
+        world.cluster.masterRequests.size() < 300,
+        () -> world.cluster.masterRequests.size() + " requests in 10 s");
   }
 }

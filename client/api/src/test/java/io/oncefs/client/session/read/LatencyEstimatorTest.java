@@ -8,38 +8,40 @@ import org.junit.jupiter.api.Test;
 class LatencyEstimatorTest {
   private static final long MICROS = 1_000;
 
-  private final LatencyEstimator wait = new LatencyEstimator();
+  private final LatencyEstimator estimator = new LatencyEstimator();
 
   @Test
-  void aFewAnswersSaySomethingOnlyIfTheyAreSlow() {
+  void aFewSamplesCanOnlyRaiseTheEstimate() {
     add(50, 200 * MICROS);
-    assertEquals(LatencyEstimator.FIRST_NANOS, wait.nanos());
+    assertEquals(LatencyEstimator.INITIAL_NANOS, estimator.nanos());
     add(1, 400_000 * MICROS);
-    assertTrue(wait.nanos() >= 400_000 * MICROS, "" + wait.nanos());
+    assertTrue(estimator.nanos() >= 400_000 * MICROS, "" + estimator.nanos());
   }
 
   @Test
-  void nearlyAllAnswersCameWithinIt() {
+  void estimatesThe99thPercentile() {
     add(990, 200 * MICROS);
     add(10, 90_000 * MICROS);
-    assertTrue(wait.nanos() >= 200 * MICROS && wait.nanos() <= 400 * MICROS, "" + wait.nanos());
+    assertTrue(
+        estimator.nanos() >= 200 * MICROS && estimator.nanos() <= 400 * MICROS,
+        "" + estimator.nanos());
     add(10, 90_000 * MICROS);
-    assertTrue(wait.nanos() >= 90_000 * MICROS, "" + wait.nanos());
+    assertTrue(estimator.nanos() >= 90_000 * MICROS, "" + estimator.nanos());
   }
 
   @Test
-  void whatWasUsualIsForgotten() {
+  void forgetsOldSamples() {
     add(100_000, 90_000 * MICROS);
     for (int i = 0; i < 40; i++) {
-      wait.nanos();
+      estimator.nanos();
       add(2_000, 200 * MICROS);
     }
-    assertTrue(wait.nanos() <= 400 * MICROS, "" + wait.nanos());
+    assertTrue(estimator.nanos() <= 400 * MICROS, "" + estimator.nanos());
   }
 
   private void add(int times, long nanos) {
     for (int i = 0; i < times; i++) {
-      wait.add(nanos);
+      estimator.add(nanos);
     }
   }
 }

@@ -15,11 +15,11 @@ class ReadContextTest {
   private static final long LENGTH = 7 * STRIPE + 5;
 
   private static long first(long file, int preferred, long offset) {
-    return ReadContext.first(new FileId(file), preferred, offset, LENGTH) % REPLICAS;
+    return ReadContext.firstReplica(new FileId(file), preferred, offset, LENGTH) % REPLICAS;
   }
 
   @Test
-  void allReadersBeginWithTheSameReplicaSoThatItHasTheBytesInMemory() {
+  void allReadersChooseTheSameReplicaForAStripe() {
     for (int reader = 0; reader < 64; reader++) {
       for (long offset = 0; offset < 7 * STRIPE; offset += STRIPE / 2) {
         assertEquals(first(11, 0, offset), first(11, reader, offset));
@@ -28,7 +28,7 @@ class ReadContextTest {
   }
 
   @Test
-  void theStripesOfAFileAndTheFirstOnesOfFilesComeFromTheReplicasInTurn() {
+  void stripesAndFilesRotateOverTheReplicas() {
     assertEquals(
         Set.of(0L, 1L, 2L),
         LongStream.range(0, 3)
@@ -40,7 +40,7 @@ class ReadContextTest {
   }
 
   @Test
-  void whereAFileEndsItsReadersAreSpreadOverTheReplicas() {
+  void readersOfTheLastStripeAreSpreadOverTheReplicas() {
     Set<Long> firsts =
         IntStream.range(0, REPLICAS)
             .mapToObj(reader -> first(11, reader, LENGTH - 1))

@@ -12,39 +12,39 @@ import org.junit.jupiter.api.Test;
 
 class ReadSizeEstimatorTest {
   private final SimScheduler scheduler = new SimScheduler(1);
-  private final ReadSizeEstimator speed =
+  private final ReadSizeEstimator estimator =
       new ReadSizeEstimator(
           new SimHost(scheduler, (what, cause) -> {}).clock(), TimeUnit.SECONDS.toNanos(2));
 
-  /** What is in time after all that was in time has ended so. */
-  private int after(long millis, boolean came) {
+  /** Runs a read of the estimated size that takes this long, and returns the new estimate. */
+  private int estimateAfter(long millis, boolean succeeds) {
     CompletableFuture<Boolean> piece = new CompletableFuture<>();
-    CompletableFuture<Boolean> timed = speed.timed(speed.bytesInTime(), () -> piece);
+    CompletableFuture<Boolean> timed = estimator.timed(estimator.bytesInTime(), () -> piece);
     Failure failure = Failure.of(Failure.Kind.UNAVAILABLE, "no replica");
     scheduler.after(
         TimeUnit.MILLISECONDS.toNanos(millis),
-        came
+        succeeds
             ? () -> piece.complete(true)
             : () -> piece.completeExceptionally(new OperationFailed(failure)));
     while (!timed.isDone()) {
       scheduler.step();
     }
-    return speed.bytesInTime();
+    return estimator.bytesInTime();
   }
 
   @Test
-  void itIsWhatWouldComeInAQuarterOfTheTimeout() {
-    assertEquals(640 << 10, after(50, true));
-    assertEquals(160 << 10, after(2_000, true));
+  void estimatesWhatArrivesInAQuarterOfTheTimeout() {
+    assertEquals(640 << 10, estimateAfter(50, true));
+    assertEquals(160 << 10, estimateAfter(2_000, true));
   }
 
   @Test
-  void aServerThatIsFarAwayIsNotAskedForLessAndLess() {
-    assertEquals(ReadSizeEstimator.FIRST_BYTES, after(600, true));
+  void aSlightlyLateReplyKeepsTheEstimate() {
+    assertEquals(ReadSizeEstimator.INITIAL_BYTES, estimateAfter(600, true));
   }
 
   @Test
-  void aQuickFailureIsNoSpeed() {
-    assertEquals(ReadSizeEstimator.FIRST_BYTES, after(1, false));
+  void aQuickFailureDoesNotRaiseTheEstimate() {
+    assertEquals(ReadSizeEstimator.INITIAL_BYTES, estimateAfter(1, false));
   }
 }

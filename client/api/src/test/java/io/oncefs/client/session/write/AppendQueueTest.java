@@ -10,52 +10,52 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** When the loop is woken for what was asked for, and that it never sleeps over it. */
+/** Checks when the queue wakes the event loop, and that no wake-up is lost. */
 class AppendQueueTest {
   private final AtomicInteger woken = new AtomicInteger();
-  private final AppendQueue asked = new AppendQueue(woken::incrementAndGet);
+  private final AppendQueue queue = new AppendQueue(woken::incrementAndGet);
 
   @Test
-  void theFirstOneWakesAndTheNextDoNotWakeAgain() {
-    asked.add(ticket(1));
-    asked.add(ticket(1));
+  void onlyTheFirstAppendWakesTheLoop() {
+    queue.add(ticket(1));
+    queue.add(ticket(1));
     assertEquals(1, woken.get());
-    asked.attended();
-    assertNotNull(asked.poll());
-    assertNotNull(asked.poll());
-    assertNull(asked.poll());
+    queue.onWake();
+    assertNotNull(queue.poll());
+    assertNotNull(queue.poll());
+    assertNull(queue.poll());
   }
 
   @Test
-  void whoComesAfterTheLookWakesAgain() {
-    asked.add(ticket(1));
-    asked.attended();
-    asked.add(ticket(1));
+  void anAppendAfterAWakeUpWakesAgain() {
+    queue.add(ticket(1));
+    queue.onWake();
+    queue.add(ticket(1));
     assertEquals(2, woken.get());
   }
 
   @Test
-  void tooLittleWakesNobody() {
-    asked.wakeAt(3);
-    asked.add(ticket(1));
-    asked.add(ticket(1_024));
+  void doesNotWakeBelowTheThreshold() {
+    queue.wakeAt(3);
+    queue.add(ticket(1));
+    queue.add(ticket(1_024));
     assertEquals(0, woken.get());
-    asked.add(ticket(1));
+    queue.add(ticket(1));
     assertEquals(1, woken.get());
   }
 
   @Test
   void oneLargeRecordIsEnough() {
-    asked.wakeAt(64);
-    asked.add(ticket(64 << 10));
+    queue.wakeAt(64);
+    queue.add(ticket(64 << 10));
     assertEquals(1, woken.get());
   }
 
   @Test
-  void whatIsHereWakesWhenLessIsEnough() {
-    asked.wakeAt(3);
-    asked.add(ticket(1));
-    asked.wakeAt(1);
+  void loweringTheThresholdWakesTheLoop() {
+    queue.wakeAt(3);
+    queue.add(ticket(1));
+    queue.wakeAt(1);
     assertEquals(1, woken.get());
   }
 

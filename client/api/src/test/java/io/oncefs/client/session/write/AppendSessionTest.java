@@ -41,16 +41,16 @@ class AppendSessionTest {
   }
 
   @Test
-  void aTailLiesBesideThisClientsOthersIfItsAppendsAreSmall() {
+  void requestsAffinityOnlyForSmallAppends() {
     world.await(world.random().append(World.bytes("a")));
-    assertNotNull(besideOfTail(world));
+    assertNotNull(affinityOfTail(world));
     World another = new World(2);
     another.await(another.random().append(World.bytes("a".repeat(1 << 20))));
-    assertNull(besideOfTail(another));
+    assertNull(affinityOfTail(another));
   }
 
-  private static Id128 besideOfTail(World world) {
-    return world.cluster.asked.stream()
+  private static Id128 affinityOfTail(World world) {
+    return world.cluster.masterRequests.stream()
         .filter(MasterRequest.OpenTail.class::isInstance)
         .map(MasterRequest.OpenTail.class::cast)
         .findFirst()
@@ -62,15 +62,15 @@ class AppendSessionTest {
   void aSteadyAppenderDoesNotAskTheMaster() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     for (int i = 0; i < 100; i++) {
       world.await(appender.append(World.bytes("b")));
     }
-    assertEquals(asked, world.cluster.asked.size());
+    assertEquals(requests, world.cluster.masterRequests.size());
   }
 
   @Test
-  void manyOutstandingRecordsTravelInFewRequests() {
+  void batchesManyOutstandingRecords() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("first")));
     int before = world.cluster.primary.requests;
@@ -84,11 +84,11 @@ class AppendSessionTest {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
     String primary = world.cluster.tail().description.primary().address();
-    world.network.losingAnswers.add(primary);
-    CompletableFuture<Appended> unheard = appender.append(World.bytes("b"));
+    world.network.droppingReplies.add(primary);
+    CompletableFuture<Appended> unacknowledged = appender.append(World.bytes("b"));
     world.runMillis(1);
-    world.network.losingAnswers.clear();
-    assertEquals(new Appended(2, 1, 1, true), world.await(unheard));
+    world.network.droppingReplies.clear();
+    assertEquals(new Appended(2, 1, 1, true), world.await(unacknowledged));
     assertEquals("ab", world.content());
   }
 
@@ -96,13 +96,13 @@ class AppendSessionTest {
   void anAppendThatIsDamagedOnTheWayIsSentAgain() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
-    world.network.damaging = 3;
+    world.network.appendsToCorrupt = 3;
     assertEquals(new Appended(2, 1, 1, false), world.await(appender.append(World.bytes("b"))));
     List<CompletableFuture<Appended>> many = appendMany(appender, 100);
-    world.network.damaging = 2;
+    world.network.appendsToCorrupt = 2;
     many.forEach(world::await);
     world.await(appender.append(World.bytes("c")));
-    assertEquals(0, world.network.damaging);
+    assertEquals(0, world.network.appendsToCorrupt);
     assertEquals(103, world.cluster.tail().records.get(appender.writer()).size());
   }
 
@@ -125,8 +125,8 @@ class AppendSessionTest {
     world.network.silent.add(world.cluster.tail().description.primary().address());
     long began = world.scheduler.nowNanos();
     world.await(appender.append(World.bytes("b")));
-    long took = world.scheduler.nowNanos() - began;
-    assertTrue(took >= 2_000_000_000L && took < 2_200_000_000L, "took " + took);
+    long elapsed = world.scheduler.nowNanos() - began;
+    assertTrue(elapsed >= 2_000_000_000L && elapsed < 2_200_000_000L, "took " + elapsed);
     assertEquals("ab", world.content());
   }
 
@@ -134,14 +134,15 @@ class AppendSessionTest {
   void aTailThatMovedIsFoundAtTheMaster() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
-    world.cluster.moveOn();
-    world.cluster.chunks.get(0).primaryKnows = true;
+    world.cluster.rollOver();
+    world.cluster.chunks.get(0).primaryKnowsSeal = true;
     assertEquals(1, world.await(appender.append(World.bytes("b"))).offset());
-    assertFalse(world.cluster.asked.stream().anyMatch(MasterRequest.SealChunk.class::isInstance));
+    assertFalse(
+        world.cluster.masterRequests.stream().anyMatch(MasterRequest.SealChunk.class::isInstance));
   }
 
   @Test
-  void aFencedPrimaryThatNobodySealsIsReportedInTheEnd() {
+  void eventuallySealsTheChunkOfAFencedPrimary() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
     world.cluster.tail().refusing = true;
@@ -150,9 +151,9 @@ class AppendSessionTest {
     assertEquals(2, world.cluster.chunks.size());
   }
 
-  /** Else a flush could miss one that another thread has taken and not failed yet. */
+  /** Otherwise a flush could miss an append that another thread has dequeued but not yet failed. */
   @Test
-  void whatWasAskedForBeforeAnAppenderWasClosedFailsOnTheLoop() {
+  void appendsQueuedBeforeACloseFailOnTheLoop() {
     AppendSession appender = world.random();
     CompletableFuture<Appended> before = appender.append(World.bytes("a"));
     world.client.close(appender);
@@ -176,7 +177,7 @@ class AppendSessionTest {
     world.await(first.append(10, World.bytes("ten"), AppendRecord.ANY_LENGTH));
     world.await(first.append(20, World.bytes("twenty"), AppendRecord.ANY_LENGTH));
     AppendSession second =
-        world.await(world.newClient().appender(FakeCluster.FILE, "ingest", World.TERMS));
+        world.await(world.newClient().appender(FakeCluster.FILE, "ingest", World.SETTINGS));
     assertEquals(20, second.lastSequence());
     assertEquals(
         new Appended(10, 0, 3, true),
@@ -190,7 +191,7 @@ class AppendSessionTest {
     AppendSession first = world.named("ingest");
     world.await(first.append(World.bytes("a")));
     AppendSession second =
-        world.await(world.newClient().appender(FakeCluster.FILE, "ingest", World.TERMS));
+        world.await(world.newClient().appender(FakeCluster.FILE, "ingest", World.SETTINGS));
     world.awaitFailure(Failure.Kind.WRITER_FENCED, first.append(World.bytes("b")));
     world.awaitFailure(Failure.Kind.APPENDER_STOPPED, first.append(World.bytes("c")));
     world.await(second.append(World.bytes("d")));
@@ -202,20 +203,20 @@ class AppendSessionTest {
     AppendSession appender = world.named("w");
     world.await(appender.append(World.bytes("a")));
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
-      world.network.losingAnswers.add(FakeCluster.server(i));
+      world.network.droppingReplies.add(FakeCluster.server(i));
     }
     Failure unknown =
         world.awaitFailure(Failure.Kind.OUTCOME_UNKNOWN, appender.append(World.bytes("b")));
     assertEquals(2, unknown.detail());
     assertEquals(appender.writer(), unknown.writer());
-    world.network.losingAnswers.clear();
+    world.network.droppingReplies.clear();
     world.awaitFailure(Failure.Kind.APPENDER_STOPPED, appender.append(World.bytes("c")));
     assertEquals(Optional.of(new Appended(2, 1, 1, true)), world.await(appender.resolve(2)));
     assertEquals("ab", world.content());
   }
 
   @Test
-  void aRecordThatWasNeverSentIsNotWrittenForSure() {
+  void anUnsentRecordFailsAsNotWritten() {
     world.cluster.tooFewServers = true;
     AppendSession appender = world.random();
     Failure failure =
@@ -224,7 +225,7 @@ class AppendSessionTest {
   }
 
   @Test
-  void aSequenceThatNeverCameIsNeverForGood() {
+  void resolvesAnUnusedSequenceAsNeverWritten() {
     AppendSession appender = world.named("w");
     world.await(appender.append(5, World.bytes("five"), AppendRecord.ANY_LENGTH));
     assertEquals(Optional.empty(), world.await(appender.resolve(4)));
@@ -233,33 +234,34 @@ class AppendSessionTest {
   }
 
   @Test
-  void aSequenceUnderWayCannotBeResolved() {
+  void aSequenceInFlightCannotBeResolved() {
     AppendSession appender = world.named("w");
-    CompletableFuture<Appended> underWay = appender.append(World.bytes("a"));
+    CompletableFuture<Appended> inFlight = appender.append(World.bytes("a"));
     world.awaitFailure(Failure.Kind.INVALID_ARGUMENT, appender.resolve(1));
-    world.await(underWay);
+    world.await(inFlight);
   }
 
-  /** It would go out under the new epoch, after it was said that it never will. */
+  /** It would be sent under the new epoch, after it was resolved as never written. */
   @Test
-  void aSequenceThatWaitsForOthersCannotBeResolvedEither() {
+  void aQueuedSequenceCannotBeResolved() {
     AppendSession appender = world.named("w");
     world.await(appender.append(World.bytes("a")));
     world.network.silent.add(world.cluster.tail().description.primary().address());
     List<CompletableFuture<Appended>> sent = appendMany(appender, 10);
     world.runMillis(5);
-    CompletableFuture<Appended> waits = appender.append(World.bytes("b"));
+    CompletableFuture<Appended> queued = appender.append(World.bytes("b"));
     world.runMillis(5);
     world.awaitFailure(Failure.Kind.INVALID_ARGUMENT, appender.resolve(12));
     sent.forEach(world::await);
-    assertEquals(12, world.await(waits).sequence());
+    assertEquals(12, world.await(queued).sequence());
   }
 
-  /** Only a raised epoch keeps it out. */
+  /** Only a raised epoch can rule the record out. */
   @Test
-  void whatIsNotThereAfterAnUnknownOutcomeMayStillCome() {
-    WriterSettings hasty = World.TERMS.withDelivery(1_000_000_000L);
-    AppendSession appender = world.await(world.client.appender(FakeCluster.FILE, "w", hasty));
+  void anAbsentRecordStaysUnknownUntilItIsResolved() {
+    WriterSettings shortTimeout = World.SETTINGS.withDelivery(1_000_000_000L);
+    AppendSession appender =
+        world.await(world.client.appender(FakeCluster.FILE, "w", shortTimeout));
     world.await(appender.append(World.bytes("a")));
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.network.silent.add(FakeCluster.server(i));
@@ -272,49 +274,51 @@ class AppendSessionTest {
     assertEquals(Optional.empty(), world.await(appender.resolve(2)));
   }
 
-  /** It raised its own epoch, and nobody told it. */
+  /** The writer raised its own epoch, but the reply was lost. */
   @Test
-  void aWriterIsNotFencedByAResolveThatNobodyAnswered() {
+  void anUnansweredResolveDoesNotFenceItsOwnWriter() {
     AppendSession appender = world.named("w");
     world.await(appender.append(World.bytes("a")));
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
-      world.network.losingAnswers.add(FakeCluster.server(i));
+      world.network.droppingReplies.add(FakeCluster.server(i));
     }
     world.awaitFailure(Failure.Kind.UNAVAILABLE, appender.resolve(2));
-    CompletableFuture<Appended> waits = appender.append(World.bytes("b"));
+    CompletableFuture<Appended> queued = appender.append(World.bytes("b"));
     world.runMillis(10);
-    world.network.losingAnswers.clear();
-    assertEquals(2, world.await(waits).sequence());
+    world.network.droppingReplies.clear();
+    assertEquals(2, world.await(queued).sequence());
     assertEquals(Optional.empty(), world.await(appender.resolve(3)));
     assertEquals("ab", world.content());
   }
 
   @Test
-  void oldSequencesAreFoundInOldChunksWithOneQuestionPerPage() {
+  void findsOldSequencesWithOneRequestPerPage() {
     AppendSession first = world.named("w");
     for (int i = 1; i <= 50; i++) {
       List<CompletableFuture<Appended>> some = appendMany(first, 100);
       some.forEach(world::await);
-      world.cluster.moveOn();
-      world.cluster.chunks.get(world.cluster.chunks.size() - 2).primaryKnows = true;
+      world.cluster.rollOver();
+      world.cluster.chunks.get(world.cluster.chunks.size() - 2).primaryKnowsSeal = true;
     }
     AppendSession second =
-        world.await(world.newClient().appender(FakeCluster.FILE, "w", World.TERMS));
-    int asked = world.cluster.asked.size();
+        world.await(world.newClient().appender(FakeCluster.FILE, "w", World.SETTINGS));
+    int requests = world.cluster.masterRequests.size();
     for (long sequence = 1; sequence <= 5_000; sequence += 1) {
-      asked++; // Each repetition that comes alone asks whether the file was truncated.
+      requests++; // Each repeat that comes alone also asks whether the file was truncated.
       String text = "r" + sequence;
-      Appended again =
+      Appended repeated =
           world.await(second.append(sequence, World.bytes(text), AppendRecord.ANY_LENGTH));
-      assertTrue(again.duplicate());
+      assertTrue(repeated.duplicate());
       assertEquals(
           text,
-          world.content().substring((int) again.offset(), (int) again.offset() + again.length()));
+          world
+              .content()
+              .substring((int) repeated.offset(), (int) repeated.offset() + repeated.length()));
       if (sequence > 300) {
         sequence += 96;
       }
     }
-    assertTrue(world.cluster.asked.size() - asked < 70, "asked the master too often");
+    assertTrue(world.cluster.masterRequests.size() - requests < 70, "asked the master too often");
     world.awaitFailure(
         Failure.Kind.SEQUENCE_REUSED,
         second.append(7, World.bytes("other"), AppendRecord.ANY_LENGTH));
@@ -324,10 +328,10 @@ class AppendSessionTest {
   void oldSequencesAreFoundBehindThousandsOfChunks() {
     AppendSession first = world.named("w");
     world.await(first.append(World.bytes("a")));
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     world.await(first.append(5, World.bytes("b"), AppendRecord.ANY_LENGTH));
     for (int i = 0; i < 4_000; i++) {
-      world.cluster.moveOn();
+      world.cluster.rollOver();
     }
     for (long sequence : new long[] {5, 3, 1}) {
       boolean written = sequence != 3;
@@ -336,59 +340,59 @@ class AppendSessionTest {
   }
 
   @Test
-  void anOldRepetitionIsAnsweredThoughTheWayBackTakesLongerThanOneRequestMay() {
-    AppendSession again = withFirstRecordFarBack(100);
+  void aSearchMayTakeLongerThanTheRequestTimeout() {
+    AppendSession reopened = withFirstRecordFarBack(100);
     world.network.searchNanos = 500_000_000;
     long began = world.scheduler.nowNanos();
-    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(again)));
+    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(reopened)));
     assertTrue(world.scheduler.nowNanos() - began > SessionSettings.DEFAULT.requestNanos());
   }
 
-  /** One with a million records, all of others. */
+  /** A chunk may hold a million records of other writers. */
   @Test
   void aChunkMayTakeLongerToBeSearchedThanARead() {
-    AppendSession again = withFirstRecordFarBack(3);
+    AppendSession reopened = withFirstRecordFarBack(3);
     world.network.searchNanos = 3 * SessionSettings.DEFAULT.readAttemptNanos() / 2;
-    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(again)));
+    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(reopened)));
   }
 
-  /** Their chunks may be away for long, and whoever flushes waits for all. */
+  /** Their chunks may be unreachable for long, and a flush waits for all of them. */
   @Test
-  void manyRepetitionsThatCannotBeLookedUpFailTogether() {
-    AppendSession again = withFirstRecordFarBack(3);
+  void manyRepeatsThatCannotBeLookedUpFailTogether() {
+    AppendSession reopened = withFirstRecordFarBack(3);
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
       world.network.down.add(FakeCluster.server(i));
     }
     long began = world.scheduler.nowNanos();
     for (CompletableFuture<Appended> each :
-        Stream.generate(() -> repeatFirst(again)).limit(100).toList()) {
+        Stream.generate(() -> repeatFirst(reopened)).limit(100).toList()) {
       world.awaitFailure(Failure.Kind.OUTCOME_UNKNOWN, each);
     }
     assertTrue(world.scheduler.nowNanos() - began < 2 * SessionSettings.DEFAULT.requestNanos());
     world.network.down.clear();
-    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(again)));
+    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(reopened)));
   }
 
   @Test
-  void nobodySearchesOnForAnAppenderThatWasClosed() {
-    AppendSession again = withFirstRecordFarBack(100);
+  void closingAnAppenderCancelsItsSearch() {
+    AppendSession reopened = withFirstRecordFarBack(100);
     world.network.searchNanos = 500_000_000;
-    CompletableFuture<Appended> repetition = repeatFirst(again);
+    CompletableFuture<Appended> repetition = repeatFirst(reopened);
     world.runMillis(5_000);
-    world.client.close(again);
+    world.client.close(reopened);
     world.awaitFailure(Failure.Kind.OUTCOME_UNKNOWN, repetition);
     world.runMillis(1_000);
-    int asked = world.cluster.asked.size();
+    int requests = world.cluster.masterRequests.size();
     world.runMillis(10_000);
-    assertEquals(asked, world.cluster.asked.size());
+    assertEquals(requests, world.cluster.masterRequests.size());
   }
 
-  /** A writer that is opened anew, with so many chunks between its first record and the last. */
+  /** Reopens a writer that has this many chunks between its first record and its last. */
   private AppendSession withFirstRecordFarBack(int chunks) {
     AppendSession first = world.named("w");
     appendMany(first, 1).forEach(world::await);
     for (int i = 0; i < chunks; i++) {
-      world.cluster.moveOn();
+      world.cluster.rollOver();
     }
     appendMany(first, 1).forEach(world::await);
     appendMany(first, 1).forEach(world::await);
@@ -400,26 +404,29 @@ class AppendSessionTest {
   }
 
   @Test
-  void aSequenceIsLookedForFromWhereItsWriterStopped() {
+  void aSearchStartsAtTheWritersLastRecord() {
     AppendSession writer = world.named("w");
     appendMany(writer, 1).forEach(world::await);
     appendMany(writer, 1).forEach(world::await);
     for (int i = 0; i < 1_000; i++) {
-      world.cluster.moveOn();
+      world.cluster.rollOver();
     }
-    AppendSession again = world.named("w");
-    int asked = world.cluster.asked.size();
-    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(again)));
-    assertTrue(world.cluster.asked.size() - asked < 10, "asked the master too often");
+    AppendSession reopened = world.named("w");
+    int requests = world.cluster.masterRequests.size();
+    assertEquals(new Appended(1, 0, 2, true), world.await(repeatFirst(reopened)));
+    assertTrue(world.cluster.masterRequests.size() - requests < 10, "asked the master too often");
   }
 
-  /** Both count on from the same seq, and applications append the same bytes again and again. */
+  /**
+   * Both incarnations continue from the same sequence, and applications often append identical
+   * bytes.
+   */
   @Test
-  void whatASuccessorAppendedUnderTheSameSequenceIsNotTakenForOnesOwn() {
+  void ignoresASuccessorsRecordWithTheSameSequence() {
     AppendSession earlier = world.named("w");
     world.await(earlier.append(World.bytes("tick")));
     AppendSession later =
-        world.await(world.newClient().appender(FakeCluster.FILE, "w", World.TERMS));
+        world.await(world.newClient().appender(FakeCluster.FILE, "w", World.SETTINGS));
     world.await(later.append(World.bytes("tick")));
     world.awaitFailure(Failure.Kind.WRITER_FENCED, earlier.append(World.bytes("tick")));
     assertEquals("ticktick", world.content());
@@ -430,15 +437,15 @@ class AppendSessionTest {
     AppendSession earlier = world.named("w");
     world.await(earlier.append(World.bytes("a")));
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
-      world.network.losingAnswers.add(FakeCluster.server(i));
+      world.network.droppingReplies.add(FakeCluster.server(i));
     }
-    CompletableFuture<Appended> unheard = earlier.append(World.bytes("b"));
+    CompletableFuture<Appended> unacknowledged = earlier.append(World.bytes("b"));
     world.runMillis(1_000);
-    world.network.losingAnswers.clear();
+    world.network.droppingReplies.clear();
     AppendSession later =
-        world.await(world.newClient().appender(FakeCluster.FILE, "w", World.TERMS));
+        world.await(world.newClient().appender(FakeCluster.FILE, "w", World.SETTINGS));
     world.await(later.append(World.bytes("c")));
-    assertEquals(new Appended(2, 1, 1, true), world.await(unheard));
+    assertEquals(new Appended(2, 1, 1, true), world.await(unacknowledged));
     assertEquals("abc", world.content());
   }
 
@@ -456,7 +463,7 @@ class AppendSessionTest {
   }
 
   @Test
-  void aPreconditionThatFailsIsFinalAndTheAppenderGoesOn() {
+  void aFailedPreconditionIsFinalAndTheAppenderContinues() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("abc")));
     Failure failure =
@@ -480,7 +487,7 @@ class AppendSessionTest {
   }
 
   @Test
-  void appendsGoOnWhileNoMasterAnswers() {
+  void appendsContinueWhileNoMasterAnswers() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
     world.network.down.addAll(FakeNetwork.MASTERS);
@@ -498,7 +505,7 @@ class AppendSessionTest {
   }
 
   @Test
-  void aFileIsNotChoppedUpBecauseNobodyCanBeReached() {
+  void createsFewChunksWhileNoChunkserverIsReachable() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
     for (int i = 0; i < FakeCluster.SERVERS; i++) {
@@ -513,26 +520,26 @@ class AppendSessionTest {
   }
 
   @Test
-  void aRandomWriterSaysGoodbyeWhenAllIsAcknowledged() {
+  void closesAnAnonymousWriterAtThePrimary() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
     world.client.close(appender);
     AppendSession named = world.named("w");
     world.await(named.append(World.bytes("b")));
     world.await(world.client.end());
-    assertEquals(Set.of(appender.writer()), world.cluster.goodbyes);
+    assertEquals(Set.of(appender.writer()), world.cluster.closedWriters);
   }
 
   @Test
-  void whatWasAcknowledgedInATurnIsFoundAlsoBehindAnotherSearch() {
+  void findsADirectWriteAfterAnotherSearch() {
     AppendSession appender = world.named("w");
     world.await(numbered(appender, 10));
     world.await(numbered(appender, 20));
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     world.await(numbered(appender, 30));
     world.awaitFailure(Failure.Kind.OUT_OF_SEQUENCE, numbered(appender, 15));
     Appended first = world.await(numbered(appender, 40));
-    world.cluster.tail().unheardSequence = 40;
+    world.cluster.tail().directWriteSequence = 40;
     var unused = numbered(appender, 15);
     assertEquals(first.offset(), world.await(numbered(appender, 40)).offset());
   }
@@ -542,21 +549,21 @@ class AppendSessionTest {
   }
 
   @Test
-  void aGoodbyeFollowsTheTail() {
+  void closingAWriterFollowsTheTail() {
     AppendSession closed = world.random();
     AppendSession open = world.random();
     world.await(closed.append(World.bytes("a")));
     world.await(open.append(World.bytes("b")));
-    world.cluster.moveOn();
+    world.cluster.rollOver();
     world.client.close(closed);
     world.runMillis(100);
-    assertEquals(Set.of(closed.writer()), world.cluster.goodbyes);
+    assertEquals(Set.of(closed.writer()), world.cluster.closedWriters);
     world.await(world.client.end());
-    assertEquals(Set.of(closed.writer(), open.writer()), world.cluster.goodbyes);
+    assertEquals(Set.of(closed.writer(), open.writer()), world.cluster.closedWriters);
   }
 
   @Test
-  void closingLeavesWhatIsUnderWayUnknown() {
+  void closingFailsAppendsInFlightAsUnknown() {
     AppendSession appender = world.random();
     world.await(appender.append(World.bytes("a")));
     CompletableFuture<Appended> late = appender.append(World.bytes("b"));
@@ -575,13 +582,13 @@ class AppendSessionTest {
   }
 
   @Test
-  void whoClosesIsDoneWhenThePrimaryHasTheNextLsnBack() {
+  void closingWaitsUntilTheGrantIsReturned() {
     AppendSession appender = world.named("w");
     AppendOutcome outcome = new AppendOutcome(AppendOutcome.Kind.COMMITTED, 1, 0, 1);
-    world.cluster.tail().staleAnswer =
+    world.cluster.tail().forcedReply =
         new ChunkReply.Appended(List.of(outcome), null, new Position(1, 1, Digest.NONE));
     world.await(appender.append(World.bytes("a")));
     world.await(world.client.end());
-    assertEquals(1, world.cluster.turnsReturned);
+    assertEquals(1, world.cluster.grantsReturned);
   }
 }

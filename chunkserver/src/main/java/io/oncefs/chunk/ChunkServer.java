@@ -111,7 +111,7 @@ public final class ChunkServer implements AutoCloseable {
   /** Returns null if the bulk port is unavailable. Large reads then use gRPC. */
   private @Nullable BulkServer listenForBulk(
       BindAddress grpcAddress, DescriptorBudget budget, Clock clock) {
-    if (config.httpPort() == grpcAddress.port() + BulkServer.PORT_ABOVE) {
+    if (config.httpPort() == grpcAddress.port() + BulkServer.PORT_OFFSET) {
       LOG.warn(
           "large reads will use gRPC, which is slower: the admin HTTP is configured on the bulk"
               + " port");

@@ -146,7 +146,7 @@ class MasterServerTest {
 
   @Test
   void theClaimOfALeaderIsBorneOutByAFollowerUntilAnotherIsElected() {
-    MasterRequest.Look look = new MasterRequest.Stat("/");
+    MasterRequest.Query look = new MasterRequest.Stat("/");
     MasterServer leader = readyLeader();
     MasterServer follower =
         servers.stream().filter(each -> each != leader).findFirst().orElseThrow();
@@ -158,8 +158,8 @@ class MasterServerTest {
                     () -> ask(leader.config().address(), new MasterRequest.Witnessed(look)),
                     MasterReply.Claimed.class::isInstance);
     assertEquals(askLeader(look), claimed.reply());
-    assertTrue(claimed.claim().isBorneOutBy(List.of(identity(follower))));
-    assertFalse(claimed.claim().isBorneOutBy(List.of(identity(leader))));
+    assertTrue(claimed.claim().isConfirmedBy(List.of(identity(follower))));
+    assertFalse(claimed.claim().isConfirmedBy(List.of(identity(leader))));
     await()
         .atMost(PATIENCE)
         .until(
@@ -169,7 +169,7 @@ class MasterServerTest {
     servers.remove(leader);
     leader.kill();
     MasterServer unused = readyLeader();
-    assertFalse(claimed.claim().isBorneOutBy(List.of(identity(follower))));
+    assertFalse(claimed.claim().isConfirmedBy(List.of(identity(follower))));
   }
 
   private MasterServer readyLeader() {

@@ -22,7 +22,7 @@ public final class DiskCommitter implements Committer {
 
   @Override
   public void commit(EventLoop shard, WriteUnit unit, Outcome outcome) {
-    disk.execute(() -> shard.hereOrThere(Committer.write(store, unit, outcome)));
+    disk.execute(() -> shard.runHereOrExecute(Committer.write(store, unit, outcome)));
   }
 
   @Override

@@ -76,7 +76,7 @@ final class ReadExecutor {
     }
     EventLoop loop = loops.next();
     ReadOperation operation = new ReadOperation(this, loop, request, answer);
-    if (!inlinePolicy.runs(request.max(), operation::tryInline)) {
+    if (!inlinePolicy.tryInline(request.max(), operation::tryInline)) {
       loop.execute(operation);
     }
   }

@@ -3,7 +3,7 @@ package io.oncefs.chunk.maintenance;
 import io.oncefs.chunk.engine.Engine;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreFailed;
-import io.oncefs.common.CopyRoom;
+import io.oncefs.common.CopySpace;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.MasterReply.CopyOrder;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
@@ -116,7 +116,7 @@ public final class ReplicaCopier {
   boolean hasRoom() {
     try {
       ChunkStore.Usage usage = store.usage();
-      return CopyRoom.forOneStep(usage.capacityBytes(), usage.freeBytes());
+      return CopySpace.allowsStep(usage.capacityBytes(), usage.freeBytes());
     } catch (StoreFailed failed) {
       host.faults().fatal("cannot read the store's disk usage", failed);
       return false;

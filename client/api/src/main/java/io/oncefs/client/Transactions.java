@@ -138,7 +138,7 @@ public final class Transactions {
     }
   }
 
-  private TransactionStatus ask(MasterRequest.Look look) throws OnceFsException {
+  private TransactionStatus ask(MasterRequest.Query look) throws OnceFsException {
     return ExceptionMapper.await(session.ask(look, MasterReply.Transaction.class)).status();
   }
 

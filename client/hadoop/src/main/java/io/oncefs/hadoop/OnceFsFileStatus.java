@@ -47,7 +47,7 @@ final class OnceFsFileStatus extends FileStatus implements EtagSource {
     return etag;
   }
 
-  /** The same with the locations of the blocks, which are null for a directory. */
+  /** The status with the locations of the blocks, which are null for a directory. */
   static final class Located extends LocatedFileStatus implements EtagSource {
     private static final long serialVersionUID = 1L;
 

@@ -16,8 +16,8 @@ public final class Checks {
   }
 
   /**
-   * Asserts something that only a defect can break. The driver that catches {@link InvariantBroken}
-   * stops the process: a core in an unknown state must not go on.
+   * Asserts a condition that only a defect can break. The driver that catches {@link
+   * InvariantBroken} stops the process, because a core in an unknown state must not continue.
    */
   @Contract("false, _, _ -> fail")
   public static void invariant(boolean holds, String format, @Nullable Object... details) {

@@ -1,8 +1,8 @@
 package io.oncefs.common;
 
 /**
- * Identifies a chunk. Given from a counter in the master's state and never reused, so it is its own
- * epoch.
+ * Identifies a chunk. The masters issue ids from a counter and never reuse them, so a chunk needs
+ * no epoch.
  */
 public record ChunkId(long value) implements Comparable<ChunkId> {
   public ChunkId {

@@ -1,8 +1,8 @@
 package io.oncefs.common;
 
-/** Identifies a cluster; every process of it refuses to talk to another one. */
+/** Identifies a cluster. Its servers refuse to talk to those of another cluster. */
 public record ClusterId(Id128 id) implements Comparable<ClusterId> {
-  /** Reads a UUID. */
+  /** Parses a UUID. */
   public static ClusterId parse(String text) {
     return new ClusterId(Id128.parse(text));
   }

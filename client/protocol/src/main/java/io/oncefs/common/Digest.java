@@ -6,10 +6,10 @@ package io.oncefs.common;
  * guards against defects and damage, not against an adversary.
  */
 public record Digest(long value) {
-  /** Of an empty chunk. */
+  /** The digest of an empty chunk. */
   public static final Digest NONE = new Digest(0);
 
-  /** Folds one more 64-bit word in; order matters. */
+  /** Returns the digest with one more 64-bit word mixed in. The order of the words matters. */
   public Digest with(long word) {
     return new Digest(mix(value * 0x9E3779B97F4A7C15L ^ mix(word + 0x632BE59BD9B4E019L)));
   }

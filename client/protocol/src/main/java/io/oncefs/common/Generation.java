@@ -1,8 +1,8 @@
 package io.oncefs.common;
 
 /**
- * A store's boot generation: raised durably at every start and registered at the master before the
- * server accepts appends. A chunk opened under an older generation is fenced.
+ * Counts the starts of a store. It is raised durably at every start, and registered at the masters
+ * before the server accepts appends. A chunk that was opened under an older generation is fenced.
  */
 public record Generation(long value) implements Comparable<Generation> {
   public Generation {

@@ -147,7 +147,7 @@ public record HostPort(String host, int port) {
   }
 
   /**
-   * Returns this address if so many consecutive ports exist, beginning with its own.
+   * Returns this address if that many consecutive ports exist, beginning with its own.
    *
    * @throws IllegalArgumentException if they do not
    */
@@ -162,7 +162,7 @@ public record HostPort(String host, int port) {
     return this;
   }
 
-  /** A neighbour on the same host, so many ports above, or below if negative. */
+  /** Returns the address on the same host that is this many ports higher, or lower if negative. */
   public HostPort above(int ports) {
     return new HostPort(host, port + ports);
   }

@@ -1,8 +1,8 @@
 package io.oncefs.common;
 
 /**
- * A defect was observed: state that the protocol rules out. Never caught to go on; it stops the
- * node.
+ * Thrown when a defect has led to a state that the protocol rules out. It stops the node, and must
+ * not be caught to continue.
  */
 public final class InvariantBroken extends IllegalStateException {
   private static final long serialVersionUID = 1L;

@@ -16,7 +16,8 @@ public final class Limits {
   public static final int BATCH_RECORDS_MAX = 4_096;
 
   /**
-   * Batches and records of one chunk; bounds what folding a writer table or finding a record costs.
+   * Batches and records of one chunk. This bounds the cost of rebuilding a writer table or finding
+   * a record.
    */
   public static final int CHUNK_RECORDS_MAX = 1 << 20;
 
@@ -27,7 +28,7 @@ public final class Limits {
   /** Bytes of one message on the wire. */
   public static final int MESSAGE_BYTES_MAX = 64 << 20;
 
-  /** Bytes of one read answer. */
+  /** Bytes of one read reply. */
   public static final int READ_BYTES_MAX = 4 << 20;
 
   public static final int PATH_BYTES_MAX = 4_096;
@@ -39,21 +40,21 @@ public final class Limits {
   public static final int WRITERS_PER_FILE_MAX = 100_000;
 
   /**
-   * Bytes of the ids of all writers of a file: at the cap new writers are refused. Enough for
-   * {@link #WRITERS_PER_FILE_MAX} writers with 80 bytes each. The table goes with the tail, so its
-   * size is a pause at every new chunk.
+   * Bytes of the ids of all writers of a file, beyond which new writers are refused. It is enough
+   * for {@link #WRITERS_PER_FILE_MAX} writers with 80 bytes each. The table is copied to every new
+   * chunk, so its size determines the pause there.
    */
   public static final int WRITER_IDS_BYTES_MAX = 8 << 20;
 
-  /** Epochs of a file's writers; more than can be issued one by one, and never the last number. */
+  /** The highest writer epoch. It is unreachable by counting, and far from an overflow. */
   public static final long WRITER_EPOCH_MAX = 1L << 62;
 
-  /** Results a writer row keeps for records its client has not acknowledged seeing. */
+  /** Results that a writer's row keeps until its client confirms that it has received them. */
   public static final int WRITER_WINDOW_MAX = 4_096;
 
   /**
-   * Results all rows of a file's writer table keep together. With as many writers as there may be
-   * the table still is one message.
+   * Results that all rows of a writer table keep together, so that the largest table fits in one
+   * message.
    */
   public static final int TABLE_RESULTS_MAX = 1 << 17;
 
@@ -96,42 +97,44 @@ public final class Limits {
   public static final long REQUEST_RETENTION_MILLIS = 3_600_000;
 
   /**
-   * How long a client may repeat a request: far below {@link #REQUEST_RETENTION_MILLIS}, since what
-   * comes later than that is carried out once more.
+   * How long a client may retry a request. It is far below {@link #REQUEST_RETENTION_MILLIS}, after
+   * which a retry would be applied again.
    */
   public static final long REQUEST_TIMEOUT_MILLIS_MAX = 600_000;
 
   /** Bytes of a host:port. */
   public static final int ADDRESS_BYTES_MAX = 300;
 
-  /** Bytes of an explanation for people, as it is carried by an answer. */
+  /** Bytes of a human-readable message in a reply. */
   public static final int TEXT_BYTES_MAX = 4_096;
 
   /** Bytes of one request to a master. */
   public static final int MASTER_REQUEST_BYTES_MAX = 4 << 20;
 
-  /** Requests one process may have waiting at one master. */
+  /** Requests that one process may have pending at one master. */
   public static final int MASTER_CALLS_MAX = 1_024;
 
-  /** Calls without an answer on one stream, as its client counts them. */
+  /** Unanswered calls on one stream, as its client counts them. */
   public static final int STREAM_CALLS_MAX = 65_536;
 
-  /** Bytes of calls on one stream that wait to be sent, because the other side does not keep up. */
+  /** Bytes of the calls that wait to be sent on one stream while the server does not keep up. */
   public static final int STREAM_QUEUED_BYTES_MAX = 64 << 20;
 
   /**
-   * Calls a server takes from one stream before it has answered them. More than a master's log
-   * takes: while that stands still, heartbeats on the same stream are read all the same.
+   * Unanswered calls that a server accepts from one stream. It exceeds what a master's log queues,
+   * so that heartbeats on the same stream are still read while the log is stalled.
    */
   public static final int STREAM_UNANSWERED_MAX = 8_192;
 
   /**
-   * Bytes of those calls, with what reads among them ask for and the answers that were not sent
-   * yet. One message more may be under way, so a stream costs at most this and {@link
-   * #MESSAGE_BYTES_MAX}.
+   * Bytes of those calls, including the bytes that reads request and the unsent replies. One more
+   * message may be in transit, so a stream costs at most this plus {@link #MESSAGE_BYTES_MAX}.
    */
   public static final int STREAM_UNANSWERED_BYTES_MAX = 32 << 20;
 
-  /** Results it keeps at most: when changes come faster, the oldest are forgotten before that. */
+  /**
+   * Request results that the masters keep. Beyond this, the oldest are forgotten before their
+   * retention ends.
+   */
   public static final long REQUESTS_MAX = 4_194_304;
 }

@@ -11,13 +11,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks through the files that RocksDB writes record by record (write-ahead log and manifest)
- * before RocksDB does.
+ * Checks the record headers of RocksDB's write-ahead log and manifest before RocksDB opens them.
  *
- * <p>One flipped bit in a record's type makes it one of a reused file. RocksDB 11.8 takes it for
- * the end of the log and silently drops everything behind it; or, if it is the last one, reads it
- * again and again and never returns from opening. None of our databases reuses a file, so no such
- * record is genuine.
+ * <p>One flipped bit can change a record's type to that of a recycled log file. RocksDB 11.8 treats
+ * such a record as the end of the log, and silently drops everything after it. If it is the last
+ * record, opening the database never returns. Our databases never recycle files, so such a record
+ * is always damaged.
  *
  * <pre>
  * file   = block*                                  of 32 KiB, the last one may be shorter
@@ -30,12 +29,15 @@ public final class LogHeaders {
   private static final int HEADER_BYTES = 7;
   private static final int LENGTH_AT = 4;
   private static final int TYPE_AT = 6;
-  private static final int NOTHING = 0;
-  private static final Set<Integer> OF_REUSED_FILES = Set.of(5, 6, 7, 8, 11, 131);
+  private static final int ZERO_TYPE = 0;
+  private static final Set<Integer> RECYCLED_TYPES = Set.of(5, 6, 7, 8, 11, 131);
 
   private LogHeaders() {}
 
-  /** What is damaged in the database of this directory; null if RocksDB can be given it. */
+  /**
+   * Describes the damage in this directory's database, or returns null if RocksDB can safely open
+   * it.
+   */
   public static @Nullable String damage(Path directory) throws IOException {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{*.log,MANIFEST-*}")) {
       for (Path each : files) {
@@ -53,7 +55,7 @@ public final class LogHeaders {
       ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       for (long start = 0; start < channel.size(); start += BLOCK_BYTES) {
         fill(channel, start, block.clear());
-        int found = reused(block.flip());
+        int found = findRecycled(block.flip());
         if (found >= 0) {
           return file
               + " is damaged: the record at "
@@ -72,15 +74,17 @@ public final class LogHeaders {
     }
   }
 
-  /** Where such a record begins; -1 if there is none. */
-  private static int reused(ByteBuffer block) {
+  /**
+   * Returns the offset of the block's first record with a recycled type, or -1 if there is none.
+   */
+  private static int findRecycled(ByteBuffer block) {
     int at = 0;
     while (at + HEADER_BYTES <= block.limit()) {
       int type = block.get(at + TYPE_AT) & 0xff;
-      if (OF_REUSED_FILES.contains(type)) {
+      if (RECYCLED_TYPES.contains(type)) {
         return at;
       }
-      if (type == NOTHING) {
+      if (type == ZERO_TYPE) {
         return -1;
       }
       at += HEADER_BYTES + (block.getShort(at + LENGTH_AT) & 0xffff);

@@ -1,15 +1,15 @@
 package io.oncefs.common;
 
 /**
- * A point in a chunk's batch sequence. Every message that names an LSN carries the byte length and
- * the running digest at it, so that a mix-up cannot pass unnoticed.
+ * A point in a chunk's sequence of batches. Every message that names an LSN also carries the length
+ * and the digest there, so that a mix-up cannot pass unnoticed.
  *
- * @param lsn how many batches lie before this point; batch 0 (the writer table) counts
- * @param length bytes of the chunk before this point
- * @param digest running digest over everything before this point
+ * @param lsn the number of batches before this point, including batch 0 with the writer table
+ * @param length the bytes of the chunk before this point
+ * @param digest the running digest of everything before this point
  */
 public record Position(long lsn, long length, Digest digest) {
-  /** Of a chunk that holds nothing, not even its batch 0. */
+  /** The position of a chunk that holds nothing, not even batch 0. */
   public static final Position ZERO = new Position(0, 0, Digest.NONE);
 
   public Position {

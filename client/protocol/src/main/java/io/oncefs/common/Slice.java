@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
- * An immutable run of bytes, possibly a window of a larger array. Who makes one promises not to
- * change the array afterwards, so slices are passed on without copying.
+ * An immutable range of bytes, possibly part of a larger array. Its creator must not change the
+ * array afterwards, so slices can be passed on without copying.
  */
 public final class Slice {
-  /** No bytes. */
+  /** The empty slice. */
   public static final Slice EMPTY = new Slice(new byte[0], 0, 0);
 
   private final byte[] array;
@@ -23,18 +23,18 @@ public final class Slice {
     this.length = length;
   }
 
-  /** Takes over the whole array; the caller must not change it any more. */
+  /** Wraps the whole array, which the caller must not change afterwards. */
   public static Slice of(byte[] bytes) {
     return bytes.length == 0 ? EMPTY : new Slice(bytes, 0, bytes.length);
   }
 
-  /** Takes over a window of the array; the caller must not change it any more. */
+  /** Wraps part of the array, which the caller must not change afterwards. */
   public static Slice of(byte[] bytes, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, bytes.length);
     return new Slice(bytes, offset, length);
   }
 
-  /** Copies, for bytes that the caller keeps. */
+  /** Copies part of an array that the caller keeps using. */
   public static Slice copyOf(byte[] bytes, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, bytes.length);
     return of(Arrays.copyOfRange(bytes, offset, offset + length));
@@ -47,7 +47,7 @@ public final class Slice {
     return of(bytes);
   }
 
-  /** Bytes in this slice. */
+  /** Returns the number of bytes. */
   public int length() {
     return length;
   }
@@ -57,25 +57,26 @@ public final class Slice {
     return array[offset + index];
   }
 
-  /** A window of this slice; no copy. */
+  /** Returns a part of this slice, without copying. */
   public Slice slice(int from, int count) {
     Objects.checkFromIndexSize(from, count, length);
     return new Slice(array, offset + from, count);
   }
 
-  /** A read-only view; no copy. */
+  /** Returns a read-only view, without copying. */
   public ByteBuffer buffer() {
     return ByteBuffer.wrap(array, offset, length).slice().asReadOnlyBuffer();
   }
 
   /**
-   * The backing array, to hand to an API that takes array, offset and length. Never write to it.
+   * Returns the backing array, for APIs that take an array, an offset and a length. It must not be
+   * changed.
    */
   public byte[] array() {
     return array;
   }
 
-  /** Where this slice starts in {@link #array}. */
+  /** Returns the offset of this slice in {@link #array}. */
   public int arrayOffset() {
     return offset;
   }
@@ -84,12 +85,12 @@ public final class Slice {
     System.arraycopy(array, offset, target, targetOffset, length);
   }
 
-  /** A fresh array of just these bytes. */
+  /** Returns a copy of the bytes. */
   public byte[] toBytes() {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
-  /** Castagnoli CRC of the bytes: the checksum that travels with data end to end. */
+  /** Returns the CRC32C of the bytes, which is the end-to-end checksum of all data. */
   public int crc32c() {
     CRC32C crc = new CRC32C();
     crc.update(array, offset, length);

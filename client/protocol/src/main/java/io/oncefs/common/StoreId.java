@@ -1,11 +1,11 @@
 package io.oncefs.common;
 
 /**
- * Identifies one chunkserver store: random, made at format. It is the identity of a chunkserver
- * too; a server that lost its disk comes back as another one.
+ * Identifies a chunkserver's store by a random id that is chosen when it is formatted. It is also
+ * the chunkserver's identity, so a server that has lost its disk returns as a new one.
  */
 public record StoreId(Id128 id) implements Comparable<StoreId> {
-  /** Reads a UUID. */
+  /** Parses a UUID. */
   public static StoreId parse(String text) {
     return new StoreId(Id128.parse(text));
   }

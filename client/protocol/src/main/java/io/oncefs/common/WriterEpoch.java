@@ -1,8 +1,8 @@
 package io.oncefs.common;
 
 /**
- * Which incarnation of a writer speaks. Given from a per-file counter and never reused; 0 stands
- * for no epoch yet and for random-id writers, which have one incarnation.
+ * Identifies an incarnation of a writer. Epochs come from a counter in each file, and are never
+ * reused. 0 stands for no epoch yet, and for anonymous writers, which have only one incarnation.
  */
 public record WriterEpoch(long value) implements Comparable<WriterEpoch> {
   public WriterEpoch {

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * Who appends to a file: a name the application chose (survives restarts) or a random id (one
- * process). Bound to a file id: the same name on another file is another writer.
+ * Identifies a writer of a file, by a name that survives restarts or by a random id that lasts for
+ * one process. The same name in another file is another writer.
  */
 public final class WriterId implements Comparable<WriterId> {
   private final boolean named;
@@ -22,7 +22,7 @@ public final class WriterId implements Comparable<WriterId> {
   }
 
   /**
-   * A writer the application named.
+   * Creates the id of a named writer.
    *
    * @param name 1 to {@link Limits#WRITER_NAME_BYTES_MAX} bytes of valid UTF-8 without control
    *     characters
@@ -38,13 +38,13 @@ public final class WriterId implements Comparable<WriterId> {
     Checks.argument(
         name.codePoints().noneMatch(Character::isISOControl),
         "a writer name has no control characters");
-    // Half a surrogate pair would become a question mark on its way, and two writers one.
+    // An unpaired surrogate would be sent as a question mark, which could merge two writers.
     Checks.argument(
         name.equals(new String(utf8, StandardCharsets.UTF_8)), "a writer name is valid Unicode");
     return new WriterId(true, name);
   }
 
-  /** A writer of one process. */
+  /** Creates the id of an anonymous writer. */
   public static WriterId random(Id128 id) {
     return new WriterId(false, id.toString());
   }
@@ -53,17 +53,17 @@ public final class WriterId implements Comparable<WriterId> {
     return named;
   }
 
-  /** The name, or the random id as a UUID. */
+  /** Returns the name, or the random id as a UUID. */
   public String text() {
     return text;
   }
 
-  /** How many bytes the text has in UTF-8. */
+  /** Returns the length of the text in UTF-8. */
   public int bytes() {
     return bytes;
   }
 
-  /** 64 well-mixed bits of the identity, for digests; not for equality. */
+  /** Returns a 64-bit hash of the id for digests. It does not prove equality. */
   public long hash64() {
     return hash;
   }

@@ -4,23 +4,29 @@ package io.oncefs.protocol;
  * The state that an operator has given a chunkserver. JSON and the wire protocol call it "duty".
  */
 public enum AdminState {
-  /** It takes new replicas and keeps those it has. */
+  /** The server accepts new replicas and keeps its existing ones. */
   IN_SERVICE,
 
-  /** It is about to be away for a while, or is: nothing new goes there, and it is waited for. */
+  /**
+   * The server may be down for a while. It gets no new replicas, and the masters wait for its
+   * return.
+   */
   MAINTENANCE,
 
-  /** It is being emptied: nothing new goes there, and what it has is made anew elsewhere. */
+  /**
+   * The server is being decommissioned. It gets no new replicas, and its existing ones are copied
+   * elsewhere.
+   */
   LEAVING,
 
-  /** Nothing depends on it any more: it can be switched off for good. */
+  /** The server is decommissioned. No chunk depends on it, so it can be switched off. */
   LEFT,
 
-  /** It is lost for good, and does not come back under this identity. */
+  /** The server is permanently lost, and cannot return under this identity. */
   FORGOTTEN;
 
-  /** Whether new replicas may go there. */
-  public boolean takesNew() {
+  /** Whether the server may get new replicas. */
+  public boolean acceptsNewReplicas() {
     return this == IN_SERVICE;
   }
 }

@@ -6,8 +6,8 @@ import io.oncefs.common.Slice;
 import java.util.List;
 
 /**
- * The unit of replication: records of any writers and their bytes back to back, stored whole or not
- * at all.
+ * The unit of replication: records of any writers, with their concatenated bytes. It is stored
+ * completely or not at all.
  *
  * @param payload the bytes of the {@link RecordKind#APPEND} records, in order
  */

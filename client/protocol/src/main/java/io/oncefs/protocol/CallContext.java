@@ -114,7 +114,7 @@ public record CallContext(
       return roles.contains(Role.CHUNKSERVER);
     }
     return maySend(
-        (request instanceof MasterRequest.Witnessed read ? read.look() : request).getClass());
+        (request instanceof MasterRequest.Witnessed read ? read.query() : request).getClass());
   }
 
   boolean maySend(Class<?> type) {

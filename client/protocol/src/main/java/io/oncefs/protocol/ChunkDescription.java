@@ -7,12 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an open chunk is; fixed for its life, logged by the master before anybody hears of it.
+ * The fixed properties of an open chunk. The masters log them before any other process learns of
+ * the chunk.
  *
- * @param start file offset of the chunk's first byte
- * @param capacity bytes at which it should end; it may grow beyond while no next one can be had
- * @param replicas the first one is the primary
- * @param predecessor whose writer table batch 0 inherits; null for the first chunk of a file
+ * @param start the file offset of the chunk's first byte
+ * @param capacity the length at which it should be sealed. It may grow beyond that while no next
+ *     chunk is available.
+ * @param replicas its replicas, of which the first is the primary
+ * @param predecessor the chunk whose writer table batch 0 inherits; null for the first chunk of a
+ *     file
  */
 public record ChunkDescription(
     ChunkId chunk,
@@ -47,23 +50,23 @@ public record ChunkDescription(
   }
 
   /**
-   * Whether another description is of the same chunk, at the same place, and with the same replicas
-   * and predecessor: addresses may differ, and where the predecessor is valid.
+   * Whether the other description has the same chunk, file range, replicas and predecessor.
+   * Addresses and the predecessor's valid replicas may differ.
    */
   public boolean isSameAs(ChunkDescription other) {
     return chunk.equals(other.chunk)
         && file.equals(other.file)
         && start == other.start
         && capacity == other.capacity
-        && incarnations().equals(other.incarnations())
-        && follows(other.predecessor);
+        && replicasWithoutAddresses().equals(other.replicasWithoutAddresses())
+        && hasPredecessor(other.predecessor);
   }
 
-  private List<ReplicaLocation> incarnations() {
-    return replicas.stream().map(ReplicaLocation::anywhere).toList();
+  private List<ReplicaLocation> replicasWithoutAddresses() {
+    return replicas.stream().map(ReplicaLocation::withoutAddress).toList();
   }
 
-  private boolean follows(@Nullable Predecessor other) {
+  private boolean hasPredecessor(@Nullable Predecessor other) {
     Predecessor own = predecessor;
     if (own == null || other == null) {
       return own == null && other == null;
@@ -72,9 +75,9 @@ public record ChunkDescription(
   }
 
   /**
-   * A sealed chunk whose table is inherited.
+   * A sealed chunk whose writer table is inherited.
    *
-   * @param valid replicas that hold exactly {@code sealedAt}
+   * @param valid the replicas that hold exactly {@code sealedAt}
    */
   public record Predecessor(ChunkId chunk, Position sealedAt, List<ReplicaLocation> valid) {
     public Predecessor {

@@ -9,16 +9,16 @@ import io.oncefs.common.WriterId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a chunkserver answers. Any request may be answered by {@link Refused}. */
+/** A chunkserver's reply. Any request may be answered with {@link Refused}. */
 public sealed interface ChunkReply {
 
   /**
-   * To Append: the outcome of the leading records, each committed before it is told here.
+   * Answers {@code Append} with the outcomes of its leading records, all of which are committed.
    *
-   * @param rejection why the records after {@code outcomes} were not taken; null if all were
-   * @param turn null as a rule; where the chunk stands if the next LSN is left to the writer: it
-   *     may send its next append to all replicas itself, and otherwise returns it soon ({@link
-   *     ChunkRequest.ReturnTurn}), since nobody else is heard until then
+   * @param rejection why the records after {@code outcomes} were not accepted; null if all were
+   * @param turn the chunk's position if the writer is granted the next LSN for a direct write;
+   *     otherwise null. The writer must use or {@linkplain ChunkRequest.ReturnTurn return} the
+   *     grant soon, because all other requests wait.
    */
   record Appended(
       List<AppendOutcome> outcomes, @Nullable Refused rejection, @Nullable Position turn)
@@ -31,7 +31,7 @@ public sealed interface ChunkReply {
       this(outcomes, rejection, null);
     }
 
-    /** The same, with the next LSN left to the writer. */
+    /** Returns this reply with a grant of the next LSN. */
     public Appended withTurn(Position committedAt) {
       return new Appended(outcomes, rejection, committedAt);
     }
@@ -40,39 +40,41 @@ public sealed interface ChunkReply {
   /**
    * The committed outcome of one append.
    *
-   * @param offset file offset of its first byte; for {@link Kind#PRECONDITION_FAILED} the file's
-   *     length then
+   * @param offset the file offset of its first byte; for {@link Kind#PRECONDITION_FAILED}, the
+   *     file's length at that time
    */
   record AppendOutcome(Kind kind, long sequence, long offset, int length) {
-    /** How it came out. */
+    /** The kinds of outcome. */
     public enum Kind {
       COMMITTED,
-      /** It was there already: the original place. */
+      /** The record was already stored. The offset is the original one. */
       DUPLICATE,
-      /** The length was another one; recorded, so that every retry hears the same. */
+      /**
+       * The file had another length. This is recorded, so that every retry gets the same outcome.
+       */
       PRECONDITION_FAILED,
       /**
-       * At or below the writer's last seq, but older than the row remembers: find it by following
-       * the chunks back ({@link ChunkRequest.FindRecords}); if it is in none, it was never
-       * recorded.
+       * The sequence is at or below the writer's last one, but its row no longer has the result.
+       * The client searches the chunks with {@link ChunkRequest.FindRecords}. If it is in none, it
+       * was never recorded.
        */
       OLDER_THAN_ROW
     }
   }
 
   /**
-   * To OpenWriter: committed before it is told.
+   * Answers {@code OpenWriter}, once the result is committed.
    *
-   * @param granted whether {@code row.epoch()} is now the caller's; if not, {@code row} is the
-   *     current holder's
+   * @param granted whether {@code row.epoch()} now belongs to the caller. If not, {@code row} shows
+   *     the current holder.
    */
   record WriterOpened(boolean granted, WriterRow row) implements ChunkReply {}
 
   /**
-   * To ListWriters: committed before it is told.
+   * Answers {@code ListWriters} with committed state.
    *
-   * @param rows without results
-   * @param next where the next page begins; null if this was the last
+   * @param rows the rows, without their results
+   * @param next where the next page begins; null if this is the last one
    */
   record WriterPage(List<WriterRow> rows, @Nullable WriterId next) implements ChunkReply {
     public WriterPage {
@@ -81,10 +83,10 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * To Prepare, and to an Append that its writer has prepared elsewhere itself: everything below
-   * {@code prepared} is durable here.
+   * Answers {@code Prepare}, and the {@code Append} of a direct write. Everything below {@code
+   * prepared} is durable on this replica.
    *
-   * @param turn whether the next LSN is left to the writer, too; only a primary says so
+   * @param turn whether the grant is renewed for the next LSN. Only a primary sets it.
    */
   record Vote(Position prepared, boolean turn) implements ChunkReply {
     public Vote(Position prepared) {
@@ -93,11 +95,10 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * To Fence: no prepare is accepted any more.
+   * Answers {@code Fence}. The replica accepts no further prepares.
    *
-   * @param prepared where the replica stands, read in the unit that stored the fence; of a sealed
-   *     replica where it was sealed
-   * @param committed the largest LSN it knows to be committed
+   * @param prepared the replica's position when the fence was stored, or where it was sealed
+   * @param committed the highest LSN that it knows to be committed
    * @param appendedMillis the server's wall clock when it last stored bytes of the chunk; 0 if it
    *     does not know
    */
@@ -116,22 +117,23 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * To OpenChunk, CommitNotice, CloseWriter, RemoveWriter, ReturnTurn, to Sealed when the replica
-   * is now sealed there, and to Verify when all of it is right.
+   * Answers {@code OpenChunk}, {@code CommitNotice}, {@code CloseWriter}, {@code RemoveWriter} and
+   * {@code ReturnTurn}. It also answers {@code Sealed} once the replica is sealed there, and {@code
+   * Verify} if the replica is intact.
    */
   record Done() implements ChunkReply {}
 
-  /** To FetchWriters. */
+  /** Answers {@code FetchWriters}. */
   record Writers(WriterTable table) implements ChunkReply {}
 
   /**
-   * To FindRecords.
+   * Answers {@code FindRecords}.
    *
-   * @param complete whether nothing more matches beyond the last one given, among what is committed
-   *     here
-   * @param sealed whether the replica knows itself sealed: then everything committed is committed
-   *     here, and what is missing is not in the chunk
-   * @param nextLsn nothing beyond the last one given that matches lies below it
+   * @param complete whether no further record matches, among those that this replica knows to be
+   *     committed
+   * @param sealed whether the replica is sealed. It then knows all commits, so a missing record is
+   *     not in the chunk.
+   * @param nextLsn the LSN at which to continue; no further match lies below it
    */
   record FoundRecords(List<RecordedResult> results, boolean complete, boolean sealed, long nextLsn)
       implements ChunkReply {
@@ -141,7 +143,7 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * To CommittedLength.
+   * Answers {@code CommittedLength}.
    *
    * @param length the committed bytes of the chunk
    * @param idleMillis how long ago bytes were last appended to it; -1 if none were, or the server
@@ -156,20 +158,21 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * To Read.
+   * Answers {@code Read}.
    *
-   * @param bytes from the offset asked, maybe fewer than asked, none at the end
-   * @param committedLength of the chunk as this replica may serve it
-   * @param sealed whether that is final
+   * @param bytes the bytes from the requested offset. They may be fewer than requested, and are
+   *     empty at the end.
+   * @param committedLength how much of the chunk this replica may serve
+   * @param sealed whether that length is final
    */
   record ReadBytes(Slice bytes, int crc32c, long committedLength, boolean sealed)
       implements ChunkReply {}
 
   /**
-   * To FetchBatches.
+   * Answers {@code FetchBatches}.
    *
-   * @param before where the first of them begins
-   * @param first batch 0, if it was asked for; then {@code batches} are those behind it
+   * @param before the position at which the first batch begins
+   * @param first batch 0, if it was requested; {@code batches} then follow it
    */
   record Batches(Position before, @Nullable FirstBatch first, List<Batch> batches)
       implements ChunkReply {
@@ -178,12 +181,12 @@ public sealed interface ChunkReply {
     }
   }
 
-  /** To Inspect. */
+  /** Answers {@code Inspect}. */
   record Inspected(
       ReplicaState state, Position prepared, long committed, @Nullable ChunkDescription description)
       implements ChunkReply {}
 
-  /** To ListReplicas. */
+  /** Answers {@code ListReplicas}. */
   record Replicas(List<ReplicaSummary> replicas, boolean complete) implements ChunkReply {
     public Replicas {
       replicas = List.copyOf(replicas);
@@ -193,14 +196,15 @@ public sealed interface ChunkReply {
   /**
    * One replica in a list.
    *
-   * @param described whether it is more than a fence or seal of a chunk that never arrived
+   * @param described whether the server has the chunk's description. If not, it has only a fence or
+   *     a seal.
    */
   record ReplicaSummary(ChunkId chunk, ReplicaState state, Position prepared, boolean described) {}
 
-  /** The life of a replica; fenced and sealed are durable and final. */
+  /** The state of a replica. A fence and a seal are durable, and are never undone. */
   enum ReplicaState {
     ABSENT,
-    /** A copy that is being made, by order of the master: nobody is served from it. */
+    /** The replica is being copied on the masters' order, and serves no requests. */
     COPYING,
     OPEN,
     FENCED,
@@ -208,59 +212,67 @@ public sealed interface ChunkReply {
   }
 
   /**
-   * Not done. Unless the code says otherwise, nothing may be concluded about the request's effect.
+   * Refuses a request. Unless the code says otherwise, the request may or may not have had an
+   * effect.
    *
-   * @param detail a number that belongs to the code, else 0
-   * @param message for people; names the next step where there is one
+   * @param detail a number whose meaning depends on the code; otherwise 0
+   * @param message an explanation for people, with the next step if there is one
    */
   record Refused(Code code, long detail, String message) implements ChunkReply {
-    /** Why. */
+    /** The reason for a refusal. */
     public enum Code {
-      /** A newer incarnation of the writer; detail: its epoch. */
+      /** The writer has a newer incarnation, whose epoch is the detail. */
       WRITER_FENCED,
-      /** The file does not know this writer any more. */
+      /** The file no longer knows this writer. */
       WRITER_EXPIRED,
-      /** previousSequence was not the last one; detail: the last seq committed. */
+      /**
+       * The preceding sequence is not the writer's last one. The detail is the last committed
+       * sequence.
+       */
       OUT_OF_SEQUENCE,
-      /** Other bytes under a recorded seq; detail: the seq. */
+      /** Other bytes are recorded under the sequence, which is the detail. */
       SEQUENCE_REUSED,
       /** The file's writer table is full. */
       TOO_MANY_WRITERS,
-      /** A record over the limit; detail: the limit in bytes. */
+      /** A record or message is too large. The detail is the limit in bytes. */
       TOO_LARGE,
       /** The request breaks a rule of the protocol, or is malformed. */
       INVALID,
       /**
-       * This chunk is not (any more) the tail here: fenced, sealed, full, or of an earlier start.
+       * The chunk is not the tail on this server: it is fenced, sealed, full, or from before a
+       * restart.
        */
       NOT_TAIL,
       /** This server is not the chunk's primary, or does not know the chunk. */
       NOT_HERE,
       /** Another store answers at this address. */
       WRONG_STORE,
-      /** The server's start has not been registered at the master yet. */
+      /** The masters have not yet registered the server's start. */
       NOT_REGISTERED,
-      /** A prepare at another LSN than the one expected; detail: the one expected. */
+      /** The prepare has an unexpected LSN. The detail is the expected one. */
       UNEXPECTED_LSN,
-      /** Fenced or sealed: no prepare any more. */
+      /** The replica is fenced or sealed, and accepts no prepares. */
       FENCED,
-      /** The seal names another digest, or more than is here. */
+      /** The seal has another digest than this replica, or is longer. */
       DIVERGED,
-      /** Queues are full: slow down and retry. */
+      /** The server's queues are full. The caller should slow down and retry. */
       OVERLOADED,
       /** Disk space is below the reserve. */
       DISK_FULL,
       /** Bytes on disk do not match their checksum. */
       CORRUPT,
-      /** The server is shutting down, or not ready yet, or cannot read for now. */
+      /** The server is shutting down, is not ready yet, or temporarily cannot read. */
       UNAVAILABLE,
-      /** Bytes of an append were damaged on the way: send them again; detail: the seq. */
+      /** An append was damaged in transit and must be sent again. The detail is its sequence. */
       DAMAGED,
-      /** What was asked for takes longer than anybody waits, and is being made: ask again here. */
+      /** The server is still computing a slow result. The caller should ask it again. */
       IN_HAND,
       /** The caller lacks a role, or its chunk token does not permit the request. */
       PERMISSION_DENIED,
-      /** The chunk token is missing, expired or not verifiable: get another from the masters. */
+      /**
+       * The chunk token is missing, expired or not verifiable. The caller should get another from
+       * the masters.
+       */
       TOKEN_REJECTED
     }
   }

@@ -13,14 +13,17 @@ import io.oncefs.common.WriterId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a chunkserver is asked about one chunk. Each gets one {@link ChunkReply}. */
+/** A request to a chunkserver about one chunk. Each gets one {@link ChunkReply}. */
 public sealed interface ChunkRequest {
   ChunkId chunk();
 
-  /** Which stream carries it: messages of one lane to one server keep their order. */
+  /**
+   * Returns the stream that carries this request. Messages on one lane to one server keep their
+   * order.
+   */
   Lane lane();
 
-  /** Streams of their own, so that bulk does not hold up the urgent. */
+  /** The separate streams to a server, which keep bulk traffic from delaying urgent requests. */
   enum Lane {
     APPEND,
     REPLICATE,
@@ -29,16 +32,17 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Client to primary: appends of one writer, each following the one before.
+   * Asks the primary to append consecutive records of one writer.
    *
-   * @param epoch of a named writer's open; 0 for a random-id writer
-   * @param previousSequence the seq that {@code records.get(0)} follows; 0 for the very first
-   * @param ackedThrough every result up to this seq has reached the client
-   * @param takesTurns whether the answer may leave the next LSN to this writer ({@link
+   * @param epoch the epoch of a named writer; 0 for an anonymous one
+   * @param previousSequence the sequence that precedes the first record; 0 for the writer's first
+   *     append
+   * @param ackedThrough the client has received every result up to this sequence
+   * @param takesTurns whether the writer accepts a grant for a direct write ({@link
    *     ChunkReply.Appended#turn})
-   * @param prepared null unless it was left to it: the writer has sent this one record to the other
-   *     replicas itself, and this is where the chunk stands with it. Everything before it has the
-   *     votes of all replicas. Answered with {@link ChunkReply.Vote}
+   * @param prepared for a direct write, the chunk's position after this one record; otherwise null.
+   *     The writer has sent the record to the other replicas itself, and has all votes for the
+   *     earlier ones. The reply is a {@link ChunkReply.Vote}.
    */
   @SentBy(CLIENT)
   record Append(
@@ -55,7 +59,7 @@ public sealed interface ChunkRequest {
       records = List.copyOf(records);
     }
 
-    /** Of a writer that leaves all LSNs to the primary. */
+    /** Creates the request of a writer that makes no direct writes. */
     public Append(
         ChunkId chunk,
         WriterId writer,
@@ -66,7 +70,7 @@ public sealed interface ChunkRequest {
       this(chunk, writer, epoch, previousSequence, records, ackedThrough, false, null);
     }
 
-    /** The same, sent to the other replicas by the writer itself. */
+    /** Returns this request as a direct write that ends at the given position. */
     public Append preparedTo(Position after) {
       return new Append(
           chunk, writer, epoch, previousSequence, records, ackedThrough, takesTurns, after);
@@ -79,20 +83,19 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * One append: applied whole or not at all.
+   * One record, which is appended completely or not at all.
    *
-   * @param ifLength only if the file is exactly this long; {@link #ANY_LENGTH} for no condition
+   * @param ifLength the length that the file must have, or {@link #ANY_LENGTH} for no condition
    */
   record AppendRecord(long sequence, Slice bytes, int crc32c, long ifLength) {
     public static final long ANY_LENGTH = -1;
   }
 
   /**
-   * Client to primary: the LSN that was left to this writer is the primary's again.
+   * Returns the grant of a direct write to the primary.
    *
-   * @param at where the chunk stands with all that the writer has sent to the replicas
-   * @param everywhere whether all of them have voted for it; otherwise nobody knows, and the chunk
-   *     has to be sealed
+   * @param at the chunk's position after everything that the writer has sent to the replicas
+   * @param everywhere whether all replicas have voted for that. If not, the chunk must be sealed.
    */
   @SentBy(CLIENT)
   record ReturnTurn(ChunkId chunk, Position at, boolean everywhere) implements ChunkRequest {
@@ -103,8 +106,9 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Client to primary: a named writer opens. Grants a fresh epoch if the current one is {@code
-   * ifEpoch} (0: there is no row yet); the current holder's nonce gets the same answer again.
+   * Asks the primary to open a named writer. It grants a new epoch if the current one is {@code
+   * ifEpoch}, which is 0 for a new writer. A repeat with the current holder's nonce gets the same
+   * reply.
    */
   @SentBy(CLIENT)
   record OpenWriter(ChunkId chunk, WriterId writer, long nonce, WriterEpoch ifEpoch)
@@ -115,7 +119,7 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Client to primary: a random-id writer will not come back. */
+  /** Tells the primary that an anonymous writer has closed. */
   @SentBy(CLIENT)
   record CloseWriter(ChunkId chunk, WriterId writer, WriterEpoch epoch) implements ChunkRequest {
     @Override
@@ -125,8 +129,8 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Operator to primary: a named writer is no more. What is left of it answers WRITER_EXPIRED for
-   * ever; one that the file does not know is fine.
+   * Asks the primary to remove a named writer. Its tombstone answers {@code WRITER_EXPIRED}
+   * forever. Removing an unknown writer succeeds.
    */
   @SentBy(CLIENT)
   record RemoveWriter(ChunkId chunk, WriterId writer) implements ChunkRequest {
@@ -137,10 +141,10 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Operator to primary: the file's writers in their order.
+   * Asks the primary for the file's writers, in order.
    *
-   * @param from the least one wanted; null for the first of all
-   * @param max at most this many, up to {@link io.oncefs.common.Limits#PAGE_MAX}
+   * @param from the first writer to return; null to start at the beginning
+   * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
   @SentBy(CLIENT)
   record ListWriters(ChunkId chunk, @Nullable WriterId from, int max) implements ChunkRequest {
@@ -151,9 +155,10 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Primary, or the writer whose turn it is, to replica: store this at {@code before}, which must
-   * be where you stand, and vote.
+   * Asks a replica to store a batch and vote. The primary sends it, or the writer in a direct
+   * write.
    *
+   * @param before must be the replica's current position
    * @param committed the LSN below which everything is committed
    */
   @SentBy({CLIENT, CHUNKSERVER})
@@ -167,7 +172,8 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Primary to replica: everything below this LSN is committed, when no prepare is due to say it.
+   * Tells a replica that everything below this LSN is committed. The primary sends it when no
+   * prepare is due.
    */
   @SentBy(CHUNKSERVER)
   record CommitNotice(ChunkId chunk, long committed) implements ChunkRequest {
@@ -177,9 +183,7 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /**
-   * Seal coordinator to replica: accept no prepare from now on, durably, and say where you stand.
-   */
+  /** Asks a replica to durably refuse all further prepares, and to report its position. */
   @SentBy(MASTER)
   record Fence(ChunkId chunk) implements ChunkRequest {
     @Override
@@ -188,7 +192,10 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Master to replica: the decision is logged; cut to it. Repeated until acknowledged. */
+  /**
+   * Tells a replica the logged seal decision, so that it cuts its excess. It is repeated until it
+   * is acknowledged.
+   */
   @SentBy(MASTER)
   record Sealed(ChunkId chunk, Position sealedAt) implements ChunkRequest {
     @Override
@@ -197,7 +204,7 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Master's leader to primary: this chunk was logged and is yours. */
+  /** Tells a server that the masters have logged a new chunk with it as the primary. */
   @SentBy(MASTER)
   record OpenChunk(ChunkDescription description) implements ChunkRequest {
     @Override
@@ -212,8 +219,8 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Next primary to a valid replica: the writer table as of {@code sealedAt}. The replica first
-   * makes the seal durable.
+   * Asks a valid replica for the writer table as of {@code sealedAt}. The replica first makes the
+   * seal durable.
    */
   @SentBy({CHUNKSERVER, CLIENT})
   record FetchWriters(ChunkId chunk, Position sealedAt) implements ChunkRequest {
@@ -224,13 +231,12 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Anyone to a replica: recorded results of one writer in this chunk, by ascending seq, among
-   * those committed there.
+   * Asks a replica for one writer's committed results in this chunk, by ascending sequence.
    *
-   * @param latest what later incarnations recorded does not count: they number their appends as if
-   *     an earlier one had not got so far
-   * @param fromLsn where to begin to look: 0, or what the page before said
-   * @param max at most this many, up to {@link io.oncefs.common.Limits#PAGE_MAX}
+   * @param latest the highest epoch to include. Later incarnations may have used the same sequences
+   *     for other appends.
+   * @param fromLsn where to start: 0, or the {@code nextLsn} of the previous page
+   * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
   @SentBy(CLIENT)
   record FindRecords(
@@ -248,7 +254,7 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Client to the tail's primary: how long is what is committed? */
+  /** Asks the primary of the tail for the committed length. */
   @SentBy(CLIENT)
   record CommittedLength(ChunkId chunk) implements ChunkRequest {
     @Override
@@ -258,13 +264,13 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Client to a replica: committed bytes.
+   * Reads committed bytes from a replica.
    *
-   * @param offset in the chunk
-   * @param max bytes wanted, up to {@link io.oncefs.common.Limits#READ_BYTES_MAX}
-   * @param provenLength a committed length of the chunk that the reader knows of from an
+   * @param offset the offset in the chunk
+   * @param max the most bytes to return, up to {@link io.oncefs.common.Limits#READ_BYTES_MAX}
+   * @param provenLength a committed length of the chunk that the reader knows from an
    *     acknowledgement or the primary; 0 if none
-   * @param waitMillis how long to hold the answer back when there is nothing at {@code offset} yet
+   * @param waitMillis how long to wait for bytes if there are none at {@code offset} yet
    */
   @SentBy(CLIENT)
   record Read(ChunkId chunk, long offset, int max, long provenLength, int waitMillis)
@@ -276,12 +282,11 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * A server that was ordered to copy, to a valid replica: the batches of a sealed chunk from this
-   * LSN on, as many as fit.
+   * Asks a valid replica for the batches of a sealed chunk from an LSN on, in order to copy it.
    *
-   * @param sealedAt where the chunk was decided to end; the replica must be sealed there
-   * @param maxBytes of payload, up to {@link io.oncefs.common.Limits#READ_BYTES_MAX}; one batch may
-   *     be larger
+   * @param sealedAt the chunk's decided end, at which the replica must be sealed
+   * @param maxBytes the payload limit, up to {@link io.oncefs.common.Limits#READ_BYTES_MAX}. A
+   *     single batch may exceed it.
    */
   @SentBy(CHUNKSERVER)
   record FetchBatches(ChunkId chunk, Position sealedAt, long fromLsn, int maxBytes)
@@ -293,8 +298,9 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * To a replica: read all of it, and say whether it is what was decided. Answered with Done, or
-   * with CORRUPT, DIVERGED or NOT_HERE; UNAVAILABLE says nothing about it.
+   * Asks a replica to read all its data and compare it with the seal decision. The reply is {@code
+   * Done}, {@code CORRUPT}, {@code DIVERGED} or {@code NOT_HERE}. {@code UNAVAILABLE} proves
+   * nothing.
    */
   @SentBy({MASTER, ADMIN})
   record Verify(ChunkId chunk, Position sealedAt) implements ChunkRequest {
@@ -305,10 +311,10 @@ public sealed interface ChunkRequest {
   }
 
   /**
-   * Master's leader to a server: which replicas are here, by ascending chunk?
+   * Lists a server's replicas by ascending chunk id.
    *
-   * @param chunk the first one that is of interest
-   * @param max at most so many, up to {@link io.oncefs.common.Limits#PAGE_MAX}
+   * @param chunk the id at which to start
+   * @param max the page size, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
   @SentBy({MASTER, ADMIN})
   record ListReplicas(ChunkId chunk, int max) implements ChunkRequest {
@@ -318,7 +324,7 @@ public sealed interface ChunkRequest {
     }
   }
 
-  /** Operator to a replica: what is there? */
+  /** Asks a replica for its state, for an operator. */
   @SentBy(ADMIN)
   record Inspect(ChunkId chunk) implements ChunkRequest {
     @Override

@@ -1,13 +1,13 @@
 package io.oncefs.protocol;
 
 /**
- * How a file is kept.
+ * The storage settings of a file. A value of 0 selects the cluster's default.
  *
- * @param replication replicas per chunk; 0 for the cluster's default
- * @param minimumReplicas fewer than this and no tail is opened; 0 for the cluster's default
- * @param chunkBytes size at which the file goes on in a new chunk; 0 for the cluster's default
+ * @param replication the number of replicas of each chunk
+ * @param minimumReplicas the fewest replicas with which a tail is opened
+ * @param chunkBytes the size at which the file continues in a new chunk
  */
 public record FileOptions(int replication, int minimumReplicas, long chunkBytes) {
-  /** The cluster's defaults throughout. */
+  /** Selects the cluster's default for every setting. */
   public static final FileOptions DEFAULT = new FileOptions(0, 0, 0);
 }

@@ -3,22 +3,24 @@ package io.oncefs.protocol;
 import java.nio.channels.FileChannel;
 
 /**
- * Bytes that lie in a file, lent to whoever sends them from there. They stay where they are until
- * they are given back.
+ * A range of bytes in a local file, for sending without a copy. The bytes stay in place until this
+ * is closed.
  */
 public interface FileRun extends AutoCloseable {
   FileChannel file();
 
-  /** Of the first byte, in the file. */
+  /** Returns the offset of the first byte in the file. */
   long position();
 
-  /** Bytes, at least one. */
+  /** Returns the number of bytes, which is at least one. */
   int length();
 
-  /** Of what was written there: whoever receives the bytes sees whether they still are that. */
+  /**
+   * Returns the checksum of the bytes as they were written, so that the receiver can detect damage.
+   */
   int crc32c();
 
-  /** Gives the file back. To be called once, on any thread, when nobody reads from it any more. */
+  /** Releases the file. Call it once, on any thread, after the last read. */
   @Override
   void close();
 }

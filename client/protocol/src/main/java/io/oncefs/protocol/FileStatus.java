@@ -3,13 +3,13 @@ package io.oncefs.protocol;
 import io.oncefs.common.FileId;
 
 /**
- * What the master knows of a path.
+ * The masters' metadata of a file or directory.
  *
- * @param file the file's or directory's id
- * @param sealedLength bytes in sealed chunks; what an open tail holds comes on top
- * @param openTail whether there is one
- * @param chunks how many, the tail included
- * @param options with defaults filled in; meaningless for a directory
+ * @param file the id of the file or directory
+ * @param sealedLength the bytes in sealed chunks, excluding those of an open tail
+ * @param openTail whether the file has an open tail
+ * @param chunks the number of chunks, including the tail
+ * @param options the settings with defaults filled in; meaningless for a directory
  * @param firstOffset the first readable offset; above 0 after a trim
  */
 public record FileStatus(
@@ -24,7 +24,7 @@ public record FileStatus(
     FileOptions options,
     long firstOffset,
     Access access) {
-  /** The status of a directory, or of a file that was only appended to. */
+  /** Creates the status of a directory, or of a file that was only appended to. */
   public FileStatus(
       String path,
       FileId file,

@@ -12,7 +12,7 @@ public final class IdReferences {
   /** Returns the files that the request names by id. */
   public static List<FileId> files(MasterRequest request) {
     if (request instanceof MasterRequest.Witnessed read) {
-      return files(read.look());
+      return files(read.query());
     } else if (request instanceof MasterRequest.StatFile stat) {
       return List.of(stat.file());
     } else if (request instanceof MasterRequest.ListChunks list) {
@@ -28,7 +28,7 @@ public final class IdReferences {
   /** Returns the chunk that the request describes or seals; null for other requests. */
   public static @Nullable ChunkId chunk(MasterRequest request) {
     if (request instanceof MasterRequest.Witnessed read) {
-      return chunk(read.look());
+      return chunk(read.query());
     } else if (request instanceof MasterRequest.DescribeChunk describe) {
       return describe.chunk();
     }

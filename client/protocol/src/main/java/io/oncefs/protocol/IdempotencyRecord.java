@@ -6,15 +6,17 @@ import io.oncefs.common.WriterId;
 import io.oncefs.protocol.ChunkRequest.AppendRecord;
 
 /**
- * What is stored, atomically with the bytes, to make an append happen once: a completion record as
- * in RIFL (SOSP'15). The same type carries the zero-byte records that change the writer table.
+ * The completion record of an append, as in RIFL (SOSP'15). It is stored atomically with the bytes,
+ * so that the append happens once. The same type carries the zero-byte records that change the
+ * writer table.
  *
- * @param nonce who opened ({@link RecordKind#OPEN_WRITER} only, else 0)
- * @param sequence the writer's number for this append, at least 1; 0 for records that are no append
- * @param ackedThrough every result up to this seq has reached the client
- * @param offset file offset of the first byte; for a refused append the file's length then
- * @param length bytes of this record in the batch's payload
- * @param crc32c of those bytes (of the bytes offered, for a refused append)
+ * @param nonce identifies the opener for {@link RecordKind#OPEN_WRITER}; otherwise 0
+ * @param sequence the writer's number for this append, at least 1; 0 for other kinds of record
+ * @param ackedThrough the client has received every result up to this sequence
+ * @param offset the file offset of the first byte; for a refused append, the file's length at that
+ *     time
+ * @param length the bytes of this record in the batch's payload
+ * @param crc32c the checksum of those bytes; for a refused append, of the offered bytes
  */
 public record IdempotencyRecord(
     RecordKind kind,
@@ -28,10 +30,11 @@ public record IdempotencyRecord(
     int crc32c) {
 
   /**
-   * What an append leaves behind, whoever makes it up.
+   * Creates the record of an append. The primary and a direct writer must both use this, so that
+   * their batches agree.
    *
-   * @param previous the seq it follows
-   * @param ackedThrough every result up to this seq has reached the client
+   * @param previous the preceding sequence
+   * @param ackedThrough the client has received every result up to this sequence
    */
   public static IdempotencyRecord ofAppend(
       WriterId writer,
@@ -52,13 +55,13 @@ public record IdempotencyRecord(
         record.crc32c());
   }
 
-  /** The same append, whose precondition did not hold: it has left no bytes. */
+  /** Returns the record of this append with a failed precondition, which stores no bytes. */
   public IdempotencyRecord asRefused() {
     return new IdempotencyRecord(
         RecordKind.REFUSED, writer, epoch, nonce, sequence, ackedThrough, offset, 0, crc32c);
   }
 
-  /** The digest with this record folded in: every field counts. */
+  /** Returns the digest with all fields of this record mixed in. */
   public Digest foldInto(Digest digest) {
     return digest
         .with(kind.code())

@@ -10,7 +10,7 @@ import java.util.List;
  * (Raft, section 8). That works because a later leader needs a majority, and a voter raises its
  * term before it votes.
  *
- * @param others the node ids of all voters but the one that says so, which is a voter too
+ * @param others the node ids of all voters except the claimant
  */
 public record LeaderClaim(ClusterId cluster, long term, List<String> others) {
   public LeaderClaim {
@@ -18,11 +18,11 @@ public record LeaderClaim(ClusterId cluster, long term, List<String> others) {
   }
 
   /**
-   * Whether nobody can have been elected in a later term before the read began.
+   * Whether no leader of a later term can have been elected before the read began.
    *
-   * @param witnesses what masters have said that were asked after the read began
+   * @param witnesses the replies of masters that were asked after the read began
    */
-  public boolean isBorneOutBy(Collection<MasterReply.Identity> witnesses) {
+  public boolean isConfirmedBy(Collection<MasterReply.Identity> witnesses) {
     int agreeing = 1;
     for (String voter : others) {
       agreeing += agrees(voter, witnesses) ? 1 : 0;
@@ -30,7 +30,9 @@ public record LeaderClaim(ClusterId cluster, long term, List<String> others) {
     return agreeing > (others.size() + 1) / 2;
   }
 
-  /** One that has replaced a voter has its address, and knows nothing of what that one promised. */
+  /**
+   * Matches by node id, because a voter's replacement has its address but not its voting history.
+   */
   private boolean agrees(String voter, Collection<MasterReply.Identity> witnesses) {
     for (MasterReply.Identity each : witnesses) {
       if (each.nodeId().equals(voter) && each.cluster().equals(cluster) && each.term() >= 0) {

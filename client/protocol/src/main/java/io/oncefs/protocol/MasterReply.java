@@ -13,19 +13,19 @@ import io.oncefs.protocol.security.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a master answers. */
+/** A master's reply. */
 public sealed interface MasterReply {
 
-  /** To Stat, StatFile, and every change that deletes nothing. */
+  /** Answers {@code Stat}, {@code StatFile} and every change that deletes nothing. */
   record Status(FileStatus status) implements MasterReply {}
 
   /**
-   * To Delete and Expunge: what went, in files and directories. A directory counts as one: all that
-   * lies below it goes with it in one step, and is not counted.
+   * Answers {@code Delete} and {@code Expunge} with the number of entries removed. A directory tree
+   * counts as one.
    */
   record Deleted(long entries) implements MasterReply {}
 
-  /** To ListDirectory. */
+  /** Answers {@code ListDirectory}. */
   record Page(List<FileStatus> entries, boolean complete) implements MasterReply {
     public Page {
       entries = List.copyOf(entries);
@@ -33,7 +33,7 @@ public sealed interface MasterReply {
   }
 
   /**
-   * To ListChunks.
+   * Answers {@code ListChunks}.
    *
    * @param layout null for a file that was only appended to
    */
@@ -58,11 +58,11 @@ public sealed interface MasterReply {
     }
   }
 
-  /** To GetProperties. */
+  /** Answers {@code GetProperties}. */
   record Properties(FileStatus status, FileProperties properties) implements MasterReply {}
 
   /**
-   * To ListSnapshots.
+   * Answers {@code ListSnapshots}.
    *
    * @param next where the next page starts; 0 if this is the last one
    */
@@ -81,14 +81,14 @@ public sealed interface MasterReply {
   record Snapshot(FileId root, String path, String source, long createdMillis, boolean complete) {}
 
   /**
-   * To a {@link TransactionChange}, GetTransaction and GetLastCommit.
+   * Answers a {@link TransactionChange}, {@code GetTransaction} and {@code GetLastCommit}.
    *
    * @param changed whether this request brought the transaction into its state
    */
   record Transaction(TransactionStatus status, boolean changed) implements MasterReply {}
 
   /**
-   * To ListTransactions.
+   * Answers {@code ListTransactions}.
    *
    * @param next where the next page starts; 0 if this is the last one
    */
@@ -102,29 +102,29 @@ public sealed interface MasterReply {
   /** Answers {@code ConfirmLeader}: a majority still follows this master. */
   record LeaderConfirmed() implements MasterReply {}
 
-  /** To DescribeChunk and OpenTail. */
+  /** Answers {@code DescribeChunk} and {@code OpenTail}. */
   record Chunk(ChunkInfo chunk) implements MasterReply {}
 
   /**
-   * To SealChunk: the decision. It never changes.
+   * Answers {@code SealChunk} with the decision, which never changes.
    *
-   * @param nextTail set if one was wanted and could be opened
+   * @param nextTail set if one was requested and could be opened
    */
   record SealDecided(ChunkId chunk, Position at, @Nullable ChunkInfo nextTail)
       implements MasterReply {}
 
-  /** To RegisterServer. */
+  /** Answers {@code RegisterServer}. */
   record Registered(Generation generation) implements MasterReply {}
 
   /**
-   * To Heartbeat.
+   * Answers {@code Heartbeat}.
    *
-   * @param registered the generation applied at this node for this store; 0 if none
-   * @param startId of the start that came with it; null if that did not say
-   * @param leader whether this node leads
-   * @param seals decisions the server has not confirmed yet (leader only)
-   * @param floor chunk ids below this are never opened any more
-   * @param ordersWait whether {@link MasterRequest.FetchOrders} has something for the server
+   * @param registered the store's generation as this master has applied it; 0 if none
+   * @param startId the start id that was registered with that generation; null if there was none
+   * @param leader whether this master leads
+   * @param seals the decisions that the server has not confirmed yet; only from the leader
+   * @param floor no chunk with a lower id will be opened
+   * @param ordersWait whether {@link MasterRequest.FetchOrders} has orders for the server
    */
   record HeartbeatAnswer(
       Generation registered,
@@ -140,14 +140,14 @@ public sealed interface MasterReply {
     }
   }
 
-  /** Cut the chunk to this position. */
+  /** Orders a server to seal its replica at this position. */
   record SealOrder(ChunkId chunk, Position at) {}
 
   /**
-   * To FetchOrders.
+   * Answers {@code FetchOrders}.
    *
-   * @param drops of the chunks that were looked at, those that may be dropped now
-   * @param next where to go on, since not all were looked at; null if they were
+   * @param drops the examined chunks that may be deleted now
+   * @param next the chunk at which to continue; null if all were examined
    */
   record Orders(List<DropOrder> drops, List<CopyOrder> copies, @Nullable ChunkId next)
       implements MasterReply {
@@ -158,30 +158,31 @@ public sealed interface MasterReply {
   }
 
   /**
-   * Remove all trace of a chunk.
+   * Orders a server to delete its replica completely.
    *
-   * @param number never used twice: what is settled is this order and no other
+   * @param number identifies this order when it is settled, and is never reused
    */
   record DropOrder(long number, ChunkId chunk) {}
 
   /**
-   * Make a replica of a sealed chunk.
+   * Orders a server to copy a sealed chunk.
    *
-   * @param number never used twice
-   * @param chunk its replicas are those that are valid
+   * @param number identifies this order, and is never reused
+   * @param chunk the chunk with its valid replicas
    */
   record CopyOrder(long number, ChunkInfo chunk) {}
 
   /**
-   * To SettleOrders, AssignDuty, SwitchBalancing and RaiseFeatureLevel: it is logged. To
-   * ReportDamage: it is looked into.
+   * Answers {@code SettleOrders}, {@code AssignDuty}, {@code SwitchBalancing} and {@code
+   * RaiseFeatureLevel} once they are logged. It answers {@code ReportDamage} before the replica is
+   * checked.
    */
   record Noted() implements MasterReply {}
 
   /**
-   * To ListTrash.
+   * Answers {@code ListTrash}.
    *
-   * @param nextOrder of the first deletion that comes after this answer
+   * @param nextOrder the order that the first deletion after this reply will have
    */
   record Trash(List<TrashEntry> entries, boolean complete, long nextOrder) implements MasterReply {
     public Trash {
@@ -190,26 +191,26 @@ public sealed interface MasterReply {
   }
 
   /**
-   * Something deleted.
+   * An entry of the trash.
    *
-   * @param mark its place in the trash; its path is where it was
-   * @param deletedMillis wall clock
-   * @param leftMillis until it is gone for good
+   * @param mark its position in the trash, with its former path
+   * @param deletedMillis the wall clock time of the deletion
+   * @param leftMillis the time until it is removed permanently
    */
   record TrashEntry(
       TrashMark mark, boolean directory, long length, long deletedMillis, long leftMillis) {}
 
-  /** To GetPermission. */
+  /** Answers {@code GetPermission}. */
   record Permissions(Permission permission) implements MasterReply {}
 
-  /** To ListTokens. A page that is not full is the last one. */
+  /** Answers {@code ListTokens}. A page that is not full is the last one. */
   record Tokens(List<BearerToken> tokens) implements MasterReply {
     public Tokens {
       tokens = List.copyOf(tokens);
     }
   }
 
-  /** To WhoAmI. The role and the method are in lower case. */
+  /** Answers {@code WhoAmI}. The role and the method are in lower case. */
   record Caller(String principal, String role, List<String> groups, String method)
       implements MasterReply {
     public Caller {
@@ -217,10 +218,10 @@ public sealed interface MasterReply {
     }
   }
 
-  /** Any reply to an authenticated caller. The transport hands on only the reply inside. */
+  /** Wraps any reply to an authenticated caller. The transport passes on only the inner reply. */
   record Granted(MasterReply reply, Grant grant) implements MasterReply {}
 
-  /** To ListServers. */
+  /** Answers {@code ListServers}. */
   record Servers(List<ServerInfo> servers) implements MasterReply {
     public Servers {
       servers = List.copyOf(servers);
@@ -228,12 +229,12 @@ public sealed interface MasterReply {
   }
 
   /**
-   * To Identify.
+   * Answers {@code Identify}.
    *
-   * @param room whether its disk has room enough to lead
-   * @param term the node has not voted in a later one when it answers; -1 if it does not say
-   * @param orphanedAt the last index of its log while it finds the leader of that term gone; else
-   *     -1
+   * @param room whether the master has enough disk space to lead
+   * @param term the master has not voted in a later term; -1 if it does not say
+   * @param orphanedAt the last index of its log while it considers the leader of that term gone;
+   *     otherwise -1
    * @param supportedLevel the number of the newest {@link FeatureLevel} that the master supports
    */
   record Identity(
@@ -259,17 +260,19 @@ public sealed interface MasterReply {
     }
   }
 
-  /** To Witnessed: the reply is linearizable only if the claim is borne out. */
+  /**
+   * Answers {@code Witnessed}. The reply is linearizable only if other voters confirm the claim.
+   */
   record Claimed(MasterReply reply, LeaderClaim claim) implements MasterReply {}
 
   /**
-   * Ask the leader instead.
+   * Refers the caller to the leader.
    *
-   * @param leaderAddress host:port of its gRPC service; null while there is none known
+   * @param leaderAddress the host:port of its gRPC service; null if no leader is known
    */
   record NotLeader(@Nullable String leaderAddress) implements MasterReply {}
 
-  /** Not done, for good reason; asking again without a change gets the same. */
+  /** Reports a failed request. Unless the code says otherwise, a retry gets the same reply. */
   record Failed(Code code, String message, long detail) implements MasterReply {
     public Failed(Code code, String message) {
       this(code, message, 0);
@@ -283,7 +286,7 @@ public sealed interface MasterReply {
       return code == Code.INVALID && message.contains("is missing or newer than this process");
     }
 
-    /** Why. */
+    /** The reason for a failure. */
     public enum Code {
       NOT_FOUND,
       ALREADY_EXISTS,
@@ -292,18 +295,20 @@ public sealed interface MasterReply {
       DIRECTORY_NOT_EMPTY,
       INVALID,
       LIMIT,
-      /** OpenTail: the file's last chunk is another one by now; read it again. */
+      /** The file's last chunk has changed since the caller of {@code OpenTail} looked it up. */
       STALE,
-      /** Too few chunkservers, no usable replica, no quorum: try again later. */
+      /** There are too few chunkservers, no usable replica, or no quorum. A retry may succeed. */
       UNAVAILABLE,
       /** The server belongs to another cluster, or its generation went back. */
       WRONG_CLUSTER,
       STALE_GENERATION,
-      /** It may or may not have happened: repeat with the same request id. */
+      /**
+       * The change may or may not have been applied. The caller retries with the same request id.
+       */
       OUTCOME_UNKNOWN,
       /** The file is final. */
       FINISHED,
-      /** The path lies in a snapshot. */
+      /** The path is in a snapshot. */
       READ_ONLY,
       /** The detail is the quota. */
       QUOTA_EXCEEDED,

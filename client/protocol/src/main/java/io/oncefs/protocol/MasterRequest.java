@@ -17,7 +17,7 @@ import io.oncefs.common.StoreId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a master is asked. Each gets one {@link MasterReply}. */
+/** A request to a master. Each gets one {@link MasterReply}. */
 public sealed interface MasterRequest {
 
   /** A change that carries the request id under which its result is remembered. */
@@ -34,7 +34,7 @@ public sealed interface MasterRequest {
           SecurityChange {
     RequestId request();
 
-    /** The feature level that a cluster needs to log this change. */
+    /** Returns the feature level that a cluster needs to log this change. */
     default FeatureLevel level() {
       return FeatureLevel.V1;
     }
@@ -43,22 +43,25 @@ public sealed interface MasterRequest {
   /**
    * Creates an empty file.
    *
-   * @param parents make missing directories above it
-   * @param exclusive fail if it exists; otherwise an existing file is the answer
+   * @param parents whether to create missing parent directories
+   * @param exclusive whether to fail if the file exists. Otherwise the existing file is returned.
    */
   @SentBy(CLIENT)
   record CreateFile(
       RequestId request, String path, FileOptions options, boolean parents, boolean exclusive)
       implements Change {}
 
-  /** Creates a directory; with {@code parents} those above it, and one that exists is fine. */
+  /**
+   * Creates a directory. With {@code parents}, it also creates missing parents and accepts an
+   * existing directory.
+   */
   @SentBy(CLIENT)
   record MakeDirectory(RequestId request, String path, boolean parents) implements Change {}
 
   /**
-   * Moves a file or directory; the target must not exist, its parent must.
+   * Moves a file or directory. The target must not exist, and its parent must.
    *
-   * @param replace a file may take the place of another file, which is deleted in the same step
+   * @param replace whether a file may replace another file, which is deleted in the same step
    */
   @SentBy(CLIENT)
   record Rename(RequestId request, String from, String to, boolean replace) implements Change {}
@@ -68,18 +71,18 @@ public sealed interface MasterRequest {
   record Delete(RequestId request, String path, boolean recursive) implements Change {}
 
   /**
-   * Takes back the latest deletion of what was at {@code path}, while it is in the trash.
+   * Restores the latest deletion of {@code path} from the trash.
    *
-   * @param to where it goes; must not exist, its parent must
+   * @param to where to restore it. This must not exist, and its parent must.
    */
   @SentBy(CLIENT)
   record Undelete(RequestId request, String path, String to) implements Change {}
 
   /**
-   * Gives up deletions before their time: they cannot be taken back any more.
+   * Removes entries from the trash permanently.
    *
-   * @param deletions {@link TrashMark#order} of each, at most {@link Limits#PAGE_MAX}; those that
-   *     are not in the trash any more are passed over
+   * @param deletions the {@link TrashMark#order} of each, at most {@link Limits#PAGE_MAX}. Those
+   *     that are no longer in the trash are ignored.
    */
   @SentBy(CLIENT)
   record Expunge(RequestId request, List<Long> deletions) implements Change {
@@ -93,55 +96,55 @@ public sealed interface MasterRequest {
   record Touch(RequestId request, String path) implements Change {}
 
   /** A linearizable read, which any master answers. */
-  sealed interface Look extends MasterRequest {}
+  sealed interface Query extends MasterRequest {}
 
   /**
-   * A read by one who asks other masters for their terms at the same time: a leader may answer with
-   * {@link MasterReply.Claimed}. Any other answer is what the read alone would have got.
+   * A query whose sender also asks other masters for their terms. A leader may answer with {@link
+   * MasterReply.Claimed}. Any other reply is the same as for the query alone.
    */
   @SentBy(CLIENT)
-  record Witnessed(Look look) implements MasterRequest {}
+  record Witnessed(Query query) implements MasterRequest {}
 
-  /** What is at a path. */
+  /** Reads the status of a path. */
   @SentBy(CLIENT)
-  record Stat(String path) implements Look {}
+  record Stat(String path) implements Query {}
 
-  /** For holders of an id, whatever its path is now. */
+  /** Reads the status of a file or directory by its id. */
   @SentBy(CLIENT)
-  record StatFile(FileId file) implements Look {}
+  record StatFile(FileId file) implements Query {}
 
   /**
-   * By ascending name.
+   * Lists a directory by ascending name.
    *
-   * @param startAfter the last name of the page before; empty for the first page
+   * @param startAfter the last name of the previous page; empty for the first page
    */
   @SentBy(CLIENT)
-  record ListDirectory(String path, String startAfter, int max) implements Look {}
+  record ListDirectory(String path, String startAfter, int max) implements Query {}
 
   /**
-   * The file's chunks from the one that covers {@code offset} on, in order.
+   * Lists a file's chunks in order, starting with the one that covers {@code offset}.
    *
    * @param offset {@link Long#MAX_VALUE} for the last chunk only
-   * @param deletedToo also of a file in the trash, for who reads it. Who appends has to hear that
-   *     it was deleted.
+   * @param deletedToo whether a file in the trash is found too. Readers set it, but writers must
+   *     learn of the deletion.
    * @param extents whether the caller understands extents; clients of release 09ea0a7b do not
    */
   @SentBy(CLIENT)
   record ListChunks(FileId file, long offset, int max, boolean deletedToo, boolean extents)
-      implements Look {
+      implements Query {
     public ListChunks(FileId file, long offset, int max, boolean deletedToo) {
       this(file, offset, max, deletedToo, true);
     }
 
-    /** Of a file that was not deleted. */
+    /** Lists the chunks of a file that is not in the trash. */
     public ListChunks(FileId file, long offset, int max) {
       this(file, offset, max, false);
     }
   }
 
-  /** Reads the attributes, retention and quota of what is at a path. */
+  /** Reads the attributes, retention and quota of a path. */
   @SentBy(CLIENT)
-  record GetProperties(String path) implements Look {}
+  record GetProperties(String path) implements Query {}
 
   /**
    * Lists the snapshots, oldest first.
@@ -149,15 +152,15 @@ public sealed interface MasterRequest {
    * @param startAfter {@link MasterReply.Snapshots#next} of the previous page; 0 for the first page
    */
   @SentBy(CLIENT)
-  record ListSnapshots(long startAfter, int max) implements Look {}
+  record ListSnapshots(long startAfter, int max) implements Query {}
 
   /** Reads a transaction that is undecided or whose decision is still kept. */
   @SentBy(CLIENT)
-  record GetTransaction(long transaction) implements Look {}
+  record GetTransaction(long transaction) implements Query {}
 
   /** Reads the last committed transaction with a name. */
   @SentBy(CLIENT)
-  record GetLastCommit(String name) implements Look {}
+  record GetLastCommit(String name) implements Query {}
 
   /**
    * Lists the undecided transactions, oldest first.
@@ -165,38 +168,39 @@ public sealed interface MasterRequest {
    * @param startAfter {@link MasterReply.Transactions#next} of the previous page; 0 for the first
    */
   @SentBy(CLIENT)
-  record ListTransactions(long startAfter) implements Look {}
+  record ListTransactions(long startAfter) implements Query {}
 
-  /** Where a chunk lies, and where it is sealed if it is. */
+  /** Reads a chunk's replicas, and its seal position if it has one. */
   @SentBy({CLIENT, CHUNKSERVER})
-  record DescribeChunk(ChunkId chunk) implements Look {}
+  record DescribeChunk(ChunkId chunk) implements Query {}
 
   /**
-   * Compare-and-set: open the next tail, if the file's last chunk is still {@code predecessor}. If
-   * another tail is open already it is the answer.
+   * Opens the next tail, if the file's last chunk is still {@code predecessor}. If another tail is
+   * already open, the reply names that one.
    *
-   * @param predecessor the last chunk the caller knows of, which is sealed; null if none
-   * @param beside the client whose other tails it should share servers with; null if it should lie
-   *     where there is the least to do
+   * @param predecessor the last chunk that the caller knows, which is sealed; null if none
+   * @param beside the client with whose other tails it should share servers; null for the least
+   *     loaded servers
    */
   @SentBy(CLIENT)
   record OpenTail(FileId file, @Nullable ChunkId predecessor, @Nullable Id128 beside)
       implements MasterRequest {}
 
   /**
-   * Seal a chunk. Answered when the decision is applied.
+   * Seals a chunk. The reply comes when the decision is applied.
    *
-   * @param clean set by a primary that has fenced itself with everything committed (a full chunk)
-   * @param wantTail an appender waits: open the next tail with it
+   * @param clean set by the primary of a full chunk that has fenced itself with everything
+   *     committed
+   * @param wantTail whether to open the next tail in the same step, because a writer is waiting
    */
   @SentBy({CLIENT, CHUNKSERVER})
   record SealChunk(ChunkId chunk, SealReason reason, @Nullable CleanSeal clean, boolean wantTail)
       implements MasterRequest {}
 
   /**
-   * The primary's claim that all replicas of a full chunk stand at exactly {@code at}.
+   * The primary's claim that all replicas of a full chunk are at exactly {@code at}.
    *
-   * @param at after batch 0 at least, because the chunk has not begun without it
+   * @param at must include batch 0, without which the chunk has not started
    * @param bytesPerSecond how fast the chunk was filled, which affects the placement of the next
    *     one; 0 if unknown
    */
@@ -214,7 +218,7 @@ public sealed interface MasterRequest {
   @SentBy(CHUNKSERVER)
   record ConfirmLeader(ChunkId chunk) implements MasterRequest {}
 
-  /** Who asks for a seal, and why; for the metrics and the log. */
+  /** The reason for a seal, for the metrics and the log. */
   enum SealReason {
     CHUNK_FULL,
     REPLICA_BROKEN,
@@ -228,12 +232,12 @@ public sealed interface MasterRequest {
   }
 
   /**
-   * A chunkserver's start: logged. Until it is applied the server takes no appends.
+   * Logs a chunkserver's start. The server accepts no appends until this is applied.
    *
-   * @param highestChunk the largest chunk id the store has heard of, 0 if of none: masters that
-   *     have not given it out yet have forgotten something
-   * @param startId random bits of this start: a copy of the store's directory may come with the
-   *     same generation; null if it does not say
+   * @param highestChunk the highest chunk id that the store knows, or 0. Masters that have not
+   *     issued it yet have lost state.
+   * @param startId a random id of this start, because a copy of the store's directory may register
+   *     the same generation; null if the server sends none
    * @param supportedLevel the number of the newest {@link FeatureLevel} that the server supports
    */
   @SentBy(CHUNKSERVER)
@@ -272,9 +276,9 @@ public sealed interface MasterRequest {
   }
 
   /**
-   * To every master, leader or not; renews the lease.
+   * Renews a chunkserver's lease. It is sent to every master, not only the leader.
    *
-   * @param sealedHere chunks whose seal this server has carried out, named by the last answer
+   * @param sealedHere the chunks from the last reply whose seals this server has applied
    * @param supportedLevel the number of the newest {@link FeatureLevel} that the server supports
    */
   @SentBy(CHUNKSERVER)
@@ -314,18 +318,18 @@ public sealed interface MasterRequest {
   }
 
   /**
-   * Linearizable: what a server is to copy and to drop. It does neither for any other reason than
-   * the answer to a question of its own, so an order that was delayed, repeated or given by a node
-   * that no longer leads has no effect.
+   * Reads, linearizably, which replicas a server must copy and delete. A server acts only on the
+   * reply to its own request, so a delayed or repeated order, or one from a deposed leader, has no
+   * effect.
    *
-   * @param from the first chunk to look at for drops: 1, or where the answer before said
-   * @param max orders of each kind, at most {@link io.oncefs.common.Limits#PAGE_MAX}
+   * @param from the first chunk to examine for deletion: 1, or {@code next} of the previous reply
+   * @param max the most orders of each kind, up to {@link io.oncefs.common.Limits#PAGE_MAX}
    */
   @SentBy(CHUNKSERVER)
   record FetchOrders(ClusterId cluster, StoreId store, Generation generation, ChunkId from, int max)
       implements MasterRequest {}
 
-  /** What came of orders: logged. Each is ordered again until this was answered. */
+  /** Logs the results of orders. Each order is issued again until its result is logged. */
   @SentBy(CHUNKSERVER)
   record SettleOrders(ClusterId cluster, StoreId store, List<SettledOrder> settled)
       implements MasterRequest {
@@ -335,34 +339,37 @@ public sealed interface MasterRequest {
   }
 
   /**
-   * What came of one order.
+   * The result of one order.
    *
-   * @param number of the order
-   * @param at where a copy is sealed, or was sealed before it went bad; {@link Position#ZERO} for
-   *     all else
+   * @param number the order's number
+   * @param at where the copy is sealed, or was sealed before it went bad; otherwise {@link
+   *     Position#ZERO}
    */
   record SettledOrder(long number, ChunkId chunk, Kind kind, Position at) {
-    /** How it came out. */
+    /** The kinds of result. */
     public enum Kind {
-      /** There is no trace of the chunk on the server. */
+      /** The server has deleted its replica completely. */
       DROPPED,
       /** The copy is complete, verified and durable. */
       COPIED,
-      /** The copy cannot be made here: what there is of it has to go. */
+      /** The server cannot make the copy, and its partial replica must be deleted. */
       NOT_COPIED
     }
   }
 
   /**
-   * An operator says what a server is to do; answered when it is logged. {@code LEFT} is for the
-   * leader to say.
+   * Sets a server's admin state, and is answered once that is logged. Only the leader sets {@code
+   * LEFT}.
    *
-   * @param forMillis how long a maintenance lasts; 0 for the other duties
+   * @param forMillis how long a maintenance lasts; 0 for the other states
    */
   @SentBy(ADMIN)
   record AssignDuty(StoreId store, AdminState duty, long forMillis) implements MasterRequest {}
 
-  /** Whether replicas are moved to other racks and emptier servers; answered when it is logged. */
+  /**
+   * Switches the balancing of replicas across racks and servers on or off. It is answered once that
+   * is logged.
+   */
   @SentBy(ADMIN)
   record SwitchBalancing(boolean on) implements MasterRequest {}
 
@@ -371,44 +378,44 @@ public sealed interface MasterRequest {
   record RaiseFeatureLevel(FeatureLevel level) implements MasterRequest {}
 
   /**
-   * A replica was read and is not what was written. The leader has it read once more before it
-   * believes that; answered at once.
+   * Reports a replica that failed a checksum. It is answered at once, and the leader verifies the
+   * replica before it acts.
    */
   @SentBy({CLIENT, CHUNKSERVER})
   record ReportDamage(ChunkId chunk, StoreId store) implements MasterRequest {}
 
   /**
-   * What was deleted and can be taken back, by path and then by age, oldest first.
+   * Lists the trash by path, and then oldest first.
    *
-   * @param startAfter the last entry of the page before; null for the first page
+   * @param startAfter the last entry of the previous page; null for the first page
    */
   @SentBy(CLIENT)
-  record ListTrash(@Nullable TrashMark startAfter, int max) implements Look {}
+  record ListTrash(@Nullable TrashMark startAfter, int max) implements Query {}
 
   /**
-   * Where a page of the trash ends.
+   * The position of an entry in the trash.
    *
-   * @param order counts deletions: never used twice
+   * @param order numbers the deletions, and is never reused
    */
   record TrashMark(String path, long order) {}
 
-  /** Reads the owner, group and mode of what is at a path. */
+  /** Reads the owner, group and mode of a path. */
   @SentBy(CLIENT)
-  record GetPermission(String path) implements Look {}
+  record GetPermission(String path) implements Query {}
 
   /** Lists the caller's bearer tokens, or all of them for an administrator, by ascending id. */
   @SentBy(CLIENT)
-  record ListTokens(String startAfter, int max) implements Look {}
+  record ListTokens(String startAfter, int max) implements Query {}
 
-  /** Asks who the master takes the caller for. */
+  /** Asks as whom the master has authenticated the caller. */
   @SentBy({CLIENT, CHUNKSERVER, MASTER})
   record WhoAmI() implements MasterRequest {}
 
-  /** The registry as the node that answers sees it. */
+  /** Lists the chunkservers as the answering master sees them. */
   @SentBy(ADMIN)
   record ListServers() implements MasterRequest {}
 
-  /** Who this node is and which cluster it serves; never needs a leader. */
+  /** Asks a master for its identity and its cluster. It needs no leader. */
   @SentBy({CLIENT, ADMIN, CHUNKSERVER, MASTER})
   record Identify() implements MasterRequest {}
 }

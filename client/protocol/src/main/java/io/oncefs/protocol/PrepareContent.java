@@ -2,8 +2,10 @@ package io.oncefs.protocol;
 
 import io.oncefs.common.Position;
 
-/** What one LSN holds: batch 0 is a {@link FirstBatch}, every later one a {@link Batch}. */
+/**
+ * The content of one LSN. Batch 0 is a {@link FirstBatch}, and every later one is a {@link Batch}.
+ */
 public sealed interface PrepareContent permits FirstBatch, Batch {
-  /** Where the chunk stands once this has been added at {@code before}. */
+  /** Returns the chunk's position once this has been added at {@code before}. */
   Position after(Position before);
 }

@@ -2,19 +2,20 @@ package io.oncefs.protocol;
 
 /** What a replicated record does. All but {@link #APPEND} are zero bytes long. */
 public enum RecordKind {
-  /** Bytes of the file. */
+  /** Appends bytes to the file. */
   APPEND(1),
   /**
-   * An append whose precondition did not hold; its seq is used up and every retry hears so again.
+   * Records an append whose precondition failed. Its sequence is used up, and every retry gets the
+   * same outcome.
    */
   REFUSED(2),
-  /** A named writer opened: raises its epoch. */
+  /** Opens a named writer, and raises its epoch. */
   OPEN_WRITER(3),
-  /** A random-id writer said goodbye; it is forgotten later. */
+  /** Closes an anonymous writer, which is forgotten later. */
   CLOSE_WRITER(4),
-  /** A random-id writer's row leaves the table. */
+  /** Removes an anonymous writer's row from the table. */
   EVICT_WRITER(5),
-  /** A named writer was removed by an operator; its row answers WRITER_EXPIRED for ever. */
+  /** Removes a named writer for an operator. Its row answers {@code WRITER_EXPIRED} forever. */
   EXPIRE_WRITER(6);
 
   private final int code;
@@ -23,7 +24,7 @@ public enum RecordKind {
     this.code = code;
   }
 
-  /** The number that digests and stored records use for this kind; it never changes. */
+  /** Returns the number that digests and stored records use for this kind. It never changes. */
   public int code() {
     return code;
   }

@@ -3,9 +3,9 @@ package io.oncefs.protocol;
 import io.oncefs.common.Id128;
 
 /**
- * Names one change asked of the master, so that a retry is answered, not repeated.
+ * Identifies one change, so that the masters answer a retry without applying it again.
  *
- * @param client random, one per client process
+ * @param client a random id of the client
  * @param number counts the client's requests
  */
 public record RequestId(Id128 client, long number) {}

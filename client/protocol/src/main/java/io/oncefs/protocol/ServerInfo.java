@@ -6,12 +6,12 @@ import io.oncefs.common.StoreId;
 /**
  * A chunkserver as one master sees it.
  *
- * @param live whether its lease runs, at the node that answers
- * @param duty what an operator wants of it
- * @param dutyLeftMillis until its maintenance ends; 0 without one
- * @param depending chunks that would be worse off without it, as the leader counted when it last
- *     looked through all of them; -1 if this node does not know
- * @param heartbeatAgeMillis -1 if this node never heard one
+ * @param live whether its lease at that master is valid
+ * @param heartbeatAgeMillis -1 if that master never got a heartbeat
+ * @param duty its admin state
+ * @param dutyLeftMillis the time until its maintenance ends; otherwise 0
+ * @param depending the chunks that still need it, as of the leader's last full pass; -1 if that
+ *     master does not know
  */
 public record ServerInfo(
     StoreId store,

@@ -8,18 +8,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a file remembers of one writer.
+ * The state that a file keeps for one writer.
  *
- * @param nonce of the open that raised the epoch, so that its repetition gets the same answer; 0
- *     for a random-id writer
- * @param lastSequence highest seq recorded, 0 if none
- * @param ackedThrough results up to here have reached the client and are not kept in the row
+ * @param nonce the nonce of the open that raised the epoch, so that a repeat gets the same reply; 0
+ *     for an anonymous writer
+ * @param lastSequence the highest recorded sequence; 0 if none
+ * @param ackedThrough the client has received the results up to this sequence, so the row drops
+ *     them
  * @param lastChunk the chunk that holds {@code lastSequence}; null if none
- * @param results not yet acknowledged, by ascending seq, at most {@link
- *     io.oncefs.common.Limits#WRITER_WINDOW_MAX} (the newest); older ones are found by following
- *     the chunks back
- * @param idleMillis how long, at least, nothing of this writer had been recorded when the row was
- *     made; servers tell each other such ages, never times
+ * @param results the newest unconfirmed results by ascending sequence, at most {@link
+ *     io.oncefs.common.Limits#WRITER_WINDOW_MAX}. Older ones are found by searching the chunks.
+ * @param idleMillis a lower bound of the writer's idle time when the row was created. Servers
+ *     exchange ages, never timestamps.
  */
 public record WriterRow(
     WriterId writer,
@@ -32,12 +32,12 @@ public record WriterRow(
     List<RecordedResult> results,
     long idleMillis) {
 
-  /** Whether the row still speaks for a living writer. */
+  /** The lifecycle state of a writer. */
   public enum Life {
     ACTIVE(1),
-    /** A random-id writer that closed. */
+    /** An anonymous writer that has closed. */
     CLOSED(2),
-    /** A named writer that was removed: a tombstone. */
+    /** The tombstone of a named writer that was removed. */
     EXPIRED(3);
 
     private final int code;
@@ -46,7 +46,7 @@ public record WriterRow(
       this.code = code;
     }
 
-    /** The number that digests and stored rows use for this life; it never changes. */
+    /** Returns the number that digests and stored rows use for this state. It never changes. */
     public int code() {
       return code;
     }

@@ -5,20 +5,21 @@ import io.oncefs.common.WriterEpoch;
 import java.util.List;
 
 /**
- * All writers of a file as of one point; moves with the tail.
+ * All writers of a file at one position. Each new tail inherits it.
  *
- * @param lastEpoch the highest epoch ever issued in the file; never goes back, also after eviction
- * @param rows by ascending writer id, at most {@link io.oncefs.common.Limits#WRITERS_PER_FILE_MAX}
+ * @param lastEpoch the highest epoch ever issued in the file. It never decreases, even after an
+ *     eviction.
+ * @param rows sorted by writer id, at most {@link io.oncefs.common.Limits#WRITERS_PER_FILE_MAX}
  */
 public record WriterTable(WriterEpoch lastEpoch, List<WriterRow> rows) {
-  /** Of a file nobody has appended to. */
+  /** The table of a file that was never appended to. */
   public static final WriterTable EMPTY = new WriterTable(new WriterEpoch(0), List.of());
 
   public WriterTable {
     rows = List.copyOf(rows);
   }
 
-  /** The digest with the whole table folded in. */
+  /** Returns the digest with the whole table mixed in. */
   public Digest foldInto(Digest digest) {
     Digest folded = digest.with(lastEpoch.value()).with(rows.size());
     for (WriterRow each : rows) {

@@ -1,13 +1,13 @@
 package io.oncefs.runtime;
 
 /**
- * Where time is read. Decisions use {@link #nanos}; {@link #wallMillis} is shown or logged, and
- * tells {@link SuspendProofClock} how long a machine slept.
+ * The source of time. Decisions use {@link #nanos}. {@link #wallMillis} is for display and logs,
+ * and tells {@link SuspendProofClock} how long a machine was suspended.
  */
 public interface Clock {
-  /** Monotonic nanoseconds; only differences within one process mean anything. */
+  /** Returns monotonic nanoseconds. Only differences within one process are meaningful. */
   long nanos();
 
-  /** Milliseconds since the epoch; may jump either way. */
+  /** Returns milliseconds since the Unix epoch. It may jump in either direction. */
   long wallMillis();
 }

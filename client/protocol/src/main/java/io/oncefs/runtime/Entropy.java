@@ -2,17 +2,17 @@ package io.oncefs.runtime;
 
 import io.oncefs.common.Id128;
 
-/** Where randomness is drawn. */
+/** The source of randomness. */
 public interface Entropy {
-  /** 64 random bits. */
+  /** Returns 64 random bits. */
   long nextLong();
 
-  /** Uniform in 0 (inclusive) to bound (exclusive). */
+  /** Returns a uniform value from 0 (inclusive) to the bound (exclusive). */
   default int nextInt(int bound) {
     return (int) Long.remainderUnsigned(nextLong(), bound);
   }
 
-  /** A fresh identity. */
+  /** Returns a new random id. */
   default Id128 nextId() {
     return new Id128(nextLong(), nextLong());
   }

@@ -3,27 +3,27 @@ package io.oncefs.runtime;
 import java.util.concurrent.Executor;
 
 /**
- * One thread of control that owns state: tasks run one at a time, in the order they were given. A
- * task that throws stops the process through {@link FaultHandler}; it is never skipped.
+ * Runs tasks one at a time, in the order of their submission, so that the state they share needs no
+ * lock. A task that throws is reported to the {@link FaultHandler}, which stops the process.
  */
 public interface EventLoop extends Executor, AutoCloseable {
-  /** Runs the task on the loop, after all tasks given before. Dropped once the loop is closed. */
+  /** Runs the task on the loop, after all earlier ones. It is dropped if the loop is closed. */
   @Override
   void execute(Runnable task);
 
   /**
-   * Lends the loop to the calling thread for one task, if nothing runs or waits on it; else does
-   * nothing. It saves waking the loop's own thread, which costs more than a short task does. For
-   * tasks that never wait for a disk, a lock or another task, and for callers that hold no lock.
+   * Runs the task on the calling thread if the loop is idle, and otherwise does nothing. That saves
+   * waking the loop's thread, which costs more than a short task. The task must not wait for a
+   * disk, a lock or another task, and the caller must hold no lock.
    *
-   * @return whether the task ran; some loops are never lent
+   * @return whether the task ran. Some loops never run tasks this way.
    */
   default boolean runHere(Runnable task) {
     return false;
   }
 
-  /** {@link #runHere} if the loop can be lent, else {@link #execute}. */
-  default void hereOrThere(Runnable task) {
+  /** Tries {@link #runHere}, and falls back to {@link #execute}. */
+  default void runHereOrExecute(Runnable task) {
     if (!runHere(task)) {
       execute(task);
     }
@@ -32,7 +32,7 @@ public interface EventLoop extends Executor, AutoCloseable {
   /** Runs the task on the loop after at least this many nanoseconds. */
   Timer after(long delayNanos, Runnable task);
 
-  /** Ends the loop: waiting tasks and timers are dropped, the running one ends. Idempotent. */
+  /** Stops the loop, and drops its pending tasks and timers. Idempotent. */
   @Override
   void close();
 }

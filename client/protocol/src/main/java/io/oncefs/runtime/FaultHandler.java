@@ -1,9 +1,13 @@
 package io.oncefs.runtime;
 
 /**
- * Decides what a broken invariant or a failed disk does: halt in production, fail the simulation.
+ * Handles a broken invariant or a failed disk. It halts a production server, and fails a
+ * simulation.
  */
 public interface FaultHandler {
-  /** Reports that this process must not go on. Callers return at once and touch nothing more. */
+  /**
+   * Reports that this process must not continue. The caller must return at once, and change no
+   * further state.
+   */
   void fatal(String what, Throwable cause);
 }

@@ -1,6 +1,6 @@
 package io.oncefs.runtime;
 
-/** What one process gets from the outside world. */
+/** Provides a process with its clock, randomness, threads and fault handler. */
 public interface Host {
   Clock clock();
 
@@ -8,6 +8,6 @@ public interface Host {
 
   FaultHandler faults();
 
-  /** A new single-writer loop; the caller closes it. */
+  /** Creates an event loop, which the caller must close. */
   EventLoop newLoop(String name);
 }

@@ -7,17 +7,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * Loops that take turns, for tasks that share no state and may wait for a disk: as many of them
- * wait side by side as there are loops. Tasks run in no particular order. For any thread.
+ * Spreads tasks over several loops, round-robin. It is for tasks that share no state and may wait
+ * for a disk, and they run in no particular order. Thread-safe.
  */
 public final class LoopGroup implements Executor {
   private final List<EventLoop> loops;
-  private final AtomicInteger turn = new AtomicInteger();
+  private final AtomicInteger counter = new AtomicInteger();
 
   /**
-   * The caller closes {@link #all} of them.
+   * Creates the loops. The caller must close {@link #all} of them.
    *
-   * @param name each loop has it, and its number
+   * @param name the prefix of each loop's name
    * @param count at least one
    */
   public LoopGroup(Host host, String name, int count) {
@@ -25,9 +25,9 @@ public final class LoopGroup implements Executor {
     this.loops = IntStream.range(0, count).mapToObj(i -> host.newLoop(name + "-" + i)).toList();
   }
 
-  /** The loop whose turn it is, for work that has more than one step. */
+  /** Returns the next loop, for work that has several steps. */
   public EventLoop next() {
-    return loops.get(Math.floorMod(turn.getAndIncrement(), loops.size()));
+    return loops.get(Math.floorMod(counter.getAndIncrement(), loops.size()));
   }
 
   @Override

@@ -1,50 +1,54 @@
 package io.oncefs.runtime;
 
 /**
- * Nanoseconds that go on while the machine is suspended. The monotonic clock of Linux stands still
- * then, so a client that slept for a week would take its deadlines for seconds away and send
- * appends again to a file that has forgotten their writer. The wall clock tells how long it was. If
- * that is merely set forward by more than {@link #SUSPENDED_MILLIS_MIN}, deadlines pass early,
- * which costs no more than outcomes that are unknown. A pause in which both clocks stand still, as
- * a hypervisor makes them, passes unseen.
+ * A monotonic clock that keeps counting while the machine is suspended. Linux's own clock stops
+ * then, so a client that slept for a week would resend appends to a file that has forgotten their
+ * writer. This class measures the suspension with the wall clock.
+ *
+ * <p>If the wall clock is merely set forward by more than {@link #SUSPENDED_MILLIS_MIN}, deadlines
+ * pass early, which only causes unknown outcomes. A hypervisor pause that stops both clocks is not
+ * detected.
  */
 public final class SuspendProofClock implements Clock {
-  /** Less is not made up for at once: neither is a wall clock that runs a little ahead. */
+  /**
+   * Smaller differences are not applied until they add up, so that ordinary clock corrections are
+   * ignored.
+   */
   private static final long SUSPENDED_MILLIS_MIN = 600_000;
 
   private final Clock clock;
-  private volatile Ahead ahead;
+  private volatile Offset offset;
 
   /**
-   * What was known of the two clocks last.
+   * The last known relation of the two clocks.
    *
    * @param wallMillis how far the wall clock is ahead of the monotonic one
-   * @param missedNanos time that the monotonic one did not count
+   * @param missedNanos the time that the monotonic clock did not count
    */
-  private record Ahead(long wallMillis, long missedNanos) {}
+  private record Offset(long wallMillis, long missedNanos) {}
 
   public SuspendProofClock(Clock clock) {
     this.clock = clock;
-    this.ahead = new Ahead(wallAheadMillis(clock.nanos()), 0);
+    this.offset = new Offset(wallAheadMillis(clock.nanos()), 0);
   }
 
   @Override
   public long nanos() {
     long nanos = clock.nanos();
-    long missedMillis = wallAheadMillis(nanos) - ahead.wallMillis();
+    long missedMillis = wallAheadMillis(nanos) - offset.wallMillis();
     if (missedMillis < 0 || missedMillis >= SUSPENDED_MILLIS_MIN) {
-      learn();
+      updateOffset();
     }
-    return nanos + ahead.missedNanos();
+    return nanos + offset.missedNanos();
   }
 
-  private synchronized void learn() {
+  private synchronized void updateOffset() {
     long wallMillis = wallAheadMillis(clock.nanos());
-    long missedMillis = wallMillis - ahead.wallMillis();
+    long missedMillis = wallMillis - offset.wallMillis();
     if (missedMillis < 0) {
-      ahead = new Ahead(wallMillis, ahead.missedNanos());
+      offset = new Offset(wallMillis, offset.missedNanos());
     } else if (missedMillis >= SUSPENDED_MILLIS_MIN) {
-      ahead = new Ahead(wallMillis, ahead.missedNanos() + missedMillis * 1_000_000);
+      offset = new Offset(wallMillis, offset.missedNanos() + missedMillis * 1_000_000);
     }
   }
 

@@ -1,7 +1,10 @@
 package io.oncefs.runtime;
 
-/** A task that waits for its time on an {@link EventLoop}. */
+/** A task that is scheduled on an {@link EventLoop}. */
 public interface Timer {
-  /** The task will not run after this returns, if called on the timer's own loop. Idempotent. */
+  /**
+   * Cancels the task. If this is called on the timer's own loop, the task is certain not to run.
+   * Idempotent.
+   */
   void cancel();
 }

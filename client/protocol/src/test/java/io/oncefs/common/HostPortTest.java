@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class HostPortTest {
   @Test
-  void neighboursAreOnTheSameHostAlsoIfThatIsAnIpv6Address() {
+  void anOffsetPortKeepsAnIpv6Host() {
     HostPort server = HostPort.parse("[::1]:9640");
     assertEquals(new HostPort("[::1]", 9_640), server);
     assertEquals("[::1]:9642", server.above(2).toString());
@@ -20,7 +20,7 @@ class HostPortTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "host", "host:", ":1", "host:x", "host:0", "host:65536", "a:1,b:2"})
-  void whatIsNoAddressIsRefused(String text) {
+  void refusesAMalformedAddress(String text) {
     assertThrows(IllegalArgumentException.class, () -> HostPort.parse(text));
   }
 
@@ -51,7 +51,7 @@ class HostPortTest {
         "http://a:1",
         "a:1/"
       })
-  void whatSomeTransportCannotUseIsRefusedAndQuoted(String text) {
+  void refusesAndQuotesAnAddressThatATransportCannotUse(String text) {
     var refused = assertThrows(IllegalArgumentException.class, () -> HostPort.parse(text));
     assertTrue(refused.getMessage().startsWith("'" + text + "' "), refused.getMessage());
   }
@@ -110,7 +110,7 @@ class HostPortTest {
   }
 
   @Test
-  void aDefaultPortIsUsedOnlyWhereNoneCanBeMeant() {
+  void usesTheDefaultPortOnlyIfThatIsUnambiguous() {
     assertEquals("a:7", HostPort.parse("a", 7).toString());
     assertEquals("[::1]:7", HostPort.parse("[::1]", 7).toString());
     assertEquals("a:1", HostPort.parse("a:1", 7).toString());
@@ -118,7 +118,7 @@ class HostPortTest {
   }
 
   @Test
-  void aboveTheLastPortThereIsNone() {
+  void refusesAnOffsetBeyondTheLastPort() {
     assertThrows(IllegalArgumentException.class, () -> new HostPort("a", 65_535).above(1));
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class WriterIdTest {
   @Test
-  void aNameIsWhatItsBytesSay() {
+  void acceptsOnlyValidNames() {
     assertEquals("ingest-7 \ud83d\ude00", WriterId.named("ingest-7 \ud83d\ude00").text());
     for (String bad : List.of("", "a\nb", "half \ud83d", "x".repeat(256))) {
       assertThrows(IllegalArgumentException.class, () -> WriterId.named(bad));

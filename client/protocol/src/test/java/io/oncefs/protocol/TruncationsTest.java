@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class TruncationsTest {
   @Test
-  void aReaderIsNeverToldThatMoreIsUnchangedThanIs() {
+  void neverOverstatesTheUnchangedLength() {
     SplittableRandom random = new SplittableRandom(1);
     List<Long> lengths = new ArrayList<>();
     Truncations truncations = Truncations.NONE;
@@ -25,9 +25,9 @@ class TruncationsTest {
       assertEquals(Long.MAX_VALUE, truncations.unchangedSince(count));
       for (int seen = 0; seen < count; seen++) {
         long exact = Collections.min(lengths.subList(seen, count));
-        long told = truncations.unchangedSince(seen);
+        long reported = truncations.unchangedSince(seen);
         assertTrue(
-            count - seen < Truncations.CUTS_MAX / 2 ? told == exact : told <= exact,
+            count - seen < Truncations.CUTS_MAX / 2 ? reported == exact : reported <= exact,
             seen + " of " + count);
       }
     }

@@ -9,58 +9,58 @@ class InlineReadPolicyTest {
   private static final long MILLIS = 1_000_000;
 
   private final ManualClock clock = new ManualClock();
-  private final InlineReadPolicy pace = new InlineReadPolicy(clock);
+  private final InlineReadPolicy policy = new InlineReadPolicy(clock);
 
   @Test
-  void smallReadsRunWhereTheyArriveWhileTheyAreQuick() {
+  void quickSmallReadsRunInline() {
     for (int i = 0; i < 100; i++) {
-      assertTrue(runs(4_096, MILLIS / 2));
+      assertTrue(read(4_096, MILLIS / 2));
     }
   }
 
   @Test
-  void largeOnesNever() {
-    assertFalse(runs(1 << 20, 0));
+  void largeReadsNeverRunInline() {
+    assertFalse(read(1 << 20, 0));
   }
 
   @Test
-  void oneThatWasInterruptedChangesNothing() {
-    assertTrue(runs(1, 15 * MILLIS));
-    assertTrue(runs(1, 0));
+  void toleratesOnePreemptedRead() {
+    assertTrue(read(1, 15 * MILLIS));
+    assertTrue(read(1, 0));
   }
 
   @Test
-  void slowOnesTakeAtMostAFiftiethOfTheTime() {
+  void slowReadsTakeAtMostAFiftiethOfTheTime() {
     long began = clock.nanos();
     long waited = 0;
     while (clock.nanos() - began < 20_000 * MILLIS) {
-      waited += runs(1, 10 * MILLIS) ? 10 * MILLIS : 0;
+      waited += read(1, 10 * MILLIS) ? 10 * MILLIS : 0;
       clock.advance(MILLIS);
     }
     assertTrue(waited >= 380 * MILLIS && waited <= 450 * MILLIS, waited + " ns");
   }
 
   @Test
-  void noOtherBeginsWhileOneIsSlow() {
+  void noReadStartsWhileAnotherIsSlow() {
     assertTrue(
-        pace.runs(
+        policy.tryInline(
             1,
             () -> {
-              assertTrue(runs(1, 9 * MILLIS / 10), "quick so far");
-              assertTrue(runs(1, 9 * MILLIS / 10));
-              assertFalse(runs(1, 0));
+              assertTrue(read(1, 9 * MILLIS / 10), "quick so far");
+              assertTrue(read(1, 9 * MILLIS / 10));
+              assertFalse(read(1, 0));
               return true;
             }));
-    assertTrue(runs(1, 0));
+    assertTrue(read(1, 0));
   }
 
   @Test
-  void whatIsNotThereYetIsNotAnswered() {
-    assertFalse(pace.runs(1, () -> false));
+  void reportsAReadThatWasNotAnswered() {
+    assertFalse(policy.tryInline(1, () -> false));
   }
 
-  private boolean runs(int bytes, long nanos) {
-    return pace.runs(
+  private boolean read(int bytes, long nanos) {
+    return policy.tryInline(
         bytes,
         () -> {
           clock.advance(nanos);

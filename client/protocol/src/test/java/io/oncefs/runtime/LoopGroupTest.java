@@ -13,19 +13,19 @@ class LoopGroupTest {
   private static final int LOOPS = 3;
 
   @Test
-  void asManyTasksWaitSideBySideAsThereAreLoops() throws InterruptedException {
+  void runsOneBlockingTaskPerLoopInParallel() throws InterruptedException {
     LoopGroup group = new LoopGroup(new RealHost(new FailOnFault()), "tested", LOOPS);
-    CountDownLatch begun = new CountDownLatch(LOOPS);
+    CountDownLatch started = new CountDownLatch(LOOPS);
     CompletableFuture<Void> disk = new CompletableFuture<>();
     try {
       for (int i = 0; i < LOOPS; i++) {
         group.execute(
             () -> {
-              begun.countDown();
+              started.countDown();
               disk.join();
             });
       }
-      assertTrue(begun.await(30, TimeUnit.SECONDS));
+      assertTrue(started.await(30, TimeUnit.SECONDS));
     } finally {
       disk.complete(null);
       group.all().forEach(EventLoop::close);

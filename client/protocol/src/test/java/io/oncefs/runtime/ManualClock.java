@@ -1,6 +1,9 @@
 package io.oncefs.runtime;
 
-/** Stands still until a test moves it; begins shortly before its nanoseconds overflow. */
+/**
+ * A clock that moves only when a test advances it. It starts shortly before its nanoseconds
+ * overflow.
+ */
 public final class ManualClock implements Clock {
   private volatile long nanos = Long.MAX_VALUE - 10_000_000L;
 

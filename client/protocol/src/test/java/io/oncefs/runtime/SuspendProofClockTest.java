@@ -27,11 +27,11 @@ class SuspendProofClockTest {
           });
 
   @Test
-  void timeGoesOnWhileTheMachineIsSuspended() {
-    pass(5);
+  void countsTheTimeOfASuspension() {
+    advance(5);
     wallMillis += 7 * 24 * HOUR_MILLIS;
     assertEquals(17 + (7 * 24 * HOUR_MILLIS + 5) * MILLIS, clock.nanos());
-    pass(5);
+    advance(5);
     assertEquals(17 + (7 * 24 * HOUR_MILLIS + 10) * MILLIS, clock.nanos());
   }
 
@@ -54,7 +54,7 @@ class SuspendProofClockTest {
     assertEquals(17 + 2 * HOUR_MILLIS * MILLIS, clock.nanos());
   }
 
-  private void pass(long millis) {
+  private void advance(long millis) {
     nowNanos += millis * MILLIS;
     wallMillis += millis;
   }

@@ -13,20 +13,20 @@ public final class BufferAllocator {
   private static final long SLAB_BYTES_MIN = 2 << 20;
   private static final long SLAB_BYTES_MAX = 16 << 20;
 
-  /** A slab is at most this part of the direct memory that the process may have. */
+  /** A slab takes at most one part in this many of the process's direct memory. */
   private static final int SLAB_SHARE = 16;
 
   private static final int READ_BYTES_MIN = 64;
   private static final int READ_BYTES_FIRST = 2 << 10;
   private static final int READ_BYTES_MAX = 512 << 10;
 
-  /** Then other connections of the thread have their turn: after 1 MiB at most. */
+  /** After this many reads, at most 1 MiB, the thread serves its other connections. */
   private static final int READS_IN_A_ROW_MAX = 2;
 
   /**
-   * One pool for the process. Netty frees a slab (its "chunk") as soon as it is empty, and the next
-   * one has to be mapped and cleared. With gRPC's own slabs of 2 MiB that happens for nearly every
-   * message of 1 MiB; a large one holds all that is in flight, and stays.
+   * The single pool of the process. Netty frees a slab (its "chunk") as soon as it is empty, and
+   * must then map and clear a new one. With gRPC's own slabs of 2 MiB, that happens for nearly
+   * every message of 1 MiB. A large slab holds all data in flight, and is never freed.
    */
   public static final ByteBufAllocator POOL =
       pool(PlatformDependent.maxDirectMemory() / SLAB_SHARE);
@@ -48,9 +48,9 @@ public final class BufferAllocator {
   }
 
   /**
-   * How much a server takes from a socket at once: as much as has come lately. When a read ends
-   * within a frame of HTTP/2, Netty copies all of the next one to join them; so a batch should fit
-   * in one read, which by default has 64 KiB.
+   * Returns the allocator for a server's socket reads, which adapts to recent traffic. If a read
+   * ends inside an HTTP/2 frame, Netty copies all of the next read to join them. A batch should
+   * therefore fit in one read, which Netty's default of 64 KiB does not allow.
    */
   public static RecvByteBufAllocator forRequests() {
     return new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_FIRST, READ_BYTES_MAX)

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <pre>
  * hello   = "oncefs" %x00.01
- * frame   = 4octet 4octet message content    ; how long both are
+ * frame   = 4octet 4octet message content    ; the lengths of both
  * message = ChunkCall / ChunkAnswer
- * content = *octet                           ; of a ReadBytesReply, whose own is empty then
+ * content = *octet                           ; replaces the content of a ReadBytesReply
  * </pre>
  *
  * <p>Example: the header of a reply with a message of 21 bytes and 507,904 bytes of content.
@@ -34,16 +34,16 @@ import java.util.concurrent.TimeUnit;
  * </pre>
  */
 public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
-  /** How far above a chunkserver's port it listens for these connections. */
-  public static final int PORT_ABOVE = 1;
+  /** The offset of the bulk port from a chunkserver's gRPC port. */
+  public static final int PORT_OFFSET = 1;
 
-  /** So long the other side may take nothing of what is sent, then the kernel gives it up. */
+  /** The kernel closes the connection if sent data stays unacknowledged for this long. */
   private static final int SILENCE_MILLIS_MAX = 10_000;
 
-  /** From when the connection is begun until the other side has said hello. */
+  /** The time limit for the peer's hello. */
   static final int GREETING_SECONDS_MAX = 10;
 
-  /** How often the kernel asks whether the other side of an idle connection is there. */
+  /** The TCP keepalive interval of an idle connection. */
   private static final int PROBE_SECONDS = 10;
 
   private static final long HELLO = 0x6f6e_6365_6673_0001L;
@@ -56,18 +56,18 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     HEAD,
     MESSAGE,
     CONTENT,
-    /** Nothing that comes is read any more. */
+    /** All further input is ignored. */
     END
   }
 
-  /** The most content a frame from the other side may have. */
+  /** The largest content of an incoming frame. */
   private final int contentBytesMax;
 
   private final byte[] head = new byte[HEAD_BYTES];
   private Part part = Part.HELLO;
 
-  /** What the part is read into, and how much of it is there. */
-  private byte[] filling = head;
+  /** The buffer for the current part. The next field says how much of it has arrived. */
+  private byte[] partBuffer = head;
 
   private int filled;
   private byte[] message = NONE;
@@ -77,26 +77,26 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     this.contentBytesMax = contentBytesMax;
   }
 
-  /** The other side speaks as this one does. */
-  protected abstract void greeted(ChannelHandlerContext context);
+  /** Called when the peer's hello has arrived. */
+  protected abstract void onHello(ChannelHandlerContext context);
 
-  /** Both arrays are the receiver's. */
-  protected abstract void received(ChannelHandlerContext context, byte[] message, byte[] content)
+  /** Called for each frame. The receiver may keep both arrays. */
+  protected abstract void onFrame(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage;
 
   public static ByteBuf hello() {
     return Unpooled.copyLong(HELLO);
   }
 
-  /** All of a frame but its content. */
-  public static ByteBuf beginning(MessageLite message, int contentBytes) {
+  /** Encodes a frame without its content. */
+  public static ByteBuf frameHeader(MessageLite message, int contentBytes) {
     byte[] bytes = message.toByteArray();
     return Unpooled.wrappedBuffer(
         ByteBuffer.allocate(HEAD_BYTES).putInt(bytes.length).putInt(contentBytes).flip(),
         ByteBuffer.wrap(bytes));
   }
 
-  /** What cannot be sent breaks the connection, and whoever waits hears that it ended. */
+  /** Sends a message. A failure closes the connection, which fails the pending calls. */
   @SuppressWarnings("FutureReturnValueIgnored")
   public static void send(ChannelOutboundInvoker to, Object message) {
     to.writeAndFlush(message, to.voidPromise());
@@ -109,17 +109,18 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public final void handlerAdded(ChannelHandlerContext context) {
-    // Only Linux can; elsewhere it takes the kernel some minutes, or hours while nothing is sent.
+    // These options work only on Linux. Elsewhere a dead peer is noticed after minutes, or hours if
+    // idle.
     ChannelConfig config = context.channel().config();
     config.setOption(EpollChannelOption.TCP_USER_TIMEOUT, SILENCE_MILLIS_MAX);
     config.setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_SECONDS);
     config.setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_SECONDS);
-    endUnlessGreeted(context);
+    scheduleHelloTimeout(context);
   }
 
-  /** Who listens and says nothing has a kernel that answers well. */
+  /** TCP timeouts do not detect a peer that accepts the connection and then stays silent. */
   @SuppressWarnings("FutureReturnValueIgnored")
-  private void endUnlessGreeted(ChannelHandlerContext context) {
+  private void scheduleHelloTimeout(ChannelHandlerContext context) {
     context
         .executor()
         .schedule(
@@ -137,11 +138,11 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     ByteBuf bytes = (ByteBuf) buffer;
     try {
       while (bytes.isReadable() && part != Part.END) {
-        int count = Math.min(filling.length - filled, bytes.readableBytes());
-        bytes.readBytes(filling, filled, count);
+        int count = Math.min(partBuffer.length - filled, bytes.readableBytes());
+        bytes.readBytes(partBuffer, filled, count);
         filled += count;
-        if (filled == filling.length) {
-          partIsHere(context);
+        if (filled == partBuffer.length) {
+          onPartComplete(context);
         }
       }
     } catch (MalformedMessage malformed) {
@@ -151,12 +152,12 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void partIsHere(ChannelHandlerContext context) throws MalformedMessage {
+  private void onPartComplete(ChannelHandlerContext context) throws MalformedMessage {
     switch (part) {
       case HELLO -> {
         if (ByteBuffer.wrap(head).getLong() == HELLO) {
           read(Part.HEAD, head);
-          greeted(context);
+          onHello(context);
         } else {
           end(context);
         }
@@ -174,26 +175,27 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
       }
       case MESSAGE -> {
         if (contentBytes == 0) {
-          frameIsHere(context, NONE);
+          onFrameComplete(context, NONE);
         } else {
           read(Part.CONTENT, new byte[contentBytes]);
         }
       }
-      case CONTENT -> frameIsHere(context, filling);
+      case CONTENT -> onFrameComplete(context, partBuffer);
       case END -> {}
     }
   }
 
-  private void frameIsHere(ChannelHandlerContext context, byte[] content) throws MalformedMessage {
-    byte[] of = message;
+  private void onFrameComplete(ChannelHandlerContext context, byte[] content)
+      throws MalformedMessage {
+    byte[] complete = message;
     message = NONE;
     read(Part.HEAD, head);
-    received(context, of, content);
+    onFrame(context, complete, content);
   }
 
   private void read(Part next, byte[] into) {
     part = next;
-    filling = into;
+    partBuffer = into;
     filled = 0;
   }
 
@@ -206,7 +208,7 @@ public abstract class BulkFrameHandler extends ChannelInboundHandlerAdapter {
     close(context);
   }
 
-  /** The connection broke, which whoever waits hears as its end. */
+  /** Closes the broken connection, which fails the pending calls. */
   @Override
   public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     end(context);

@@ -13,15 +13,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * would cost more than the call.
  */
 public final class DeadlineTracker {
-  /** How late a timeout may be told. */
+  /** The most by which a timeout is reported late. */
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** Something with calls that wait. */
+  /** A stream or connection that has pending calls. */
   public interface Watched {
     /**
-     * Ends what is overdue.
+     * Fails the overdue calls.
      *
-     * @return whether to look again; if not, {@link #watch} is to be called for the next call
+     * @return whether to check again. If not, the next call must call {@link #watch}.
      */
     boolean expire(long nowNanos);
   }
@@ -36,7 +36,7 @@ public final class DeadlineTracker {
     this.loop = loop;
   }
 
-  /** Watches until {@link Watched#expire} says that it need not. */
+  /** Checks it at every tick, until {@link Watched#expire} returns false. */
   public void watch(Watched waiting) {
     watched.add(waiting);
     if (ticking.compareAndSet(false, true)) {
@@ -47,7 +47,7 @@ public final class DeadlineTracker {
   private void tick() {
     long now = clock.nanos();
     for (Watched each : List.copyOf(watched)) {
-      // Taken out first: whoever starts to wait while it is asked puts it back in.
+      // It is removed first, so that a concurrent call to watch() is not lost.
       watched.remove(each);
       if (each.expire(now)) {
         watched.add(each);

@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one server: at most one channel at a time, which is thrown away as soon as it breaks.
- * A new channel knows nothing of earlier failures, so a call learns at once what is the case now;
- * gRPC's own reconnection would keep answering with the last failure while it backs off.
+ * Holds at most one gRPC channel to one server, and discards it as soon as it breaks. A new channel
+ * has no failure history, so a call learns the server's current state. gRPC's own reconnection
+ * would keep reporting the last failure while it backs off.
  */
 public final class Endpoint {
   private static final int CONNECT_MILLIS_MAX = 5_000;
 
-  /** Servers of every release permit a ping each 2 s, with or without calls. */
+  /** Servers of every release permit a ping every 2 s, with or without calls. */
   private static final long KEEPALIVE_SECONDS = 10;
 
   private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
@@ -32,7 +32,7 @@ public final class Endpoint {
   private static final long BACKOFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long BACKOFF_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** For so long Java remembers that a name is unknown; gRPC logs a stack trace at each look. */
+  /** Java caches an unknown name for this long, and gRPC logs a stack trace for each lookup. */
   private static final long UNKNOWN_NAME_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final Network network;
@@ -48,7 +48,7 @@ public final class Endpoint {
   private boolean closed;
 
   /**
-   * @param role what the server's certificate must say
+   * @param role the role that the server's certificate must have
    */
   public Endpoint(Network network, String address, CallContext.Role role, int answerBytesMax) {
     this.role = role;
@@ -58,9 +58,9 @@ public final class Endpoint {
   }
 
   /**
-   * The channel to use now; connects on first use.
+   * Returns the current channel, and creates one if there is none.
    *
-   * @throws Unreachable if the last attempt to connect failed too short a while ago
+   * @throws Unreachable during the backoff after a failed attempt to connect
    */
   public synchronized ManagedChannel channel() throws Unreachable {
     if (closed) {
@@ -79,25 +79,25 @@ public final class Endpoint {
   }
 
   /**
-   * A call that lives on its own. gRPC would end it with the request that is being answered on this
-   * thread, if there is one.
+   * Creates a call outside the current gRPC context. gRPC would otherwise cancel it with the
+   * request that this thread is serving.
    */
   public static <Q, A> ClientCall<Q, A> newCall(
       ManagedChannel channel, MethodDescriptor<Q, A> method, CallOptions options) {
-    Context asked = Context.ROOT.attach();
+    Context previous = Context.ROOT.attach();
     try {
       return channel.newCall(method, options);
     } finally {
-      Context.ROOT.detach(asked);
+      Context.ROOT.detach(previous);
     }
   }
 
   /**
-   * Reports that a call on this channel failed because its connection did.
+   * Reports that a call failed because this channel's connection did.
    *
-   * @param connected whether there had been a connection at all
+   * @param connected whether the connection had been established
    */
-  public synchronized void broke(
+  public synchronized void onBroken(
       ManagedChannel broken, boolean connected, @Nullable Throwable cause, String detail) {
     if (channel == broken) {
       channel = null;
@@ -105,15 +105,15 @@ public final class Endpoint {
       backoffNanos = connected ? 0 : nextBackoffNanos(cause);
       lastFailure = detail;
       lastFailureKind = CallFailure.UNREACHABLE;
-      // What is still under way on it may finish.
+      // Calls that are still in flight may finish.
       broken.shutdown();
     }
   }
 
   /** Reports that one end of this channel did not accept the other's identity. */
-  public synchronized void rejected(ManagedChannel broken, String detail) {
+  public synchronized void onRejected(ManagedChannel broken, String detail) {
     if (channel == broken) {
-      broke(broken, false, null, detail);
+      onBroken(broken, false, null, detail);
       lastFailureKind = CallFailure.UNAUTHENTICATED;
     }
   }
@@ -124,7 +124,7 @@ public final class Endpoint {
         : Math.min(BACKOFF_NANOS_MAX, Math.max(BACKOFF_NANOS_MIN, 2 * backoffNanos));
   }
 
-  /** Breaks the connection; there will be no other one. */
+  /** Closes the connection, and refuses further ones. */
   public synchronized void close() {
     closed = true;
     ManagedChannel current = channel;
@@ -133,7 +133,7 @@ public final class Endpoint {
     }
   }
 
-  /** Whether nothing would be lost if this were forgotten. */
+  /** Whether this endpoint has neither a channel nor a backoff, and so can be dropped. */
   public synchronized boolean isIdle() {
     long waited = network.host().clock().nanos() - failedAtNanos;
     return channel == null && waited > Math.max(BACKOFF_NANOS_MAX, backoffNanos);
@@ -168,8 +168,8 @@ public final class Endpoint {
           // Also ends a handshake that is never answered, during which gRPC counts no call.
           .keepAliveWithoutCalls(true)
           .build();
-    } catch (IllegalArgumentException noName) {
-      throw new Unreachable(String.valueOf(noName.getMessage()));
+    } catch (IllegalArgumentException malformed) {
+      throw new Unreachable(String.valueOf(malformed.getMessage()));
     }
   }
 }

@@ -17,47 +17,47 @@ import io.oncefs.wire.proto.MasterCall;
 public final class GrpcMethods {
   private static final RawMarshaller RAW = new RawMarshaller();
 
-  private static final String EXCHANGE =
+  private static final String CHUNK_METHOD =
       name(ChunkCall.getDescriptor().getFile(), "ChunkService", "Exchange");
 
-  private static final String ASK =
+  private static final String MASTER_METHOD =
       name(MasterCall.getDescriptor().getFile(), "MasterService", "Exchange");
 
-  /** Carries the calls of one lane to one store, and the answers back. */
-  public static final MethodDescriptor<ChunkCall, byte[]> ASK_CHUNKSERVER =
+  /** The client's view of a stream to one store on one lane. */
+  public static final MethodDescriptor<ChunkCall, byte[]> CHUNK_CLIENT =
       method(
-          EXCHANGE,
+          CHUNK_METHOD,
           MethodType.BIDI_STREAMING,
           ProtoUtils.marshaller(ChunkCall.getDefaultInstance()),
           RAW);
 
-  /** The other end of {@link #ASK_CHUNKSERVER}. */
-  public static final MethodDescriptor<byte[], ChunkAnswer> ANSWER_FOR_CHUNKSERVER =
+  /** The server's view of {@link #CHUNK_CLIENT}. */
+  public static final MethodDescriptor<byte[], ChunkAnswer> CHUNK_SERVER =
       method(
-          EXCHANGE,
+          CHUNK_METHOD,
           MethodType.BIDI_STREAMING,
           RAW,
           new ResponseMarshaller<>(ChunkAnswer.getDefaultInstance()));
 
-  /** Carries the calls to one master, and the answers back. */
-  public static final MethodDescriptor<MasterCall, byte[]> ASK_MASTER =
+  /** The client's view of a stream to one master. */
+  public static final MethodDescriptor<MasterCall, byte[]> MASTER_CLIENT =
       method(
-          ASK,
+          MASTER_METHOD,
           MethodType.BIDI_STREAMING,
           ProtoUtils.marshaller(MasterCall.getDefaultInstance()),
           RAW);
 
-  /** The other end of {@link #ASK_MASTER}. */
-  public static final MethodDescriptor<byte[], MasterAnswer> ANSWER_FOR_MASTER =
+  /** The server's view of {@link #MASTER_CLIENT}. */
+  public static final MethodDescriptor<byte[], MasterAnswer> MASTER_SERVER =
       method(
-          ASK,
+          MASTER_METHOD,
           MethodType.BIDI_STREAMING,
           RAW,
           new ResponseMarshaller<>(MasterAnswer.getDefaultInstance()));
 
   private GrpcMethods() {}
 
-  /** Taken from the schema, so that code and schema cannot name different methods. */
+  /** Takes the name from the schema, so that the code cannot name another method. */
   private static String name(FileDescriptor schema, String service, String method) {
     return MethodDescriptor.generateFullMethodName(
         schema.findServiceByName(service).getFullName(),

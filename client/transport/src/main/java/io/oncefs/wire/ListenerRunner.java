@@ -6,7 +6,7 @@ import io.oncefs.runtime.FaultHandler;
 public final class ListenerRunner {
   private ListenerRunner() {}
 
-  public static void tell(FaultHandler faults, Runnable listener) {
+  public static void run(FaultHandler faults, Runnable listener) {
     try {
       listener.run();
     } catch (Throwable broken) {

@@ -16,11 +16,11 @@ import java.util.function.ToIntFunction;
 public final class MessageBatcher {
   public static final int MESSAGES_MAX = 256;
 
-  /** Of one that waits for long, the bytes of all that came with it stay in memory. */
+  /** Kept small, because one slow call keeps its whole combined message in memory. */
   public static final int BYTES_MAX = 32 << 10;
 
-  /** For another end that has not spoken yet. */
-  public static final MessageBatcher NOT_YET = new MessageBatcher(1);
+  /** Sends each message alone, for a peer that has not announced support. */
+  public static final MessageBatcher UNBATCHED = new MessageBatcher(1);
 
   private static final Metadata.Key<String> MESSAGES =
       Metadata.Key.of("oncefs-messages-together", Metadata.ASCII_STRING_MARSHALLER);
@@ -31,37 +31,40 @@ public final class MessageBatcher {
     this.messagesMax = messagesMax;
   }
 
-  /** The headers of an end that reads messages sent together. */
+  /** Returns the headers that announce support for combined messages. */
   public static Metadata headers() {
     Metadata headers = new Metadata();
     headers.put(MESSAGES, String.valueOf(MESSAGES_MAX));
     return headers;
   }
 
-  /** As the end reads it that sent these headers. */
-  public static MessageBatcher asReadBy(Metadata headers) {
-    return headers.containsKey(MESSAGES) ? new MessageBatcher(MESSAGES_MAX) : NOT_YET;
+  /** Returns the batcher for a peer that sent these headers. */
+  public static MessageBatcher forPeer(Metadata headers) {
+    return headers.containsKey(MESSAGES) ? new MessageBatcher(MESSAGES_MAX) : UNBATCHED;
   }
 
-  /** Whether a message with so many others in it is one that {@link #take} makes. */
-  public static boolean mayBe(int others, int bytes) {
+  /**
+   * Whether a received message with this many others in it is within the limits of {@link #take}.
+   */
+  public static boolean isWithinLimits(int others, int bytes) {
     return others == 0 || (others < MESSAGES_MAX && bytes <= 2 * BYTES_MAX);
   }
 
   /**
-   * Takes the first that waits, and those behind it that fit.
+   * Removes the first waiting item and the following ones that fit, and returns them as one
+   * message.
    *
-   * @param bytes of one that waits
-   * @param taken what it is sent as; called once for each that is taken, in order
-   * @param join makes one message of the first and the others
+   * @param bytes returns the size of an item
+   * @param toMessage converts an item. It is called once for each removed item, in order.
+   * @param join combines the first message with the others
    */
   public <T, M> M take(
       Queue<T> waiting,
       ToIntFunction<T> bytes,
-      Function<T, M> taken,
+      Function<T, M> toMessage,
       BiFunction<M, List<M>, M> join) {
     long sum = bytes.applyAsInt(waiting.element());
-    M first = taken.apply(waiting.remove());
+    M first = toMessage.apply(waiting.remove());
     List<M> others = new ArrayList<>();
     for (T next = waiting.peek();
         next != null && others.size() < messagesMax - 1;
@@ -70,7 +73,7 @@ public final class MessageBatcher {
       if (sum > BYTES_MAX) {
         break;
       }
-      others.add(taken.apply(waiting.remove()));
+      others.add(toMessage.apply(waiting.remove()));
     }
     return others.isEmpty() ? first : join.apply(first, others);
   }

@@ -26,12 +26,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all connections of a process share: one or two threads that move bytes and run handlers and
- * listeners, one loop that watches deadlines and tells of failures, and a few threads that look up
- * names. Open one per process and close it last, after every server and client that uses it.
+ * Holds what all connections of a process share. Its network threads move bytes, and run handlers
+ * and listeners. One event loop checks deadlines and reports failures, and a few threads look up
+ * names. Open one per process, and close it after every server and client that uses it.
  */
 public final class Network implements AutoCloseable {
-  /** With two processors a second one seldom runs beside the first, and has to be woken, too. */
+  /**
+   * With two processors, a second thread rarely runs in parallel with the first, but still has to
+   * be woken.
+   */
   private static final int THREADS = Runtime.getRuntime().availableProcessors() <= 2 ? 1 : 2;
 
   private static final int LOOKUP_THREADS_MAX = 4;
@@ -56,7 +59,8 @@ public final class Network implements AutoCloseable {
     this.authenticator = new Authenticator(credentials);
     this.host = host;
     this.server = server;
-    // Netty's own threads, not those of runtime.real: they carry its buffer caches in plain fields.
+    // Uses Netty's own threads instead of those of runtime.real, because they access its buffer
+    // caches faster.
     this.threads =
         new MultiThreadIoEventLoopGroup(
             server ? serverThreads : THREADS,
@@ -70,7 +74,7 @@ public final class Network implements AutoCloseable {
     }
   }
 
-  /** The files are read on a thread that may block. */
+  /** Schedules the next reload of the credentials, on a thread that may block. */
   private void reloadLater() {
     loop.after(
         RELOAD_NANOS,
@@ -92,17 +96,20 @@ public final class Network implements AutoCloseable {
     return open(host, Credentials.processDefault());
   }
 
-  /** The same with these credentials. */
+  /** Starts the threads. Connections use these credentials. */
   public static Network open(Host host, Credentials credentials) {
     return new Network(host, false, credentials);
   }
 
-  /** As {@link #open}, for a master or a chunkserver: others do not count it as a client. */
+  /**
+   * Like {@link #open}, but for a master or a chunkserver, which other servers do not count as a
+   * client.
+   */
   public static Network openForServer(Host host) {
     return openForServer(host, Credentials.PLAINTEXT);
   }
 
-  /** The same with these credentials. */
+  /** Starts the threads of a server. Connections use these credentials. */
   public static Network openForServer(Host host, Credentials credentials) {
     return new Network(host, true, credentials);
   }
@@ -133,7 +140,9 @@ public final class Network implements AutoCloseable {
     return host;
   }
 
-  /** Where failures are told: never inside the call that fails. */
+  /**
+   * Returns the loop that reports failures, so that no listener runs inside the call that fails.
+   */
   public EventLoop loop() {
     return loop;
   }
@@ -146,7 +155,7 @@ public final class Network implements AutoCloseable {
     return threads;
   }
 
-  /** The one of its threads this is; any of them if it is none. */
+  /** Returns the current network thread, or any of them if the caller is on another thread. */
   public Executor thread() {
     EventExecutor current = current();
     return current == null ? threads.next() : current;
@@ -161,20 +170,23 @@ public final class Network implements AutoCloseable {
     return null;
   }
 
-  /** On one of its threads once that has nothing left of what it has read, else at once. */
+  /**
+   * On a network thread, runs the task after the current reads are dispatched. On any other, runs
+   * it at once.
+   */
   public void afterReading(Runnable task) {
     EventExecutor current = current();
     if (current == null) {
       task.run();
     } else {
-      current.execute(() -> ListenerRunner.tell(host.faults(), task));
+      current.execute(() -> ListenerRunner.run(host.faults(), task));
     }
   }
 
-  /** Soon, on one of its threads; false if they have ended. */
+  /** Runs the task soon on a network thread. Returns false if the threads have stopped. */
   public boolean run(Runnable task) {
     try {
-      thread().execute(() -> ListenerRunner.tell(host.faults(), task));
+      thread().execute(() -> ListenerRunner.run(host.faults(), task));
       return true;
     } catch (RejectedExecutionException closed) {
       return false;
@@ -193,7 +205,7 @@ public final class Network implements AutoCloseable {
     return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Ends the threads; returns when they have ended or after a second. */
+  /** Stops the threads, and waits up to a second for them. */
   @Override
   public void close() {
     loop.close();

@@ -30,22 +30,25 @@ public final class RawMarshaller implements MethodDescriptor.Marshaller<byte[]> 
   @Override
   public byte[] parse(InputStream message) {
     try {
-      return message instanceof KnownLength ? all(message) : message.readAllBytes();
+      return message instanceof KnownLength ? readFully(message) : message.readAllBytes();
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
   }
 
-  /** Into one array: the JDK, asked for so many bytes, collects pieces of 8 KiB and joins them. */
-  private static byte[] all(InputStream message) throws IOException {
+  /**
+   * Reads into a single array. {@code readAllBytes} would collect pieces of 8 KiB and then join
+   * them.
+   */
+  private static byte[] readFully(InputStream message) throws IOException {
     byte[] bytes = new byte[message.available()];
     int count = message.readNBytes(bytes, 0, bytes.length);
     return count == bytes.length ? bytes : Arrays.copyOf(bytes, count);
   }
 
   /**
-   * Reads a message that shares the array from now on. What this version does not know is dropped:
-   * kept, it would take many times its bytes.
+   * Parses a message, which then shares the array. Unknown fields are dropped, because they would
+   * take many times their size in memory.
    */
   public static <M extends Message> M read(Parser<M> parser, byte[] bytes) throws MalformedMessage {
     CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();

@@ -12,11 +12,11 @@ import java.io.InputStream;
  */
 final class ResponseMarshaller<A extends Message> implements MethodDescriptor.Marshaller<A> {
   private final A empty;
-  private final MethodDescriptor.Marshaller<A> written;
+  private final MethodDescriptor.Marshaller<A> delegate;
 
   ResponseMarshaller(A empty) {
     this.empty = empty;
-    this.written = ProtoUtils.marshaller(empty);
+    this.delegate = ProtoUtils.marshaller(empty);
   }
 
   @Override
@@ -26,11 +26,11 @@ final class ResponseMarshaller<A extends Message> implements MethodDescriptor.Ma
           .withDescription("closed a stalled stream to free memory for other clients")
           .asRuntimeException();
     }
-    return written.stream(answer);
+    return delegate.stream(answer);
   }
 
   @Override
   public A parse(InputStream answer) {
-    return written.parse(answer);
+    return delegate.parse(answer);
   }
 }

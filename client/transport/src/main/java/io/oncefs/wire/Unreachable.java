@@ -2,7 +2,7 @@ package io.oncefs.wire;
 
 import io.oncefs.protocol.rpc.CallFailure;
 
-/** No connection can be had now. An outcome, so it carries no stack. */
+/** Thrown when no connection is available. It is an expected outcome, so it has no stack trace. */
 public final class Unreachable extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -21,7 +21,7 @@ public final class Unreachable extends Exception {
     return failure;
   }
 
-  /** What to tell the caller. */
+  /** Returns the message for the caller. */
   public String detail() {
     return String.valueOf(getMessage());
   }

@@ -8,36 +8,35 @@ import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** One end of a connection for large reads, without a network. */
+/** Checks one end of a large-read connection, without a network. */
 class BulkFrameHandlerTest {
   private final EmbeddedChannel connection =
       new EmbeddedChannel(
           new BulkFrameHandler(0) {
             @Override
-            protected void greeted(ChannelHandlerContext context) {}
+            protected void onHello(ChannelHandlerContext context) {}
 
             @Override
-            protected void received(
-                ChannelHandlerContext context, byte[] message, byte[] content) {}
+            protected void onFrame(ChannelHandlerContext context, byte[] message, byte[] content) {}
           });
 
-  private void pass(long seconds) {
+  private void advance(long seconds) {
     connection.advanceTimeBy(seconds, TimeUnit.SECONDS);
     connection.runScheduledPendingTasks();
   }
 
   @Test
-  void whoNeverSaysHelloIsCutOff() {
-    pass(BulkFrameHandler.GREETING_SECONDS_MAX - 1);
+  void closesAConnectionWithoutAHello() {
+    advance(BulkFrameHandler.GREETING_SECONDS_MAX - 1);
     assertTrue(connection.isOpen());
-    pass(2);
+    advance(2);
     assertFalse(connection.isOpen());
   }
 
   @Test
-  void whoSaidHelloMayBeSilent() {
+  void keepsAnIdleConnectionAfterTheHello() {
     connection.writeInbound(BulkFrameHandler.hello());
-    pass(3_600);
+    advance(3_600);
     assertTrue(connection.isOpen());
   }
 }

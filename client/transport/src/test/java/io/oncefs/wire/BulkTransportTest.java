@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Large reads over real sockets, and what becomes of the files lent for them. */
+/** Checks large reads over real sockets, and that their files are released. */
 @Timeout(60)
 class BulkTransportTest {
   private static final int MIB = 1 << 20;
@@ -64,14 +64,14 @@ class BulkTransportTest {
   private int port;
   private BulkServer server;
 
-  /** What reads hear that came the way of large ones; all others are refused. */
+  /** Serves the reads that arrive at the bulk port, and refuses all requests over gRPC. */
   private final class Service implements ChunkService {
     private volatile BiConsumer<Read, ReadAnswer> reads = this::lend;
 
     @Override
     public void handle(
         CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer) {
-      answer.accept(new Refused(Refused.Code.OVERLOADED, 0, "by the way of all others"));
+      answer.accept(new Refused(Refused.Code.OVERLOADED, 0, "received over gRPC"));
     }
 
     @Override
@@ -108,8 +108,8 @@ class BulkTransportTest {
   @AfterEach
   void close() throws Exception {
     server.close();
-    eventually().until(file::isBack);
-    assertEquals(0, file.givenBackTwice.get());
+    eventually().until(file::isFullyReleased);
+    assertEquals(0, file.releasedTwice.get());
     loopback.close();
     file.close();
     assertEquals(List.of(), List.copyOf(loopback.faults));
@@ -123,27 +123,27 @@ class BulkTransportTest {
     return loopback.ask(port, read(from, count));
   }
 
-  /** Reads go the way of all others until there is a connection for them. */
+  /** Waits for the bulk connection. Reads use gRPC until then. */
   private void connect() {
     eventually().until(() -> await(ask(0, MIB)).reply() instanceof ReadBytes);
   }
 
   @Test
-  void bytesComeFromTheFileTheyLieIn() throws Exception {
+  void sendsBytesFromAFile() throws Exception {
     connect();
-    List<CompletableFuture<Outcome<ChunkReply>>> asked = new ArrayList<>();
+    List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      asked.add(ask(i, 3 * MIB + i));
+      outcomes.add(ask(i, 3 * MIB + i));
     }
     for (int i = 0; i < 100; i++) {
       Slice expected = file.bytes(i, 3 * MIB + i);
       assertEquals(
-          new ReadBytes(expected, expected.crc32c(), 77, true), await(asked.get(i)).reply());
+          new ReadBytes(expected, expected.crc32c(), 77, true), await(outcomes.get(i)).reply());
     }
   }
 
   @Test
-  void bytesInMemoryAndRefusalsComeToo() throws Exception {
+  void sendsBytesFromMemoryAndRefusals() throws Exception {
     connect();
     Slice bytes = file.bytes(3, MIB);
     List<ChunkReply> replies =
@@ -176,7 +176,7 @@ class BulkTransportTest {
   }
 
   @Test
-  void aSecondAnswerGivesItsFileBack() throws Exception {
+  void releasesTheFileOfASecondReply() throws Exception {
     connect();
     service.reads =
         (read, answer) -> {
@@ -188,7 +188,7 @@ class BulkTransportTest {
   }
 
   @Test
-  void aFileThatEndsTooSoonBreaksTheConnectionAndIsGivenBack() throws Exception {
+  void aShortFileBreaksTheConnectionAndIsReleased() throws Exception {
     connect();
     service.reads =
         (read, answer) ->
@@ -201,7 +201,7 @@ class BulkTransportTest {
   }
 
   @Test
-  void whenTheServerGoesUnansweredReadsFailAndLaterOnesGoTheWayOfOthers() throws Exception {
+  void failsPendingReadsAndFallsBackToGrpcWhenTheServerCloses() throws Exception {
     connect();
     Queue<ReadAnswer> held = new ConcurrentLinkedQueue<>();
     service.reads = (read, answer) -> held.add(answer);
@@ -209,30 +209,32 @@ class BulkTransportTest {
     eventually().until(() -> !held.isEmpty());
     server.close();
     assertEquals(CallFailure.BROKEN, await(unanswered).failure());
-    // To nobody.
+    // This reply has no receiver.
     service.lend(read(0, MIB), held.remove());
     assertInstanceOf(Refused.class, await(ask(0, MIB)).reply());
   }
 
   @Test
-  void readsDoNotWaitForSomebodyWhoListensThereAndSaysNothing() throws Exception {
+  void readsDoNotWaitForASilentProgramOnTheBulkPort() throws Exception {
     server.close();
-    try (ServerSocket stranger =
-        new ServerSocket(port + BulkFrameHandler.PORT_ABOVE, 9, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket foreign =
+        new ServerSocket(
+            port + BulkFrameHandler.PORT_OFFSET, 9, InetAddress.getLoopbackAddress())) {
       assertInstanceOf(Refused.class, await(ask(0, MIB)).reply());
-      try (Socket asking = stranger.accept()) {
+      try (Socket accepted = foreign.accept()) {
         assertInstanceOf(Refused.class, await(ask(0, MIB)).reply());
-        // Nor does the stranger wait for the rest of anything.
-        assertEquals(0, asking.getInputStream().available());
+        // The client has sent nothing that the other program could wait on.
+        assertEquals(0, accepted.getInputStream().available());
       }
     }
   }
 
   @Test
-  void whereNothingComesAnyMoreLaterReadsGoTheWayOfOthers() throws Exception {
+  void fallsBackToGrpcWhenTheConnectionFallsSilent() throws Exception {
     server.close();
     try (ServerSocket listening =
-        new ServerSocket(port + BulkFrameHandler.PORT_ABOVE, 9, InetAddress.getLoopbackAddress())) {
+        new ServerSocket(
+            port + BulkFrameHandler.PORT_OFFSET, 9, InetAddress.getLoopbackAddress())) {
       await(ask(0, MIB));
       try (Socket silent = listening.accept()) {
         silent.getOutputStream().write(ByteBufUtil.getBytes(BulkFrameHandler.hello()));
@@ -248,26 +250,26 @@ class BulkTransportTest {
   }
 
   @Test
-  void onlySoMuchIsHandedOverThatNobodyHasTaken() throws Exception {
+  void limitsTheBytesInFlight() throws Exception {
     connect();
     Queue<ReadAnswer> held = new ConcurrentLinkedQueue<>();
     service.reads = (read, answer) -> held.add(answer);
-    List<CompletableFuture<Outcome<ChunkReply>>> asked = new ArrayList<>();
+    List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      asked.add(ask(0, MIB));
+      outcomes.add(ask(0, MIB));
     }
     for (int answered = 0; answered < 50; answered++) {
       eventually().until(() -> !held.isEmpty());
-      assertTrue(held.size() <= 8, () -> held.size() + " were handed over");
+      assertTrue(held.size() <= 8, () -> held.size() + " were dispatched");
       service.lend(read(answered, MIB), held.remove());
     }
-    for (CompletableFuture<Outcome<ChunkReply>> each : asked) {
+    for (CompletableFuture<Outcome<ChunkReply>> each : outcomes) {
       assertEquals(MIB, bytes(await(each)).length());
     }
   }
 
   @Test
-  void callsThatAskForNothingAreBoundedToo() throws Exception {
+  void limitsEmptyReadsToo() throws Exception {
     int calls = 20_000;
     Queue<ReadAnswer> held = new ConcurrentLinkedQueue<>();
     service.reads = (read, answer) -> held.add(answer);
@@ -280,7 +282,7 @@ class BulkTransportTest {
       client.getOutputStream().write(frames.array());
       for (int answered = 0; answered < calls; ) {
         eventually().until(() -> !held.isEmpty());
-        assertTrue(held.size() <= 8 << 10, () -> held.size() + " were handed over");
+        assertTrue(held.size() <= 8 << 10, () -> held.size() + " were dispatched");
         for (ReadAnswer each = held.poll(); each != null; each = held.poll()) {
           each.accept(new Refused(Refused.Code.INVALID, 0, ""));
           answered++;
@@ -290,7 +292,7 @@ class BulkTransportTest {
   }
 
   @Test
-  void whoGoesWithoutTakingTheAnswersLeavesNoFileLent() throws Exception {
+  void releasesTheFilesOfAClientThatDisconnects() throws Exception {
     try (Socket client = greetedSocket()) {
       for (int i = 1; i <= 50; i++) {
         client.getOutputStream().write(frame(i, read(0, 4 * MIB)));
@@ -318,7 +320,7 @@ class BulkTransportTest {
 
   private Socket greetedSocket() throws IOException {
     Socket client =
-        new Socket(InetAddress.getLoopbackAddress(), port + BulkFrameHandler.PORT_ABOVE);
+        new Socket(InetAddress.getLoopbackAddress(), port + BulkFrameHandler.PORT_OFFSET);
     client.getOutputStream().write(ByteBufUtil.getBytes(BulkFrameHandler.hello()));
     new DataInputStream(client.getInputStream()).readLong();
     return client;
@@ -326,11 +328,11 @@ class BulkTransportTest {
 
   private static byte[] frame(long id, ChunkRequest request) {
     return ByteBufUtil.getBytes(
-        BulkFrameHandler.beginning(ChunkRequestCodec.write(id, SampleValues.STORE, request), 0));
+        BulkFrameHandler.frameHeader(ChunkRequestCodec.write(id, SampleValues.STORE, request), 0));
   }
 
   @Test
-  void aboveTheHighestPortNobodyCanListen() {
+  void cannotListenAboveTheHighestPort() {
     BindAddress highest = new BindAddress("127.0.0.1", 65_535, Loopback.KEY);
     assertThrows(
         CannotListen.class,
@@ -338,7 +340,7 @@ class BulkTransportTest {
   }
 
   @Test
-  void whatIsNoReadIsRefused() throws Exception {
+  void refusesOtherRequestsThanReads() throws Exception {
     try (Socket client = greetedSocket()) {
       client.getOutputStream().write(frame(1, Loopback.fence(1)));
       DataInputStream in = new DataInputStream(client.getInputStream());
@@ -354,31 +356,32 @@ class BulkTransportTest {
   }
 
   @Test
-  void strangersAndNonsenseAreCutOff() throws Exception {
-    byte[] stranger = "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
+  void closesConnectionsThatBreakTheProtocol() throws Exception {
+    byte[] foreign = "GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port + 1)) {
       new DataInputStream(client.getInputStream()).readLong();
-      assertCutOff(client, stranger);
+      assertDisconnected(client, foreign);
     }
     for (int[] lengths : new int[][] {{0, 0}, {-1, 0}, {1 << 30, 0}, {9, 1}, {9, -1}}) {
       try (Socket client = greetedSocket()) {
-        assertCutOff(client, ByteBuffer.allocate(8).putInt(lengths[0]).putInt(lengths[1]).array());
+        assertDisconnected(
+            client, ByteBuffer.allocate(8).putInt(lengths[0]).putInt(lengths[1]).array());
       }
     }
     try (Socket client = greetedSocket()) {
-      assertCutOff(client, new byte[] {0, 0, 0, 1, 0, 0, 0, 0, 7});
+      assertDisconnected(client, new byte[] {0, 0, 0, 1, 0, 0, 0, 0, 7});
     }
   }
 
-  private static void assertCutOff(Socket client, byte[] bytes) throws IOException {
+  private static void assertDisconnected(Socket client, byte[] bytes) throws IOException {
     OutputStream out = client.getOutputStream();
     out.write(bytes);
-    int heard;
+    int nextByte;
     try {
-      heard = client.getInputStream().read();
+      nextByte = client.getInputStream().read();
     } catch (IOException reset) {
-      heard = -1;
+      nextByte = -1;
     }
-    assertEquals(-1, heard);
+    assertEquals(-1, nextByte);
   }
 }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls to chunkservers over real sockets. */
+/** Checks calls to chunkservers over real sockets. */
 @Timeout(60)
 class ChunkTransportTest {
   /** Logs a stack trace for every name that does not resolve. */
@@ -49,7 +49,7 @@ class ChunkTransportTest {
 
   private final Loopback loopback = new Loopback();
 
-  /** Answers that a test gives later. */
+  /** The pending calls, which a test answers later. */
   private final Queue<Consumer<ChunkReply>> held = new ConcurrentLinkedQueue<>();
 
   @AfterEach
@@ -59,7 +59,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void theServiceHearsTheRequestAndTheCallerTheAnswer() throws Exception {
+  void deliversARequestAndItsReply() throws Exception {
     ConcurrentLinkedQueue<StoreId> targets = new ConcurrentLinkedQueue<>();
     int port =
         loopback
@@ -75,25 +75,25 @@ class ChunkTransportTest {
   }
 
   @Test
-  void everySampleGoesThere() throws Exception {
-    Queue<ChunkRequest> heard = new ConcurrentLinkedQueue<>();
+  void deliversEverySampleRequest() throws Exception {
+    Queue<ChunkRequest> received = new ConcurrentLinkedQueue<>();
     int port =
         loopback
             .chunks(
                 (caller, target, request, answer) -> {
-                  heard.add(request);
+                  received.add(request);
                   answer.accept(new Done());
                 })
             .port();
 
     for (ChunkRequest request : SampleMessages.chunkRequests()) {
       assertEquals(new Done(), await(loopback.ask(port, request)).reply());
-      assertEquals(request, heard.remove());
+      assertEquals(request, received.remove());
     }
   }
 
   @Test
-  void everySampleComesBack() throws Exception {
+  void deliversEverySampleReply() throws Exception {
     List<ChunkReply> replies = SampleMessages.chunkReplies();
     int port =
         loopback
@@ -109,26 +109,26 @@ class ChunkTransportTest {
     return (int) request.chunk().value() - 1;
   }
 
-  /** A server that hears a request asks others on the same thread. */
+  /** A server that handles a request may call other servers from the same thread. */
   @Test
-  void aCallOutlivesTheRequestThatWasHeardWhenItWasMade() throws Exception {
+  void aCallOutlivesTheRequestDuringWhichItWasMade() throws Exception {
     int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     Context.CancellableContext request = Context.current().withCancellation();
     Context before = request.attach();
-    CompletableFuture<Outcome<ChunkReply>> asked;
+    CompletableFuture<Outcome<ChunkReply>> pending;
     try {
-      asked = loopback.ask(port, fence(9));
+      pending = loopback.ask(port, fence(9));
     } finally {
       request.detach(before);
     }
     eventually().until(() -> !held.isEmpty());
     request.cancel(null);
     held.remove().accept(new CommittedTo(9));
-    assertEquals(new CommittedTo(9), await(asked).reply());
+    assertEquals(new CommittedTo(9), await(pending).reply());
   }
 
   @Test
-  void whatWaitsForTheEndOfReadingRunsBehindTheHandlerOnItsThread() throws Exception {
+  void afterReadingRunsAfterTheHandlerOnItsThread() throws Exception {
     Queue<String> ran = new ConcurrentLinkedQueue<>();
     int port =
         loopback
@@ -162,12 +162,12 @@ class ChunkTransportTest {
 
   @Test
   void callsOfOneLaneKeepTheirOrder() throws Exception {
-    Queue<Long> heard = new ConcurrentLinkedQueue<>();
+    Queue<Long> received = new ConcurrentLinkedQueue<>();
     int port =
         loopback
             .chunks(
                 (caller, target, request, answer) -> {
-                  heard.add(request.chunk().value());
+                  received.add(request.chunk().value());
                   answer.accept(new Done());
                 })
             .port();
@@ -179,12 +179,12 @@ class ChunkTransportTest {
 
     await(CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new)));
 
-    assertEquals(LongStream.rangeClosed(1, calls).boxed().toList(), List.copyOf(heard));
+    assertEquals(LongStream.rangeClosed(1, calls).boxed().toList(), List.copyOf(received));
   }
 
-  /** More than gRPC is asked for when a stream begins, one after the other. */
+  /** Makes more calls than a new stream requests replies for. */
   @Test
-  void aStreamHearsAnswersHoweverManyThereWere() throws Exception {
+  void aStreamReceivesAnyNumberOfReplies() throws Exception {
     int port =
         loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
 
@@ -244,7 +244,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aServerThatClosesAnswersWhatItTook() throws Exception {
+  void aClosingServerAnswersItsPendingCalls() throws Exception {
     GrpcServer server =
         loopback.chunks(
             (caller, target, request, answer) -> {
@@ -274,7 +274,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aPortNobodyListensOnIsUnreachableAtOnceEveryTime() throws Exception {
+  void aClosedPortIsAlwaysUnreachableAtOnce() throws Exception {
     int port = Loopback.freePort();
     long start = System.nanoTime();
 
@@ -289,7 +289,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aNameThatIsNoneIsUnreachable() throws Exception {
+  void anInvalidAddressIsUnreachable() throws Exception {
     GRPC_LOG.setLevel(Level.SEVERE);
     for (String address :
         List.of("", "nobody", "nobody:0", "nobody:x", "::1:9", "a b:1", "no-such-host.invalid:1")) {
@@ -302,7 +302,7 @@ class ChunkTransportTest {
   @Test
   void silenceIsATimeout() throws Exception {
     int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
-    // A call whose time is up before there is a connection is never sent.
+    // Connects first, because a call that times out before there is a connection is never sent.
     CompletableFuture<Outcome<ChunkReply>> before = loopback.ask(port, fence(1));
     eventually().until(() -> held.size() == 1);
     held.remove().accept(new CommittedTo(1));
@@ -324,7 +324,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aRequestThatNoMessageHoldsIsRefused() throws Exception {
+  void refusesAnOversizedRequest() throws Exception {
     int port =
         loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
     Slice bytes = Slice.of(new byte[Limits.RECORD_BYTES_MAX]);
@@ -352,7 +352,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void anAnswerThatNoMessageHoldsIsRefused() throws Exception {
+  void refusesAnOversizedReply() throws Exception {
     Slice bytes = Slice.of(new byte[Limits.MESSAGE_BYTES_MAX]);
     int port =
         loopback
@@ -367,7 +367,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void anInvalidRequestIsRefusedAndTheStreamGoesOn() throws Exception {
+  void refusesAnInvalidRequestAndKeepsTheStream() throws Exception {
     int port =
         loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
 
@@ -385,7 +385,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aHandlerThatThrowsCostsOneAnswer() throws Exception {
+  void aThrowingHandlerFailsOnlyItsCall() throws Exception {
     int port =
         loopback
             .chunks(
@@ -404,7 +404,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aServerTakesOnlySoManyCallsItHasNotAnswered() throws Exception {
+  void aServerLimitsItsUnansweredCalls() throws Exception {
     int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     int more = 500;
     List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
@@ -412,7 +412,8 @@ class ChunkTransportTest {
       outcomes.add(loopback.ask(port, fence(i)));
     }
     eventually().until(() -> held.size() == Limits.STREAM_UNANSWERED_MAX);
-    // Another lane is not held up, and what it needs to get through would have let more in here.
+    // Another lane is not blocked. By the time its call arrives, any excess on this lane would have
+    // too.
     ChunkRequest read = new ChunkRequest.Read(SampleValues.CHUNK, 0, 1, 0, 0);
     CompletableFuture<Outcome<ChunkReply>> other = loopback.ask(port, read);
     eventually().until(() -> held.size() == Limits.STREAM_UNANSWERED_MAX + 1);
@@ -432,7 +433,7 @@ class ChunkTransportTest {
   }
 
   @Test
-  void aServerTakesOnlySoManyBytesItHasNotAnswered() throws Exception {
+  void aServerLimitsItsUnansweredBytes() throws Exception {
     int port = loopback.chunks((caller, target, request, answer) -> held.add(answer)).port();
     ChunkRequest read = new ChunkRequest.Read(SampleValues.CHUNK, 0, Limits.READ_BYTES_MAX, 0, 0);
     List<CompletableFuture<Outcome<ChunkReply>>> outcomes = new ArrayList<>();
@@ -477,12 +478,12 @@ class ChunkTransportTest {
 
   @Test
   void aCallThatTimedOutBeforeItWasSentIsNeverSent() throws Exception {
-    Queue<Long> heard = new ConcurrentLinkedQueue<>();
+    Queue<Long> received = new ConcurrentLinkedQueue<>();
     int port =
         loopback
             .chunks(
                 (caller, target, request, answer) -> {
-                  heard.add(request.chunk().value());
+                  received.add(request.chunk().value());
                   held.add(answer);
                 })
             .port();
@@ -509,7 +510,7 @@ class ChunkTransportTest {
               }
               return outcomes.stream().allMatch(CompletableFuture::isDone);
             });
-    assertEquals(Collections.nCopies(6, SampleValues.CHUNK.value()), List.copyOf(heard));
+    assertEquals(Collections.nCopies(6, SampleValues.CHUNK.value()), List.copyOf(received));
   }
 
   @Test

@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.oncefs.wire.proto.ChunkAnswer;
 
-/** A call that nobody cancels; what becomes of answers is up to each test. */
+/** A server call that is never cancelled. Each test decides what happens to the replies. */
 public abstract class FakeServerCall extends ServerCall<byte[], ChunkAnswer> {
   @Override
   public void request(int numMessages) {}
@@ -20,6 +20,6 @@ public abstract class FakeServerCall extends ServerCall<byte[], ChunkAnswer> {
 
   @Override
   public MethodDescriptor<byte[], ChunkAnswer> getMethodDescriptor() {
-    return GrpcMethods.ANSWER_FOR_CHUNKSERVER;
+    return GrpcMethods.CHUNK_SERVER;
   }
 }

@@ -9,15 +9,15 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Random bytes in a file, and how often they were lent and given back. */
+/** A file of random bytes that counts how often its ranges are lent and released. */
 final class LentFile implements AutoCloseable {
   private final Slice bytes;
   private final FileChannel file;
   final AtomicInteger lent = new AtomicInteger();
-  final AtomicInteger givenBack = new AtomicInteger();
+  final AtomicInteger released = new AtomicInteger();
 
-  /** One that came back more often than it was lent. */
-  final AtomicInteger givenBackTwice = new AtomicInteger();
+  /** Counts the ranges that were released more than once. */
+  final AtomicInteger releasedTwice = new AtomicInteger();
 
   LentFile(Path path, int length) throws IOException {
     byte[] random = new byte[length];
@@ -31,7 +31,7 @@ final class LentFile implements AutoCloseable {
     return bytes.slice(from, length);
   }
 
-  /** Says that it is this long, whatever the file has. */
+  /** Lends a range of this length, even if the file is shorter. */
   FileRun lend(int from, int length) {
     lent.incrementAndGet();
     AtomicInteger closed = new AtomicInteger();
@@ -58,16 +58,16 @@ final class LentFile implements AutoCloseable {
 
       @Override
       public void close() {
-        givenBack.incrementAndGet();
+        released.incrementAndGet();
         if (closed.incrementAndGet() > 1) {
-          givenBackTwice.incrementAndGet();
+          releasedTwice.incrementAndGet();
         }
       }
     };
   }
 
-  boolean isBack() {
-    return givenBack.get() == lent.get();
+  boolean isFullyReleased() {
+    return released.get() == lent.get();
   }
 
   @Override

@@ -26,17 +26,17 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Servers and clients of one test on 127.0.0.1. */
+/** Runs the servers and clients of one test on 127.0.0.1. */
 public final class Loopback implements AutoCloseable {
   static final String KEY = "oncefs.chunkserver.listen";
 
-  /** Longer than anything here takes on a busy machine. */
+  /** Long enough for any step on a busy machine. */
   private static final long WAIT_SECONDS = 60;
 
-  /** For calls whose time must not be up before the wait for them is. */
+  /** The timeout for calls that must outlast the test's wait for them. */
   static final long LONG_NANOS = TimeUnit.SECONDS.toNanos(2 * WAIT_SECONDS);
 
-  /** What a call came to. */
+  /** The reply or the failure of a call. */
   record Outcome<R>(R reply, CallFailure failure, String detail) {}
 
   final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
@@ -67,7 +67,7 @@ public final class Loopback implements AutoCloseable {
     return new Destination(SampleValues.STORE, "127.0.0.1:" + port);
   }
 
-  /** A port that nobody listens on. */
+  /** Returns a port on which no server listens. */
   static int freePort() throws IOException {
     return FreePorts.one();
   }
@@ -103,7 +103,7 @@ public final class Loopback implements AutoCloseable {
         (failure, detail) -> outcome.complete(new Outcome<>(null, failure, detail)));
   }
 
-  /** Waits for what servers on other threads do. */
+  /** Waits for a condition that servers on other threads bring about. */
   static ConditionFactory eventually() {
     return Awaitility.await().atMost(WAIT_SECONDS, TimeUnit.SECONDS);
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls to masters over real sockets. */
+/** Checks calls to masters over real sockets. */
 @Timeout(60)
 class MasterTransportTest {
   private final Loopback loopback = new Loopback();
@@ -43,14 +43,14 @@ class MasterTransportTest {
   }
 
   @Test
-  void everySampleGoesThereAndBack() throws Exception {
-    Queue<MasterRequest> heard = new ConcurrentLinkedQueue<>();
+  void deliversEverySampleRequestAndReply() throws Exception {
+    Queue<MasterRequest> received = new ConcurrentLinkedQueue<>();
     Queue<MasterReply> replies = new ConcurrentLinkedQueue<>(SampleMessages.masterReplies());
     int port =
         loopback
             .master(
                 (caller, request, answer) -> {
-                  heard.add(request);
+                  received.add(request);
                   answer.accept(replies.peek());
                 })
             .port();
@@ -60,20 +60,20 @@ class MasterTransportTest {
       MasterRequest request = requests.get(i % requests.size());
       Outcome<MasterReply> outcome = await(loopback.ask(port, request, LONG_NANOS));
       assertEquals(replies.remove(), outcome.reply());
-      assertEquals(request, heard.remove());
+      assertEquals(request, received.remove());
     }
   }
 
   @Test
-  void whatAHandlerAsksOthersOutlivesTheRequestItAnswers() throws Exception {
+  void aHandlersOwnCallOutlivesItsRequest() throws Exception {
     Queue<Consumer<ChunkReply>> late = new ConcurrentLinkedQueue<>();
     int chunks = loopback.chunks((caller, target, request, answer) -> late.add(answer)).port();
-    CompletableFuture<CompletableFuture<Outcome<ChunkReply>>> asked = new CompletableFuture<>();
+    CompletableFuture<CompletableFuture<Outcome<ChunkReply>>> nested = new CompletableFuture<>();
     int master =
         loopback
             .master(
                 (caller, request, answer) -> {
-                  asked.complete(loopback.ask(chunks, Loopback.fence(1)));
+                  nested.complete(loopback.ask(chunks, Loopback.fence(1)));
                   answer.accept(new NotLeader(null));
                 })
             .port();
@@ -83,7 +83,7 @@ class MasterTransportTest {
     eventually().until(() -> late.size() == 1);
     late.remove().accept(new ChunkReply.Done());
 
-    assertEquals(new ChunkReply.Done(), await(await(asked)).reply());
+    assertEquals(new ChunkReply.Done(), await(await(nested)).reply());
   }
 
   @Test
@@ -102,7 +102,7 @@ class MasterTransportTest {
   }
 
   @Test
-  void aMasterThatClosesAnswersWhatItTook() throws Exception {
+  void aClosingMasterAnswersItsPendingCalls() throws Exception {
     GrpcServer server =
         loopback.master(
             (caller, request, answer) -> {
@@ -133,7 +133,7 @@ class MasterTransportTest {
   }
 
   @Test
-  void aPortNobodyListensOnIsUnreachableAtOnceEveryTime() throws Exception {
+  void aClosedPortIsAlwaysUnreachableAtOnce() throws Exception {
     int port = Loopback.freePort();
     long start = System.nanoTime();
 
@@ -158,7 +158,7 @@ class MasterTransportTest {
   }
 
   @Test
-  void anInvalidRequestFailsTyped() throws Exception {
+  void anInvalidRequestFailsAsInvalid() throws Exception {
     int port =
         loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
     String tooLong = SampleValues.LONGEST_PATH + "x";
@@ -169,7 +169,7 @@ class MasterTransportTest {
   }
 
   @Test
-  void aRequestThatNoMessageHoldsFailsTyped() throws Exception {
+  void anOversizedRequestFailsWithALimit() throws Exception {
     int port =
         loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
     List<ChunkId> sealed =
@@ -184,7 +184,7 @@ class MasterTransportTest {
   }
 
   @Test
-  void aHandlerThatThrowsCostsOneAnswer() throws Exception {
+  void aThrowingHandlerFailsItsCallAsUnknown() throws Exception {
     int port =
         loopback
             .master(

@@ -10,9 +10,9 @@ import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
 class MessageBatcherTest {
-  /** Messages are their sizes, and joined they are all of them. */
+  /** Each message is represented by its size, and a combined message by the list of sizes. */
   private static List<Integer> take(Queue<Integer> waiting) {
-    return MessageBatcher.asReadBy(MessageBatcher.headers())
+    return MessageBatcher.forPeer(MessageBatcher.headers())
         .take(
             waiting,
             Integer::intValue,
@@ -25,14 +25,14 @@ class MessageBatcherTest {
   }
 
   @Test
-  void smallOnesLeaveTogetherInOrder() {
+  void combinesSmallMessagesInOrder() {
     Queue<Integer> waiting = new ArrayDeque<>(List.of(3, 1, 2));
     assertEquals(List.of(3, 1, 2), take(waiting));
     assertEquals(0, waiting.size());
   }
 
   @Test
-  void whatWouldBeTooLongWaitsForTheNextMessage() {
+  void limitsTheBytesOfACombinedMessage() {
     int half = MessageBatcher.BYTES_MAX / 2;
     Queue<Integer> waiting = new ArrayDeque<>(List.of(half, half, 1, 5 * half, 1));
     assertEquals(List.of(half, half), take(waiting));
@@ -42,7 +42,7 @@ class MessageBatcherTest {
   }
 
   @Test
-  void thereAreNeverTooMany() {
+  void limitsTheNumberOfCombinedMessages() {
     Queue<Integer> waiting =
         new ArrayDeque<>(Collections.nCopies(MessageBatcher.MESSAGES_MAX + 1, 1));
     assertEquals(MessageBatcher.MESSAGES_MAX, take(waiting).size());

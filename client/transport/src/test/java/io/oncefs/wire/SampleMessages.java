@@ -61,7 +61,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** At least one of every message: empty, usual and as large as it may be. */
+/** Provides at least one sample of every message, with empty, typical and maximal values. */
 public final class SampleMessages {
   private static final int MAX_INT = Integer.MAX_VALUE;
   private static final long MAX_LONG = Long.MAX_VALUE;
@@ -120,7 +120,10 @@ public final class SampleMessages {
     return new ChunkRequest.Prepare(CHUNK, POSITION, content, content.after(POSITION), 11);
   }
 
-  /** One of each kind, by two writers; the lengths of the appends add up to {@code WINDOW}. */
+  /**
+   * Returns a record of each kind from each of two writers. The lengths of the appends add up to
+   * {@code WINDOW}.
+   */
   private static List<IdempotencyRecord> records() {
     List<IdempotencyRecord> records = new ArrayList<>();
     for (RecordKind kind : RecordKind.values()) {

@@ -26,7 +26,7 @@ import io.oncefs.protocol.WriterTable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Parts that sample messages are made of: the least, the usual and the most of each. */
+/** The minimal, typical and maximal values from which sample messages are built. */
 public final class SampleValues {
   static final Id128 ID = new Id128(0x0123456789ABCDEFL, 0xFEDCBA9876543210L);
   static final Id128 ZERO_ID = new Id128(0, 0);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A peer that speaks gRPC but not ours. */
+/** Checks peers that speak gRPC, but send bytes that are not a valid message. */
 @Timeout(60)
 class UnreadableBytesTest {
   private static final byte[] GARBAGE = {-1, -1, -1, -1, -1, -1, -1};
@@ -46,23 +46,23 @@ class UnreadableBytesTest {
   void aServerEndsTheStreamAndServesOthers() throws Exception {
     int port =
         loopback.chunks((caller, target, request, answer) -> answer.accept(new Done())).port();
-    assertFalse(await(send(port, GrpcMethods.ASK_CHUNKSERVER)).isOk());
+    assertFalse(await(send(port, GrpcMethods.CHUNK_CLIENT)).isOk());
     assertEquals(new Done(), await(loopback.ask(port, Loopback.fence(1))).reply());
 
     int master =
         loopback.master((caller, request, answer) -> answer.accept(new NotLeader(null))).port();
-    assertFalse(await(send(master, GrpcMethods.ASK_MASTER)).isOk());
+    assertFalse(await(send(master, GrpcMethods.MASTER_CLIENT)).isOk());
     assertEquals(
         new NotLeader(null), await(loopback.ask(master, new Identify(), LONG_NANOS)).reply());
   }
 
   @Test
-  void aCallersCallsFailAsMalformed() throws Exception {
+  void aClientFailsItsCallsAsMalformed() throws Exception {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
-            .addService(answeringGarbage(GrpcMethods.ASK_CHUNKSERVER))
-            .addService(answeringGarbage(GrpcMethods.ASK_MASTER))
+            .addService(answeringGarbage(GrpcMethods.CHUNK_CLIENT))
+            .addService(answeringGarbage(GrpcMethods.MASTER_CLIENT))
             .build()
             .start();
     try {

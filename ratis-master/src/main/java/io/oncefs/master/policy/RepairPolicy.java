@@ -1,7 +1,7 @@
 package io.oncefs.master.policy;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.CopyRoom;
+import io.oncefs.common.CopySpace;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.Replica;
@@ -91,7 +91,7 @@ public final class RepairPolicy {
 
     /** Whether it has room for such a chunk, and some more: its server judges by the same rule. */
     boolean hasRoom(long bytes) {
-      return CopyRoom.forAnother(capacityBytes, freeBytes, bytes);
+      return CopySpace.allowsCopy(capacityBytes, freeBytes, bytes);
     }
   }
 

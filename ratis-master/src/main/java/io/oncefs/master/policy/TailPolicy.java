@@ -106,7 +106,7 @@ public final class TailPolicy {
     for (Replica each : row.replicas()) {
       AdminState duty = duties.apply(each.store());
       int wanted = duty == AdminState.MAINTENANCE ? Math.min(minimum(row), replicas) : replicas;
-      if (!duty.takesNew() && places.applyAsInt(row) >= wanted) {
+      if (!duty.acceptsNewReplicas() && places.applyAsInt(row) >= wanted) {
         return true;
       }
     }

@@ -123,8 +123,8 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
   @Override
   public void handle(CallContext caller, MasterRequest sent, Consumer<MasterReply> answer) {
     MasterRequest request = complete(caller, sent);
-    MasterRequest asked = request instanceof MasterRequest.Witnessed read ? read.look() : request;
-    if (asked instanceof MasterRequest.Look) {
+    MasterRequest asked = request instanceof MasterRequest.Witnessed read ? read.query() : request;
+    if (asked instanceof MasterRequest.Query) {
       // A read is checked afterwards, when this master's tables are known to be current.
       service.handle(
           caller,

@@ -157,10 +157,10 @@ public final class MasterNode implements MasterService, AutoCloseable {
   public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
     if (!caller.maySend(request)) {
       answer.accept(new Failed(Code.PERMISSION_DENIED, caller.refusal(request)));
-    } else if (request instanceof MasterRequest.Look look) {
+    } else if (request instanceof MasterRequest.Query look) {
       reads.read(look, caller.user(), answer);
     } else if (request instanceof MasterRequest.Witnessed witnessed) {
-      reads.readWitnessed(witnessed.look(), caller.user(), answer);
+      reads.readWitnessed(witnessed.query(), caller.user(), answer);
     } else if (request instanceof MasterRequest.Identify) {
       // On the network's thread: every linearizable read waits for one of these.
       answer.accept(identity());

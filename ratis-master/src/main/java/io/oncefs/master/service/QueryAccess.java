@@ -16,7 +16,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.protocol.MasterReply.Failed.Code;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.MasterRequest.Query;
 import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
@@ -41,7 +41,7 @@ final class QueryAccess {
   }
 
   /** Answers a read with what the user may see. */
-  MasterReply answer(Look look, Function<Look, MasterReply> query) {
+  MasterReply answer(Query look, Function<Query, MasterReply> query) {
     MasterReply reply = query.apply(look);
     if (check.user().superuser()) {
       return reply;
@@ -87,12 +87,12 @@ final class QueryAccess {
     return denied != null ? denied : reply;
   }
 
-  private static boolean pathIsInvalid(Look look) {
+  private static boolean pathIsInvalid(Query look) {
     String path = pathOf(look);
     return path != null && FilePath.problemWith(path) != null;
   }
 
-  private static @Nullable String pathOf(Look look) {
+  private static @Nullable String pathOf(Query look) {
     if (look instanceof MasterRequest.Stat stat) {
       return stat.path();
     } else if (look instanceof MasterRequest.ListDirectory list) {
@@ -104,7 +104,7 @@ final class QueryAccess {
   }
 
   /** The next page starts after the last entry, so a page is empty only if it is the last. */
-  private MasterReply visibleTrash(MasterReply first, int max, Function<Look, MasterReply> query) {
+  private MasterReply visibleTrash(MasterReply first, int max, Function<Query, MasterReply> query) {
     MasterReply reply = first;
     while (reply instanceof MasterReply.Trash page) {
       List<MasterReply.TrashEntry> visible =

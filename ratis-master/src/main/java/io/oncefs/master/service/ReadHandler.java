@@ -8,7 +8,7 @@ import io.oncefs.master.log.NodeId;
 import io.oncefs.protocol.LeaderClaim;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.MasterRequest.Query;
 import io.oncefs.protocol.security.User;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
@@ -52,7 +52,7 @@ final class ReadHandler implements AutoCloseable {
   }
 
   /** Reads once the tables hold all that was committed before this call. */
-  void read(Look look, @Nullable User user, Consumer<MasterReply> answer) {
+  void read(Query look, @Nullable User user, Consumer<MasterReply> answer) {
     var unused =
         log.linearize()
             .whenComplete(
@@ -67,7 +67,7 @@ final class ReadHandler implements AutoCloseable {
   }
 
   /** The same, but a leader leaves it to who asks to prove that it is one. */
-  void readWitnessed(Look look, @Nullable User user, Consumer<MasterReply> answer) {
+  void readWitnessed(Query look, @Nullable User user, Consumer<MasterReply> answer) {
     LeaderInfo reigning = log.reigning();
     if (reigning == null) {
       read(look, user, answer);
@@ -81,14 +81,14 @@ final class ReadHandler implements AutoCloseable {
     readNow(look, user, reply -> answer.accept(new MasterReply.Claimed(reply, claim)));
   }
 
-  private void readNow(Look look, @Nullable User user, Consumer<MasterReply> answer) {
+  private void readNow(Query look, @Nullable User user, Consumer<MasterReply> answer) {
     Runnable reading = () -> answer.accept(views.look(rows -> reads.of(rows, look, user)));
-    if (!isShort(look) || !pace.runs(SHORT_BYTES, () -> ran(reading))) {
+    if (!isShort(look) || !pace.tryInline(SHORT_BYTES, () -> ran(reading))) {
       readers.execute(reading);
     }
   }
 
-  private static boolean isShort(Look look) {
+  private static boolean isShort(Query look) {
     return look instanceof MasterRequest.Stat
         || look instanceof MasterRequest.StatFile
         || look instanceof MasterRequest.DescribeChunk;

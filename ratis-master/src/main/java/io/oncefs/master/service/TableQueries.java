@@ -58,7 +58,7 @@ final class TableQueries {
   }
 
   /** Answers with what the user may see; with everything if there is no user. */
-  MasterReply of(RowSource rows, MasterRequest.Look look, @Nullable User user) {
+  MasterReply of(RowSource rows, MasterRequest.Query look, @Nullable User user) {
     if (user == null) {
       return of(rows, look);
     }
@@ -77,7 +77,7 @@ final class TableQueries {
             .toList());
   }
 
-  MasterReply of(RowSource rows, MasterRequest.Look look) {
+  MasterReply of(RowSource rows, MasterRequest.Query look) {
     if (look instanceof MasterRequest.Stat stat) {
       return atPath(
           rows, stat.path(), row -> new MasterReply.Status(FileTree.status(stat.path(), row)));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.common.CopyRoom;
+import io.oncefs.common.CopySpace;
 import io.oncefs.common.Digest;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Generation;
@@ -253,7 +253,7 @@ class RepairPolicyTest {
     long chunk = 64 * MIB;
     for (long free = 0; free < capacity / 20; free += 7 * MIB) {
       Target target = new Target(store(1), "a", free, capacity, 0);
-      boolean begun = CopyRoom.forOneStep(capacity, free);
+      boolean begun = CopySpace.allowsStep(capacity, free);
       assertTrue(begun || !target.hasRoom(chunk), "planned and refused with " + free + " free");
     }
     assertTrue(new Target(store(1), "a", capacity / 20, capacity, 0).hasRoom(chunk));

@@ -227,7 +227,7 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
   private MasterReply answerOf(String address, MasterRequest request) {
     // These masters make no leader claims, and are no witnesses.
     if (request instanceof MasterRequest.Witnessed witnessed) {
-      return answerOf(address, witnessed.look());
+      return answerOf(address, witnessed.query());
     }
     if (request instanceof MasterRequest.Identify) {
       return new MasterReply.NotLeader(null);

@@ -20,7 +20,7 @@ public record Validated(Config config, List<Finding> findings) {
   /**
    * Checks every value that has a rule and differs from its default.
    *
-   * @param config resolved
+   * @param config must be resolved
    * @param reference the defaults
    */
   public static Validated of(Config config, Config reference, Map<String, Rule> rules) {
@@ -47,7 +47,7 @@ public record Validated(Config config, List<Finding> findings) {
     return new Validated(usable, List.copyOf(findings));
   }
 
-  /** Every key under {@code oncefs}, including those whose value is null. */
+  /** Returns every key under {@code oncefs}, including those whose value is null. */
   public static SortedMap<String, ConfigValue> leaves(Config config) {
     SortedMap<String, ConfigValue> leaves = new TreeMap<>();
     ConfigValue ours = config.root().get(ROOT);

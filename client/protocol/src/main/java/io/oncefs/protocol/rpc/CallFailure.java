@@ -1,23 +1,23 @@
 package io.oncefs.protocol.rpc;
 
 /**
- * Why a call got no answer. The request may or may not have been carried out, except where nothing
- * was sent.
+ * The reason why a call got no reply. The request may have been executed, unless the constant says
+ * otherwise.
  */
 public enum CallFailure {
   /**
-   * Nothing was sent, so nothing was done: no connection could be made, the name does not resolve,
-   * or too many calls wait at that address already.
+   * Nothing was sent: no connection could be made, the name does not resolve, or too many calls are
+   * pending at that address.
    */
   UNREACHABLE,
-  /** The connection broke while the answer was awaited. */
+  /** The connection broke before the reply arrived. */
   BROKEN,
-  /** No answer in time. */
+  /** The reply did not arrive in time. */
   TIMEOUT,
-  /** What came back was no valid message. */
+  /** The reply was not a valid message. */
   MALFORMED,
-  /** Who listens there is no server of this kind, so nothing was done. */
+  /** Another kind of server listens at the address, so the request was not executed. */
   STRANGER,
-  /** The server did not accept this process's identity, or the reverse, so nothing was done. */
+  /** One side did not accept the other's identity, so the request was not executed. */
   UNAUTHENTICATED
 }

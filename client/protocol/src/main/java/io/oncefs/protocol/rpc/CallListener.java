@@ -3,13 +3,16 @@ package io.oncefs.protocol.rpc;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Hears the outcome of one call: exactly one of the two, once, on any thread; must not block. */
+/**
+ * Receives the outcome of one call. Exactly one method is called, once, on any thread. It must not
+ * block.
+ */
 public interface CallListener<R> {
   void onReply(R reply);
 
   void onFailure(CallFailure failure, String detail);
 
-  /** Hands on what it hears. Where thousands a second are made, a class of its own costs less. */
+  /** Creates a listener from two callbacks. On hot paths, a dedicated class allocates less. */
   static <R> CallListener<R> of(
       Consumer<? super R> onReply, BiConsumer<CallFailure, String> onFailure) {
     return new CallListener<>() {

@@ -5,32 +5,31 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.Destination;
 
 /**
- * Asks chunkservers. Calls to one destination on one lane are delivered in the order they were
- * made, or the connection breaks and every unanswered call of that lane fails.
+ * Sends requests to chunkservers. Calls to one destination on one lane are delivered in order, or
+ * the connection breaks and every unanswered call of that lane fails.
  */
 public interface ChunkCalls {
   /**
-   * Sends and returns at once.
+   * Sends a request without blocking.
    *
-   * @param timeoutNanos after which the listener hears {@link CallFailure#TIMEOUT}
+   * @param timeoutNanos the time after which the call fails with {@link CallFailure#TIMEOUT}
    */
   void call(
       Destination to, ChunkRequest request, long timeoutNanos, CallListener<ChunkReply> listener);
 
   /**
-   * Runs the task on this thread, after all else that it has read from the network was handed over;
-   * at once on a thread that reads nothing. Several requests that arrived together are seen
-   * together then.
+   * Runs the task on this network thread, after it has dispatched all messages that it has read.
+   * The task thus sees requests that arrived together. On any other thread, it runs at once.
    */
   default void afterReading(Runnable task) {
     task.run();
   }
 
   /**
-   * Has a thread that sends run the task soon, never within this method: calls that it makes wake
-   * no other one, if their connections are that thread's. The task must not wait for anything.
+   * Runs the task soon on a network thread, but never inside this method. Its calls then wake no
+   * other thread, if that thread owns their connections. The task must not block.
    *
-   * @return false if there is no such thread; the task will not run then
+   * @return false if there is no such thread, in which case the task does not run
    */
   default boolean runOnSender(Runnable task) {
     return false;

@@ -6,18 +6,18 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import java.util.function.Consumer;
 
-/** Answers for a chunkserver: the other end of {@link ChunkCalls}. */
+/** Handles a chunkserver's requests. It is the other end of {@link ChunkCalls}. */
 public interface ChunkService {
   /**
-   * Takes a request without blocking. The answer is given once, on any thread, maybe before this
-   * returns; maybe never, if the process ends first.
+   * Handles a request without blocking. The reply is given once, on any thread, and possibly before
+   * this returns. It may never be given if the process ends.
    *
-   * @param target the store the caller means
+   * @param target the store that the caller addresses
    */
   void handle(
       CallContext caller, StoreId target, ChunkRequest request, Consumer<ChunkReply> answer);
 
-  /** The same for a read by somebody who can send bytes right from a file. */
+  /** Handles a read for a transport that can send bytes directly from a file. */
   default void read(
       CallContext caller, StoreId target, ChunkRequest.Read request, ReadAnswer answer) {
     handle(caller, target, request, answer);

@@ -4,13 +4,14 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 
 /**
- * Asks one master node. Which node leads is the caller's business ({@link MasterReply.NotLeader}).
+ * Sends requests to one master at a time. The caller finds the leader; see {@link
+ * MasterReply.NotLeader}.
  */
 public interface MasterCalls {
   /**
-   * Sends and returns at once.
+   * Sends a request without blocking.
    *
-   * @param address host:port of the master's gRPC service
+   * @param address the host:port of the master's gRPC service
    */
   void call(
       String address, MasterRequest request, long timeoutNanos, CallListener<MasterReply> listener);

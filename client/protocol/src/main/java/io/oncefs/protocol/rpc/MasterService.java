@@ -5,8 +5,8 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import java.util.function.Consumer;
 
-/** Answers for a master node: the other end of {@link MasterCalls}. */
+/** Handles a master's requests. It is the other end of {@link MasterCalls}. */
 public interface MasterService {
-  /** Takes a request without blocking; the answer is given once, on any thread, or never. */
+  /** Handles a request without blocking. The reply is given at most once, on any thread. */
   void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer);
 }

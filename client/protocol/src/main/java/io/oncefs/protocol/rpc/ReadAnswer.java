@@ -5,12 +5,12 @@ import io.oncefs.protocol.ChunkReply.ReadBytes;
 import io.oncefs.protocol.FileRun;
 import java.util.function.Consumer;
 
-/** Hears the one answer to a read, in one of two forms. */
+/** Receives the single reply to a read, with its bytes either in memory or in a file. */
 public interface ReadAnswer extends Consumer<ChunkReply> {
   /**
-   * The bytes of this reply, which has none itself, lie in a file.
+   * Receives a reply whose bytes are in a file. The reply itself has none.
    *
-   * @param bytes closed by whoever hears it
+   * @param bytes must be closed by the receiver
    */
   void accept(ReadBytes reply, FileRun bytes);
 }

@@ -6,15 +6,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Threads for work that blocks, such as name lookups. They never keep a process alive. */
+/** Creates pools of daemon threads for blocking work, such as name lookups. */
 public final class DaemonPool {
   private static final long IDLE_SECONDS = 30;
 
   private DaemonPool() {}
 
   /**
-   * A pool of at most this many threads, which end when they are idle. Waiting tasks are not
-   * bounded: who hands them in must be.
+   * Creates a pool of at most this many threads, which end when they are idle. Its queue is
+   * unbounded, so the caller must limit the tasks.
    */
   public static ExecutorService of(String name, int threadsMax) {
     AtomicInteger number = new AtomicInteger();

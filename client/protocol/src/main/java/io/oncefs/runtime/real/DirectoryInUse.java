@@ -3,7 +3,7 @@ package io.oncefs.runtime.real;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Another process works in a directory that only one may work in; the message names both. */
+/** Thrown when another process holds the lock of a directory. The message names both. */
 public final class DirectoryInUse extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a second process out of a directory, and tells it who is in. Gone with the process. */
+/**
+ * Keeps a second process out of a directory, and tells it the holder's process id. The lock ends
+ * with the process.
+ */
 public final class DirectoryLock implements AutoCloseable {
   private final FileChannel file;
 
@@ -22,8 +25,8 @@ public final class DirectoryLock implements AutoCloseable {
   /**
    * Takes the lock, until it is closed or the process ends.
    *
-   * @param name of the file in the directory that is locked, and that says who holds the lock
-   * @throws DirectoryInUse if it is taken
+   * @param name the name of the lock file in the directory, which stores the holder's process id
+   * @throws DirectoryInUse if it is already held
    */
   public static DirectoryLock take(Path directory, String name) throws IOException {
     Path path = directory.resolve(name);
@@ -56,11 +59,11 @@ public final class DirectoryLock implements AutoCloseable {
     return pid.isEmpty() ? "unknown" : pid;
   }
 
-  private static void closeQuietly(FileChannel file, IOException because) {
+  private static void closeQuietly(FileChannel file, IOException failure) {
     try {
       file.close();
-    } catch (IOException also) {
-      because.addSuppressed(also);
+    } catch (IOException closeFailure) {
+      failure.addSuppressed(closeFailure);
     }
   }
 

@@ -4,7 +4,7 @@ import io.oncefs.runtime.FaultHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the process at once, without shutdown hooks: nothing that is in doubt gets written. */
+/** Halts the process at once, without shutdown hooks, so that no doubtful state is written. */
 public final class HaltOnFault implements FaultHandler {
   /** Exit code of a process that stopped itself. */
   public static final int EXIT_CODE = 70;

@@ -7,7 +7,7 @@ import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.Host;
 import io.oncefs.runtime.SuspendProofClock;
 
-/** A process of the operating system. */
+/** The host of a real process, with the system's clock, randomness and threads. */
 public final class RealHost implements Host {
   private final Clock clock;
   private final Entropy entropy = new SystemEntropy();
@@ -22,7 +22,7 @@ public final class RealHost implements Host {
     this.clock = clock;
   }
 
-  /** One for a client, whose deadlines must pass while its machine is suspended. */
+  /** Creates a host for a client, whose deadlines must pass while its machine is suspended. */
   public static RealHost suspendProof(FaultHandler faults) {
     return new RealHost(faults, new SuspendProofClock(new SystemClock()));
   }

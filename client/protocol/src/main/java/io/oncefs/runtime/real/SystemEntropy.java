@@ -3,7 +3,7 @@ package io.oncefs.runtime.real;
 import io.oncefs.runtime.Entropy;
 import java.security.SecureRandom;
 
-/** What nobody can guess. */
+/** Draws cryptographically secure random numbers. */
 public final class SystemEntropy implements Entropy {
   private final SecureRandom random = new SecureRandom();
 

@@ -11,17 +11,18 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loop that is a daemon thread. Handing it a task takes no lock, and wakes the thread only if it
- * sleeps: every append passes through several loops, twice. While it sleeps, the loop may be lent.
+ * An event loop on a daemon thread. Submitting a task takes no lock, and wakes the thread only if
+ * it sleeps, because every append passes through several loops twice. While the thread sleeps,
+ * another may borrow the loop to run one task.
  *
  * <pre>
  * AWAKE  --nothing to do-->            IDLE   the thread sleeps
  * IDLE   --a task, or a timer is due-> AWAKE  the thread runs tasks
  * IDLE   --runHere-->                  LENT   another thread runs one task
- * LENT   --it has run-->               IDLE   the thread is woken if there is something for it
+ * LENT   --it returns-->               IDLE   the thread is woken if it has work
  * </pre>
  *
- * Whoever changes the state to AWAKE or LENT sees all that was done before under either.
+ * A thread that changes the state to AWAKE or LENT sees the effects of all earlier tasks.
  */
 final class ThreadLoop implements EventLoop {
   private enum State {
@@ -30,8 +31,8 @@ final class ThreadLoop implements EventLoop {
     LENT
   }
 
-  /** Tasks that may run before timers are looked at again. */
-  private static final int TASKS_PER_LOOK = 64;
+  /** How many tasks may run before the timers are checked again. */
+  private static final int TASK_BATCH_MAX = 64;
 
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final FaultHandler faults;
@@ -40,17 +41,17 @@ final class ThreadLoop implements EventLoop {
   private final AtomicReference<State> state = new AtomicReference<>(State.AWAKE);
   private volatile boolean closed;
 
-  /** The thread is up, and the loop is lent. */
-  private volatile boolean wantedBack;
+  /** Whether the loop's thread has woken up, and is waiting for the borrower to finish. */
+  private volatile boolean ownerWaiting;
 
   private volatile @Nullable Thread borrower;
 
-  /** Only the thread itself, or who has borrowed the loop, touches these. */
-  private final PriorityQueue<Waiting> waiting = new PriorityQueue<>();
+  /** Only the loop's thread or the borrower uses this and the following fields. */
+  private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
 
-  private long timers;
+  private long nextTimerNumber;
   private long sleepsUntilNanos;
-  private boolean sleepsForEver;
+  private boolean sleepsForever;
 
   ThreadLoop(String name, FaultHandler faults) {
     this.name = name;
@@ -64,7 +65,7 @@ final class ThreadLoop implements EventLoop {
   public void execute(Runnable task) {
     if (!closed) {
       tasks.add(task);
-      // Who has borrowed it looks when giving it back.
+      // A borrower checks the queue when it returns the loop.
       if (state.get() == State.IDLE) {
         LockSupport.unpark(thread);
       }
@@ -73,41 +74,44 @@ final class ThreadLoop implements EventLoop {
 
   @Override
   public boolean runHere(Runnable task) {
-    if (closed || wantedBack || !tasks.isEmpty() || !state.compareAndSet(State.IDLE, State.LENT)) {
+    if (closed
+        || ownerWaiting
+        || !tasks.isEmpty()
+        || !state.compareAndSet(State.IDLE, State.LENT)) {
       return false;
     }
     borrower = Thread.currentThread();
     try {
-      guarded(task);
+      runGuarded(task);
     } finally {
-      giveBack();
+      returnLoop();
     }
     return true;
   }
 
-  private void giveBack() {
+  private void returnLoop() {
     borrower = null;
     boolean earlier = isTimerBeforeWaking();
     state.set(State.IDLE);
-    if (earlier || wantedBack || closed || !tasks.isEmpty()) {
+    if (earlier || ownerWaiting || closed || !tasks.isEmpty()) {
       LockSupport.unpark(thread);
     }
   }
 
   private boolean isTimerBeforeWaking() {
-    Waiting first = waiting.peek();
-    return first != null && (sleepsForEver || first.dueNanos - sleepsUntilNanos < 0);
+    ScheduledTask first = timers.peek();
+    return first != null && (sleepsForever || first.dueNanos - sleepsUntilNanos < 0);
   }
 
-  private boolean isMine() {
+  private boolean isOnLoop() {
     Thread current = Thread.currentThread();
     return current == thread || current == borrower;
   }
 
   @Override
   public Timer after(long delayNanos, Runnable task) {
-    Waiting timer = new Waiting(System.nanoTime() + Math.max(0, delayNanos), task);
-    if (isMine()) {
+    ScheduledTask timer = new ScheduledTask(System.nanoTime() + Math.max(0, delayNanos), task);
+    if (isOnLoop()) {
       add(timer);
     } else {
       execute(() -> add(timer));
@@ -115,107 +119,108 @@ final class ThreadLoop implements EventLoop {
     return timer;
   }
 
-  private void add(Waiting timer) {
-    timer.number = timers++;
-    waiting.add(timer);
+  private void add(ScheduledTask timer) {
+    timer.number = nextTimerNumber++;
+    timers.add(timer);
   }
 
   private void run() {
     while (!closed) {
       boolean ran = false;
       Runnable task = tasks.poll();
-      for (int i = 0; task != null && !closed && i < TASKS_PER_LOOK; i++) {
-        guarded(task);
+      for (int i = 0; task != null && !closed && i < TASK_BATCH_MAX; i++) {
+        runGuarded(task);
         ran = true;
-        task = i + 1 < TASKS_PER_LOOK ? tasks.poll() : null;
+        task = i + 1 < TASK_BATCH_MAX ? tasks.poll() : null;
       }
-      ran |= fire();
+      ran |= runDueTimers();
       if (!ran) {
         sleep();
       }
     }
     tasks.clear();
-    waiting.clear();
+    timers.clear();
   }
 
   /**
-   * Runs what is due by now; returns whether anything was. A timer that is set anew and due at once
-   * has to wait for the tasks.
+   * Runs the due timers, and returns whether there were any. A timer that one of them sets waits
+   * for the queued tasks.
    */
-  private boolean fire() {
+  private boolean runDueTimers() {
     boolean fired = false;
     long now = System.nanoTime();
-    Waiting first = waiting.peek();
+    ScheduledTask first = timers.peek();
     while (first != null && !closed && (first.isCancelled() || first.isDue(now))) {
-      waiting.remove();
+      timers.remove();
       Runnable task = first.take();
       if (task != null) {
-        guarded(task);
+        runGuarded(task);
         fired = true;
       }
-      first = waiting.peek();
+      first = timers.peek();
     }
     return fired;
   }
 
   private void sleep() {
-    Waiting first = waiting.peek();
-    sleepsForEver = first == null;
+    ScheduledTask first = timers.peek();
+    sleepsForever = first == null;
     sleepsUntilNanos = first == null ? 0 : first.dueNanos;
-    // Left behind by a task; with it the thread would not sleep any more.
+    // Clears an interrupt that a task has left, which would prevent sleeping.
     boolean unused = Thread.interrupted();
     long until = sleepsUntilNanos;
-    boolean forEver = sleepsForEver;
+    boolean forever = sleepsForever;
     state.set(State.IDLE);
-    // Whoever adds a task from here on sees that the thread is asleep.
+    // A thread that adds a task from now on sees the idle state, and wakes this one.
     if (tasks.isEmpty() && !closed) {
-      if (forEver) {
+      if (forever) {
         LockSupport.park(this);
       } else {
         LockSupport.parkNanos(this, until - System.nanoTime());
       }
     }
-    takeBack();
+    reclaimLoop();
   }
 
-  private void takeBack() {
+  private void reclaimLoop() {
     while (!state.compareAndSet(State.IDLE, State.AWAKE)) {
-      wantedBack = true;
-      // Of a close, which is looked at next; with it the thread would not sleep.
+      ownerWaiting = true;
+      // Clears the interrupt from a close, which would prevent parking. The caller checks for the
+      // close next.
       boolean unused = Thread.interrupted();
-      // Whoever gives it back from here on sees that it is wanted.
+      // A borrower that returns the loop from now on sees the flag, and wakes this thread.
       if (state.get() == State.LENT) {
         LockSupport.park(this);
       }
     }
-    wantedBack = false;
+    ownerWaiting = false;
   }
 
-  private void guarded(Runnable task) {
+  private void runGuarded(Runnable task) {
     try {
       task.run();
-    } catch (Throwable broken) {
-      // What fails under a loop that was closed has lost its surroundings: that is no fault.
+    } catch (Throwable thrown) {
+      // A task that fails after the close has lost its resources, which is not a fault.
       if (!closed) {
-        faults.fatal("task failed on loop " + name, broken);
+        faults.fatal("task failed on loop " + name, thrown);
       }
     }
   }
 
-  /** What waits is dropped; a task that runs is interrupted. */
+  /** Drops the pending tasks, and interrupts the running one. */
   @Override
   public void close() {
     closed = true;
     thread.interrupt();
   }
 
-  /** A timer; ordered by when it is due, then by age. */
-  private final class Waiting implements Timer, Comparable<Waiting> {
+  /** A timer, ordered by its due time and then by its creation. */
+  private final class ScheduledTask implements Timer, Comparable<ScheduledTask> {
     private final long dueNanos;
     private long number;
     private volatile @Nullable Runnable task;
 
-    Waiting(long dueNanos, Runnable task) {
+    ScheduledTask(long dueNanos, Runnable task) {
       this.dueNanos = dueNanos;
       this.task = task;
     }
@@ -237,13 +242,13 @@ final class ThreadLoop implements EventLoop {
     @Override
     public void cancel() {
       task = null;
-      if (isMine()) {
-        waiting.remove(this);
+      if (isOnLoop()) {
+        timers.remove(this);
       }
     }
 
     @Override
-    public int compareTo(Waiting other) {
+    public int compareTo(ScheduledTask other) {
       int byTime = Long.compare(dueNanos - other.dueNanos, 0);
       return byTime != 0 ? byTime : Long.compare(number, other.number);
     }

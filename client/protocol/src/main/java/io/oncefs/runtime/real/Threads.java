@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads and waiting for programs that drive servers and clients from outside: command line, admin
- * HTTP, local clusters. Nothing on the path of an append or a read uses them.
+ * Provides threads and pauses to programs that drive servers and clients from outside: the command
+ * line, admin HTTP and local clusters. Appends and reads do not use them.
  */
 public final class Threads {
   private static final long IDLE_SECONDS = 30;
@@ -19,8 +19,8 @@ public final class Threads {
   private Threads() {}
 
   /**
-   * Daemon threads behind a bounded queue; a task that finds the queue full is refused with {@link
-   * java.util.concurrent.RejectedExecutionException}.
+   * Creates a pool of daemon threads with a bounded queue. A task that finds the queue full is
+   * refused with {@link java.util.concurrent.RejectedExecutionException}.
    */
   public static ExecutorService bounded(String name, int threads, int queue) {
     ThreadPoolExecutor pool = pool(name, threads, threads, new LinkedBlockingQueue<>(queue));
@@ -29,8 +29,8 @@ public final class Threads {
   }
 
   /**
-   * A daemon thread for each task, so that none waits for another; a task beyond the most there may
-   * be is refused with {@link java.util.concurrent.RejectedExecutionException}.
+   * Creates an executor that gives each task its own daemon thread. A task beyond the limit is
+   * refused with {@link java.util.concurrent.RejectedExecutionException}.
    */
   public static ExecutorService perTask(String name, int threadsMax) {
     return pool(name, 0, threadsMax, new SynchronousQueue<>());
@@ -55,13 +55,13 @@ public final class Threads {
     return thread;
   }
 
-  /** Runs the task when the process is asked to end; not when it is killed or halts itself. */
+  /** Runs the task when the process is asked to exit, but not when it is killed or halts itself. */
   public static void atExit(String name, Runnable task) {
     Runtime.getRuntime().addShutdownHook(new Thread(task, name));
   }
 
   /**
-   * Waits, for a poll that has nothing better to wait on.
+   * Sleeps between two polls.
    *
    * @throws InterruptedException if the thread is interrupted meanwhile
    */

@@ -10,14 +10,16 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * One incarnation of one simulated process. {@link #kill} drops everything it still meant to do;
- * {@link #pause} defers it. A restarted process is a new host.
+ * One incarnation of one simulated process. {@link #kill} drops its pending tasks, and {@link
+ * #pause} delays them. A restarted process is a new host.
  */
 public final class SimHost implements Host {
-  /** The longest a task waits for its loop: tasks on different loops interleave by the seed. */
+  /**
+   * The longest random delay before a task runs, which makes the seed decide how loops interleave.
+   */
   private static final long HOP_NANOS_MAX = 20_000;
 
-  /** Wall clocks are off by up to this much, each by something else every few seconds. */
+  /** The largest error of a wall clock. Each clock gets another error every few seconds. */
   private static final long WALL_ERROR_MILLIS_MAX = 3_600_000;
 
   private static final long WALL_JUMP_MILLIS = 7_000;
@@ -25,7 +27,7 @@ public final class SimHost implements Host {
   private final SimScheduler scheduler;
   private final FaultHandler faults;
   private final double clockRate;
-  private final long bornNanos;
+  private final long startNanos;
   private boolean dead;
   private long pausedUntilNanos;
   private long slowUntilNanos;
@@ -36,16 +38,16 @@ public final class SimHost implements Host {
   }
 
   /**
-   * @param clockRate how fast its clocks go; 1 for right
+   * @param clockRate the speed of its clocks, where 1 is exact
    */
   public SimHost(SimScheduler scheduler, FaultHandler faults, double clockRate) {
     this.scheduler = scheduler;
     this.faults = faults;
     this.clockRate = clockRate;
-    this.bornNanos = scheduler.nowNanos();
+    this.startNanos = scheduler.nowNanos();
   }
 
-  /** Ends the process: none of its tasks runs any more. */
+  /** Ends the process, so that none of its tasks runs any more. */
   public void kill() {
     dead = true;
   }
@@ -54,7 +56,7 @@ public final class SimHost implements Host {
     return dead;
   }
 
-  /** Stops the process for a while, as a long collection or SIGSTOP would. */
+  /** Stops the process for a while, as a long garbage collection or SIGSTOP would. */
   public void pause(long nanos) {
     pausedUntilNanos = Math.max(pausedUntilNanos, scheduler.nowNanos() + nanos);
   }
@@ -63,13 +65,13 @@ public final class SimHost implements Host {
     return scheduler.nowNanos() < pausedUntilNanos;
   }
 
-  /** Makes everything it does take so many times longer, for a while. */
+  /** Slows the process down by this factor, for a while. */
   public void slow(int factor, long nanos) {
     slowness = factor;
     slowUntilNanos = scheduler.nowNanos() + nanos;
   }
 
-  /** How many times longer everything takes now. */
+  /** Returns the current slowdown factor. */
   public int slowness() {
     return scheduler.nowNanos() < slowUntilNanos ? slowness : 1;
   }
@@ -85,7 +87,7 @@ public final class SimHost implements Host {
       @Override
       public long wallMillis() {
         long millis = nanos() / 1_000_000;
-        long jump = new SplittableRandom(bornNanos + millis / WALL_JUMP_MILLIS).nextLong();
+        long jump = new SplittableRandom(startNanos + millis / WALL_JUMP_MILLIS).nextLong();
         return 1_700_000_000_000L + millis + jump % WALL_ERROR_MILLIS_MAX;
       }
     };
@@ -111,7 +113,7 @@ public final class SimHost implements Host {
     private boolean closed;
     private boolean running;
     private long lastStartNanos;
-    private int given;
+    private int queued;
 
     Loop(String name) {
       this.name = name;
@@ -120,25 +122,25 @@ public final class SimHost implements Host {
     @Override
     public void execute(Runnable task) {
       long hop = scheduler.random().nextLong(HOP_NANOS_MAX * slowness());
-      // In the order given: never before a task that was given earlier.
+      // A task never starts before one that was submitted earlier.
       long start = Math.max(lastStartNanos, scheduler.nowNanos() + hop);
       lastStartNanos = start;
-      given++;
-      scheduler.after(start - scheduler.nowNanos(), () -> runGiven(task));
+      queued++;
+      scheduler.after(start - scheduler.nowNanos(), () -> runQueued(task));
     }
 
-    /** Lent by the seed: half of the times it could be. */
+    /** Runs the task inline in a random half of the cases in which that is allowed. */
     @Override
     public boolean runHere(Runnable task) {
       if (dead
           || closed
           || running
-          || given > 0
+          || queued > 0
           || isPaused()
           || scheduler.random().nextBoolean()) {
         return false;
       }
-      guarded(task);
+      runGuarded(task);
       return true;
     }
 
@@ -153,10 +155,10 @@ public final class SimHost implements Host {
       };
     }
 
-    private void runGiven(Runnable task) {
+    private void runQueued(Runnable task) {
       run(
           () -> {
-            given--;
+            queued--;
             task.run();
           },
           () -> false);
@@ -171,15 +173,15 @@ public final class SimHost implements Host {
         scheduler.after(wait, () -> run(task, cancelled));
         return;
       }
-      guarded(task);
+      runGuarded(task);
     }
 
-    private void guarded(Runnable task) {
+    private void runGuarded(Runnable task) {
       running = true;
       try {
         task.run();
-      } catch (RuntimeException | Error broken) {
-        faults.fatal("task failed on loop " + name, broken);
+      } catch (RuntimeException | Error thrown) {
+        faults.fatal("task failed on loop " + name, thrown);
       } finally {
         running = false;
       }

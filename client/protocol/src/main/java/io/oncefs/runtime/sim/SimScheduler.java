@@ -7,8 +7,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one queue of a simulated world: events in virtual time order, ties broken by insertion. All
- * randomness of a run comes from {@link #random}, so a run repeats exactly from its seed.
+ * The single event queue of a simulation. Events run in the order of virtual time, and then of
+ * insertion. All randomness of a run comes from {@link #random}, so a run repeats exactly from its
+ * seed.
  */
 public final class SimScheduler {
   private static final int CANCELLED_MAX = 256;
@@ -23,7 +24,7 @@ public final class SimScheduler {
     this.random = new SplittableRandom(seed);
   }
 
-  /** Virtual nanoseconds since the world began. */
+  /** Returns the virtual nanoseconds since the simulation began. */
   public long nowNanos() {
     return nowNanos;
   }
@@ -40,7 +41,10 @@ public final class SimScheduler {
     return event;
   }
 
-  /** Most timeouts are cancelled long before their time: they need not stay until then. */
+  /**
+   * Purges cancelled events when they dominate the queue, because most timeouts are cancelled long
+   * before they are due.
+   */
   private void cancelled() {
     cancelled++;
     if (cancelled > CANCELLED_MAX && cancelled > events.size() / 2) {
@@ -62,7 +66,7 @@ public final class SimScheduler {
     nowNanos = Math.max(nowNanos, next.atNanos);
     Runnable task = next.task;
     if (task != null) {
-      // Whoever cancels it from now on comes too late.
+      // A cancellation from now on has no effect.
       next.task = null;
       task.run();
     }
@@ -73,7 +77,7 @@ public final class SimScheduler {
     private final long atNanos;
     private final long order;
 
-    /** Null once cancelled: what it holds on to need not stay until its time would have come. */
+    /** Null once the event is cancelled, so that the task's memory can be collected early. */
     private @Nullable Runnable task;
 
     Event(long atNanos, long order, Runnable task) {

@@ -36,7 +36,7 @@ final class ByteStrings {
         : Slice.of(bytes.toByteArray());
   }
 
-  /** Takes note of the array that a byte string is a window of, if it is that of one. */
+  /** Captures the array behind a byte string, if it has a single one. */
   private static final class Backing extends ByteOutput {
     private @Nullable Slice slice;
 

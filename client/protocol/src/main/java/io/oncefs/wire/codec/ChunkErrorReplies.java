@@ -16,7 +16,7 @@ public final class ChunkErrorReplies {
         what + " has " + bytes + " bytes; a message has at most " + Limits.MESSAGE_BYTES_MAX);
   }
 
-  /** Too much waits here to be sent there. */
+  /** Refuses a call because too much is already queued for this address. */
   public static Refused overloaded(String address) {
     return new Refused(
         Refused.Code.OVERLOADED,
@@ -36,13 +36,13 @@ public final class ChunkErrorReplies {
         String.valueOf(malformed.getMessage()));
   }
 
-  /** The handler failed on it: a defect, and nothing is known of the request's effect. */
+  /** Reports that the handler threw an exception, so the request's effect is unknown. */
   public static Refused failed() {
     return new Refused(
         Refused.Code.UNAVAILABLE, 0, "the server failed on this request; its log says why");
   }
 
-  /** The message to send; a reply that no message can hold is refused in its place. */
+  /** Encodes a reply. One that is too large for a message is replaced with a refusal. */
   public static ChunkAnswer write(long id, ChunkReply reply) {
     ChunkAnswer answer = ChunkReplyCodec.write(id, reply);
     int bytes = answer.getSerializedSize();

@@ -118,7 +118,7 @@ public final class ChunkRequestCodec {
     return call.build();
   }
 
-  /** With a prepare that is a message already. */
+  /** Encodes a call with a prepare that is already encoded. */
   public static ChunkCall write(long id, StoreId target, PrepareRequest prepare) {
     return ChunkCall.newBuilder()
         .setId(id)

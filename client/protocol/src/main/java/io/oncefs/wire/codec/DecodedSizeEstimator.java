@@ -17,26 +17,29 @@ import java.util.Map;
  * <p>Small messages are not inspected, and payload is skipped.
  */
 public final class DecodedSizeEstimator {
-  /** More than the largest writer table takes, which is the largest message there is. */
+  /** Exceeds the decoded size of the largest writer table, which is the largest message. */
   private static final long BYTES_MAX = 64L << 20;
 
   private static final int MESSAGE_BYTES_SMALL = 64 << 10;
 
-  /** Of an empty message, with its place in a list. */
+  /** The size of an empty message object, with its list entry. */
   private static final int OBJECT_BYTES = 64;
 
-  /** Of a character: there are copies while it is decoded. */
+  /** The cost of one byte of text, which is copied while it is decoded. */
   private static final int TEXT_BYTES = 3;
 
-  /** Ours are less deep. */
+  /** No valid message is nested this deeply. */
   private static final int DEPTH_MAX = 16;
 
   private static final DecodedSizeEstimator TEXT = new DecodedSizeEstimator(0, TEXT_BYTES);
 
-  /** Bytes stay where they are. */
-  private static final DecodedSizeEstimator WINDOW = new DecodedSizeEstimator(OBJECT_BYTES, 0);
+  /** A bytes field shares the message's array, and costs only its object. */
+  private static final DecodedSizeEstimator BYTES_FIELD = new DecodedSizeEstimator(OBJECT_BYTES, 0);
 
-  /** Of a number in a list, which can be one byte: the list is copied as it grows. */
+  /**
+   * The cost of a number in a list. It may be encoded in one byte, and the list is copied as it
+   * grows.
+   */
   private static final int NUMBER_BYTES = 20;
 
   private static final DecodedSizeEstimator NUMBER = new DecodedSizeEstimator(NUMBER_BYTES, 0);
@@ -48,7 +51,7 @@ public final class DecodedSizeEstimator {
   private final int bytes;
   private final int bytesPerByte;
 
-  /** Of its fields, by the tag they begin with; null for those that take no more than they are. */
+  /** The estimators of the fields, by tag. An entry is null if the field needs no extra memory. */
   private DecodedSizeEstimator[] fields = {};
 
   private DecodedSizeEstimator(int bytes, int bytesPerByte) {
@@ -62,52 +65,53 @@ public final class DecodedSizeEstimator {
 
   private static DecodedSizeEstimator of(
       Descriptor type, Map<Descriptor, DecodedSizeEstimator> known) {
-    DecodedSizeEstimator footprint = known.get(type);
-    if (footprint == null) {
-      footprint = new DecodedSizeEstimator(OBJECT_BYTES, 0);
-      known.put(type, footprint);
+    DecodedSizeEstimator estimator = known.get(type);
+    if (estimator == null) {
+      estimator = new DecodedSizeEstimator(OBJECT_BYTES, 0);
+      known.put(type, estimator);
       for (FieldDescriptor field : type.getFields()) {
         switch (field.getJavaType()) {
-          case MESSAGE -> footprint.put(field, LENGTH_DELIMITED, of(field.getMessageType(), known));
-          case STRING -> footprint.put(field, LENGTH_DELIMITED, TEXT);
-          case BYTE_STRING -> footprint.put(field, LENGTH_DELIMITED, WINDOW);
+          case MESSAGE -> estimator.put(field, LENGTH_DELIMITED, of(field.getMessageType(), known));
+          case STRING -> estimator.put(field, LENGTH_DELIMITED, TEXT);
+          case BYTE_STRING -> estimator.put(field, LENGTH_DELIMITED, BYTES_FIELD);
           default -> {
             if (field.isPackable()) {
-              footprint.put(field, LENGTH_DELIMITED, PACKED);
-              footprint.put(field, VARINT, NUMBER);
+              estimator.put(field, LENGTH_DELIMITED, PACKED);
+              estimator.put(field, VARINT, NUMBER);
             }
           }
         }
       }
     }
-    return footprint;
+    return estimator;
   }
 
-  private void put(FieldDescriptor field, int wireType, DecodedSizeEstimator footprint) {
+  private void put(FieldDescriptor field, int wireType, DecodedSizeEstimator estimator) {
     int tag = field.getNumber() << TYPE_BITS | wireType;
     if (tag >= fields.length) {
       fields = Arrays.copyOf(fields, tag + 1);
     }
-    fields[tag] = footprint;
+    fields[tag] = estimator;
   }
 
-  /** Throws if the message is not to be read. */
+  /** Throws if the decoded message would be too large. */
   public void check(byte[] message) throws MalformedMessage {
     if (message.length <= MESSAGE_BYTES_SMALL) {
       return;
     }
     try {
-      long taken = in(CodedInputStream.newInstance(message), 0);
-      if (taken > BYTES_MAX) {
-        throw new InvalidProtocolBufferException("it would take " + taken + " bytes of memory");
+      long decodedBytes = estimate(CodedInputStream.newInstance(message), 0);
+      if (decodedBytes > BYTES_MAX) {
+        throw new InvalidProtocolBufferException(
+            "it would take " + decodedBytes + " bytes of memory");
       }
     } catch (IOException invalid) {
       throw MalformedMessage.unreadable(new InvalidProtocolBufferException(invalid));
     }
   }
 
-  /** Of the fields up to the end of the message. */
-  private long in(CodedInputStream message, int depth) throws IOException {
+  /** Returns the estimate for the fields up to the end of the message. */
+  private long estimate(CodedInputStream message, int depth) throws IOException {
     if (depth > DEPTH_MAX) {
       throw new InvalidProtocolBufferException(
           "more than " + DEPTH_MAX + " messages in each other");
@@ -126,7 +130,7 @@ public final class DecodedSizeEstimator {
         message.skipRawBytes(length);
       } else {
         int limit = message.pushLimit(length);
-        sum += field.in(message, depth + 1);
+        sum += field.estimate(message, depth + 1);
         message.popLimit(limit);
       }
     }

@@ -8,9 +8,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Pairs each constant of an enum of ours with the one of the same name in the schema, where it has
- * a prefix. A constant that the schema lacks is found when the mapping is made, not when it is
- * sent.
+ * Maps the constants of an enum to those of the same name, plus a prefix, in the schema. A constant
+ * that the schema lacks is detected when the mapping is created, not when it is sent.
  */
 final class EnumMapping<V extends Enum<V>, M extends Enum<M> & ProtocolMessageEnum> {
   private final String what;
@@ -18,7 +17,7 @@ final class EnumMapping<V extends Enum<V>, M extends Enum<M> & ProtocolMessageEn
   private final Map<V, M> messages;
 
   /**
-   * @param what names the field in errors
+   * @param what the field's name in error messages
    */
   EnumMapping(String what, Class<V> values, Class<M> messages, String prefix) {
     this.what = what;

@@ -11,7 +11,7 @@ import java.util.function.Function;
  * IllegalArgumentException}, which {@link MalformedMessage#guard} converts.
  */
 final class FieldChecks {
-  /** Bytes of UTF-8 that one char can become at most. */
+  /** The most UTF-8 bytes that one char can need. */
   private static final int BYTES_PER_CHAR_MAX = 3;
 
   private FieldChecks() {}
@@ -39,7 +39,7 @@ final class FieldChecks {
     return value;
   }
 
-  /** A field that the sender must have set. */
+  /** Checks that the sender has set a field. */
   static <M> M present(String what, boolean isPresent, M value) {
     if (!isPresent) {
       throw new IllegalArgumentException(what + " is missing");
@@ -47,7 +47,7 @@ final class FieldChecks {
     return value;
   }
 
-  /** A list, each element converted, with a bounded number of them. */
+  /** Checks the size of a list, and converts its elements. */
   static <M, V> List<V> list(
       int minimum, int maximum, String what, List<M> elements, Function<M, V> conversion) {
     within(minimum, maximum, "number of " + what, elements.size());
@@ -73,7 +73,7 @@ final class FieldChecks {
     return text(Limits.PATH_BYTES_MAX, "path", path);
   }
 
-  /** An explanation cut to what an answer may carry: one that is too long must not get lost. */
+  /** Shortens a message to the limit of a reply, so that the receiver does not reject it. */
   static String clipped(String explanation) {
     int charsMax = Limits.TEXT_BYTES_MAX / BYTES_PER_CHAR_MAX;
     return explanation.length() <= charsMax ? explanation : explanation.substring(0, charsMax);

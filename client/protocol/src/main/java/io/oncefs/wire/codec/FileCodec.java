@@ -32,8 +32,8 @@ final class FileCodec {
   private static final EnumMapping<Access, FileAccessProto> ACCESS =
       new EnumMapping<>("file access", Access.class, FileAccessProto.class, "FILE_ACCESS_");
 
-  /** Of a server no heartbeat was ever heard of. */
-  private static final long NEVER_HEARD = -1;
+  /** The heartbeat age of a server that never sent one. */
+  private static final long NO_HEARTBEAT = -1;
 
   private FileCodec() {}
 
@@ -194,7 +194,7 @@ final class FileCodec {
         FieldChecks.text(Limits.NAME_BYTES_MAX, "rack", server.getRack()),
         server.getLive(),
         FieldChecks.atLeast(
-            NEVER_HEARD, "server.heartbeat_age_millis", server.getHeartbeatAgeMillis()),
+            NO_HEARTBEAT, "server.heartbeat_age_millis", server.getHeartbeatAgeMillis()),
         FieldChecks.notNegative("server.capacity_bytes", server.getCapacityBytes()),
         FieldChecks.notNegative("server.free_bytes", server.getFreeBytes()),
         FieldChecks.notNegative("server.chunks", server.getChunks()),

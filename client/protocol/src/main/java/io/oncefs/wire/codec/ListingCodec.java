@@ -22,12 +22,12 @@ final class ListingCodec {
 
   static ListingReply write(Page page) {
     ListingReply.Builder columns = ListingReply.newBuilder().setComplete(page.complete());
-    Map<FileOptions, Integer> places = new HashMap<>();
+    Map<FileOptions, Integer> indexes = new HashMap<>();
     for (FileStatus entry : page.entries()) {
-      Integer place = places.get(entry.options());
-      if (place == null) {
-        place = places.size();
-        places.put(entry.options(), place);
+      Integer index = indexes.get(entry.options());
+      if (index == null) {
+        index = indexes.size();
+        indexes.put(entry.options(), index);
         columns.addDistinctOptions(FileCodec.write(entry.options()));
       }
       columns
@@ -39,7 +39,7 @@ final class ListingCodec {
           .addChunks(entry.chunks())
           .addCreatedMillis(entry.createdMillis())
           .addModifiedMillis(entry.modifiedMillis())
-          .addOptions(place);
+          .addOptions(index);
     }
     if (page.entries().stream()
         .anyMatch(each -> each.firstOffset() > 0 || each.access() != Access.WRITABLE)) {
@@ -61,7 +61,7 @@ final class ListingCodec {
             0, count, "listing's options", columns.getDistinctOptionsList(), FileCodec::read);
     List<FileStatus> entries = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      int place =
+      int index =
           FieldChecks.within(0, options.size() - 1, "listing.options", columns.getOptions(i));
       entries.add(
           new FileStatus(
@@ -73,7 +73,7 @@ final class ListingCodec {
               FieldChecks.notNegative("listing.chunks", columns.getChunks(i)),
               columns.getCreatedMillis(i),
               columns.getModifiedMillis(i),
-              options.get(place),
+              options.get(index),
               plain
                   ? 0
                   : FieldChecks.notNegative("listing.first_offsets", columns.getFirstOffsets(i)),

@@ -4,8 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.function.Function;
 
 /**
- * What came over the network is no message of ours: cut short, out of bounds, or newer than this
- * process. Servers answer it as invalid, clients fail the call; neither acts on any part of it.
+ * Thrown when a received message is truncated, out of bounds, or newer than this process. A server
+ * answers it as invalid, and a client fails the call. Neither acts on any part of it.
  */
 public final class MalformedMessage extends Exception {
   private static final long serialVersionUID = 1L;
@@ -17,14 +17,14 @@ public final class MalformedMessage extends Exception {
     this.limit = limit;
   }
 
-  /** Bytes that are not even the right kind of Protobuf. */
+  /** Reports bytes that Protobuf cannot parse. */
   public static MalformedMessage unreadable(InvalidProtocolBufferException cause) {
     return new MalformedMessage("unreadable message: " + cause.getMessage(), cause, 0);
   }
 
   /**
-   * Runs a conversion in which every check of a value, ours or the value's own, throws {@link
-   * IllegalArgumentException}.
+   * Runs a conversion, and reports the {@link IllegalArgumentException} of any failed check as a
+   * malformed message.
    */
   public static <M, V> V guard(M message, Function<M, V> conversion) throws MalformedMessage {
     try {
@@ -36,7 +36,9 @@ public final class MalformedMessage extends Exception {
     }
   }
 
-  /** The limit in bytes that a record of the message is over; 0 if it is wrong in another way. */
+  /**
+   * Returns the limit in bytes that a record of the message exceeds, or 0 for any other problem.
+   */
   long limit() {
     return limit;
   }

@@ -19,13 +19,13 @@ public final class MasterErrorReplies {
     return new Failed(Failed.Code.INVALID, String.valueOf(malformed.getMessage()));
   }
 
-  /** The handler failed on it: a defect, and nothing is known of the request's effect. */
+  /** Reports that the handler threw an exception, so the request's effect is unknown. */
   public static Failed failed() {
     return new Failed(
         Failed.Code.OUTCOME_UNKNOWN, "the master failed on this request; its log says why");
   }
 
-  /** The message to send; a reply that no message can hold is refused in its place. */
+  /** Encodes a reply. One that is too large for a message is replaced with a failure. */
   public static MasterAnswer write(long id, MasterReply reply) {
     MasterAnswer answer = MasterReplyCodec.write(id, reply);
     int bytes = answer.getSerializedSize();

@@ -264,7 +264,7 @@ public final class MasterReplyCodec {
             : null);
   }
 
-  /** A code that wire version 1 lacks is sent beside the closest one that it has. */
+  /** A code that wire version 1 lacks is sent together with the closest one that it has. */
   private static FailedReply write(Failed failed) {
     Failed.Code general =
         switch (failed.code()) {

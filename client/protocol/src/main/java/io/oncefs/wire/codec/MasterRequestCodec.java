@@ -24,8 +24,8 @@ import io.oncefs.protocol.MasterRequest.ListChunks;
 import io.oncefs.protocol.MasterRequest.ListDirectory;
 import io.oncefs.protocol.MasterRequest.ListServers;
 import io.oncefs.protocol.MasterRequest.ListTrash;
-import io.oncefs.protocol.MasterRequest.Look;
 import io.oncefs.protocol.MasterRequest.OpenTail;
+import io.oncefs.protocol.MasterRequest.Query;
 import io.oncefs.protocol.MasterRequest.RegisterServer;
 import io.oncefs.protocol.MasterRequest.ReportDamage;
 import io.oncefs.protocol.MasterRequest.SealChunk;
@@ -78,7 +78,7 @@ public final class MasterRequestCodec {
     MasterCall.Builder call = MasterCall.newBuilder().setId(id);
     handles.forEach(each -> call.addHandles(SecurityCodec.write(each)));
     if (request instanceof Witnessed witnessed) {
-      write(witnessed.look(), call.setWitnessed(true));
+      write(witnessed.query(), call.setWitnessed(true));
     } else {
       write(request, call);
     }
@@ -181,8 +181,8 @@ public final class MasterRequestCodec {
     if (!call.getWitnessed()) {
       return request;
     }
-    if (request instanceof Look look) {
-      return new Witnessed(look);
+    if (request instanceof Query query) {
+      return new Witnessed(query);
     }
     throw new IllegalArgumentException("only a read is witnessed, not " + call.getRequestCase());
   }

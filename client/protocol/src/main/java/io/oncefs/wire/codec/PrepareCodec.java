@@ -60,7 +60,7 @@ public final class PrepareCodec {
     };
   }
 
-  /** The same content on its way to a copy. */
+  /** Encodes the batches for a replica copy. */
   static BatchesReply write(Batches batches) {
     BatchesReply.Builder message =
         BatchesReply.newBuilder().setBefore(ValueCodec.write(batches.before()));

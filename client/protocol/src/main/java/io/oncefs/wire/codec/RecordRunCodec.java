@@ -16,9 +16,10 @@ final class RecordRunCodec {
   private RecordRunCodec() {}
 
   /**
-   * Gives the longest runs, in order; none is empty.
+   * Passes the longest possible runs to {@code run}, in order. None is empty.
    *
-   * @param follows whether the second can be told from the first, right before it
+   * @param follows whether the second element can be encoded relative to the first, which precedes
+   *     it
    */
   static <V> void write(List<V> all, BiPredicate<V, V> follows, Consumer<List<V>> run) {
     int first = 0;
@@ -31,17 +32,17 @@ final class RecordRunCodec {
   }
 
   /**
-   * All that the runs hold; no more than a batch may.
+   * Decodes all elements of the runs, up to the limit of a batch.
    *
-   * @param followers of a run: how many it holds beside its first
-   * @param reading adds all of a run
+   * @param followers returns how many elements a run has after its first
+   * @param decoder adds the elements of a run to the list
    */
   static <M, V> List<V> read(
       int minimum,
       String what,
       List<M> runs,
       ToIntFunction<M> followers,
-      BiConsumer<M, List<V>> reading) {
+      BiConsumer<M, List<V>> decoder) {
     long count = runs.size();
     for (M run : runs) {
       count += followers.applyAsInt(run);
@@ -50,7 +51,7 @@ final class RecordRunCodec {
         new ArrayList<>(
             (int)
                 FieldChecks.within(minimum, Limits.BATCH_RECORDS_MAX, "number of " + what, count));
-    runs.forEach(run -> reading.accept(run, all));
+    runs.forEach(run -> decoder.accept(run, all));
     return all;
   }
 }

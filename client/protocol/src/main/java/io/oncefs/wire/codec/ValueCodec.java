@@ -19,7 +19,7 @@ import io.oncefs.wire.proto.ReplicaProto;
 
 /** Converts ids, positions and chunk descriptions to and from Protobuf. */
 final class ValueCodec {
-  /** Replicas in one list. A chunk being repaired has more of them than its goal for a while. */
+  /** The most replicas in one list. A chunk that is being repaired has extra ones for a while. */
   static final int REPLICAS_MAX = 2 * Limits.REPLICATION_MAX;
 
   private ValueCodec() {}
@@ -77,8 +77,8 @@ final class ValueCodec {
   }
 
   /**
-   * @param replicasMin 1 where the receiver is to work with the primary; 0 for a chunk that is only
-   *     reported and may have lost all its valid replicas
+   * @param replicasMin 1 if the receiver needs the primary; 0 for a chunk that is only reported,
+   *     and may have lost all its valid replicas
    */
   static ChunkDescription readChunk(
       int replicasMin, boolean present, ChunkDescriptionProto message) {

@@ -11,7 +11,7 @@ class DirectoryLockTest {
   @TempDir private Path directory;
 
   @Test
-  void theSecondIsToldWhoIsInAndComesInOnceThatOneHasLeft() throws Exception {
+  void namesTheHolderAndSucceedsAfterItsRelease() throws Exception {
     DirectoryLock first = DirectoryLock.take(directory, "lock");
     DirectoryInUse refused =
         assertThrows(DirectoryInUse.class, () -> DirectoryLock.take(directory, "lock"));

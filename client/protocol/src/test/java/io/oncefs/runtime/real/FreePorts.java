@@ -20,12 +20,12 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  /** One port. */
+  /** Returns a free port. */
   public static int one() throws IOException {
     return row(1);
   }
 
-  /** The first of so many in a row. */
+  /** Returns the first of this many consecutive free ports. */
   public static int row(int length) throws IOException {
     for (int tried = 0; tried < COUNT; tried += length) {
       int first = LOWEST + Math.floorMod(SEARCHES.getAndAdd(length), COUNT - length);

@@ -17,13 +17,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * A small disk that another program fills to the last byte when a test says so. A test that mounts
- * one is skipped where that cannot be done.
+ * A small file system that a test can fill to the last byte, as another program might. The test is
+ * skipped if it cannot be mounted.
  */
 public final class SmallDisk implements AutoCloseable {
   private static final int MIB = 1 << 20;
 
-  /** Of what fills it; the rest is only allocated, which is quicker. */
+  /** How much of the filler file is written. The rest is only allocated, which is quicker. */
   private static final long WRITTEN_BYTES_MAX = 16 * MIB;
 
   private final Path path;
@@ -34,7 +34,7 @@ public final class SmallDisk implements AutoCloseable {
     this.bytes = bytes;
   }
 
-  /** Below a directory of the test, which it leaves clean when it is closed. */
+  /** Mounts a disk below a test's temporary directory. Closing it unmounts it. */
   public static SmallDisk mount(Path temporary, int mebibytes) throws IOException {
     long bytes = (long) mebibytes * MIB;
     Path path = Files.createDirectory(temporary.resolve("disk"));
@@ -53,10 +53,10 @@ public final class SmallDisk implements AutoCloseable {
   private static int run(String... line) throws IOException {
     Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
     try (InputStream out = process.getInputStream()) {
-      String said = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+      String output = new String(out.readAllBytes(), StandardCharsets.UTF_8);
       int exit = process.waitFor();
       if (exit != 0) {
-        System.err.println(List.of(line) + " ended with " + exit + ": " + said);
+        System.err.println(List.of(line) + " ended with " + exit + ": " + output);
       }
       return exit;
     } catch (InterruptedException interrupted) {
@@ -69,16 +69,16 @@ public final class SmallDisk implements AutoCloseable {
     return path;
   }
 
-  /** Not a byte is left. */
+  /** Fills the disk completely. */
   public void fill() throws IOException {
     long most = Files.getFileStore(path).getUsableSpace() - WRITTEN_BYTES_MAX;
     if (most > 0) {
-      long size = most + (Files.exists(other()) ? Files.size(other()) : 0);
-      assertEquals(0, run("fallocate", "-l", String.valueOf(size), other().toString()));
+      long size = most + (Files.exists(filler()) ? Files.size(filler()) : 0);
+      assertEquals(0, run("fallocate", "-l", String.valueOf(size), filler().toString()));
     }
     try (FileChannel channel =
-        FileChannel.open(other(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      // What the file system sets aside for writes under way is there again after each round.
+        FileChannel.open(filler(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      // The file system frees its reservations for pending writes after each round.
       for (int round = 0; round < 3; round++) {
         for (int size = MIB; size > 0; size = size == 1 ? 0 : Math.max(1, size / 16)) {
           fill(channel, size);
@@ -88,11 +88,11 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** Hardly more than so many bytes are left. */
+  /** Fills the disk until at most this many bytes are free. */
   public void fillBut(long left) throws IOException {
     FileStore disk = Files.getFileStore(path);
     try (FileChannel channel =
-        FileChannel.open(other(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(filler(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       while (disk.getUsableSpace() > left) {
         channel.write(ByteBuffer.wrap(new byte[MIB]), channel.size());
         channel.force(true);
@@ -110,12 +110,12 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** There is room again. */
+  /** Deletes the filler file. */
   public void free() throws IOException {
-    Files.delete(other());
+    Files.delete(filler());
   }
 
-  private Path other() {
+  private Path filler() {
     return path.resolve("other");
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A loop keeps its order and loses no wake-up. */
+/** Checks that a loop keeps the order of its tasks, and loses no wake-up. */
 @Timeout(60)
 class ThreadLoopTest {
   private final AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
@@ -39,13 +39,13 @@ class ThreadLoopTest {
 
   @Test
   void aLoopThatIsLentRunsOneTaskAtATimeAndKeepsTheirOrder() throws Exception {
-    AtomicInteger turn = new AtomicInteger();
+    AtomicInteger counter = new AtomicInteger();
     fromManyThreads(
         20_000,
         task -> {
-          int number = turn.incrementAndGet();
+          int number = counter.incrementAndGet();
           if (number % 1_000 == 0) {
-            // Until the loop sleeps: the others run out of tasks, or wait for the same.
+            // Spins until the loop is idle. The other threads run out of tasks, or spin too.
             while (!loop.runHere(task)) {
               Thread.onSpinWait();
             }
@@ -55,31 +55,31 @@ class ThreadLoopTest {
         });
   }
 
-  private void fromManyThreads(int each, Executor give) throws Exception {
+  private void fromManyThreads(int each, Executor executor) throws Exception {
     int threads = 4;
     List<Integer> ran = new ArrayList<>();
     CountDownLatch all = new CountDownLatch(threads * each);
-    List<Thread> givers = new ArrayList<>();
+    List<Thread> submitters = new ArrayList<>();
     for (int t = 0; t < threads; t++) {
       int first = t * each;
-      Thread giver =
+      Thread submitter =
           new Thread(
               () -> {
                 for (int i = 0; i < each; i++) {
                   int number = first + i;
-                  give.execute(
+                  executor.execute(
                       () -> {
                         ran.add(number);
                         all.countDown();
                       });
                 }
               });
-      giver.start();
-      givers.add(giver);
+      submitter.start();
+      submitters.add(submitter);
     }
     all.await();
-    for (Thread giver : givers) {
-      giver.join();
+    for (Thread submitter : submitters) {
+      submitter.join();
     }
     int[] next = {0, each, 2 * each, 3 * each};
     for (int number : ran) {
@@ -88,7 +88,7 @@ class ThreadLoopTest {
   }
 
   @Test
-  void whatIsSetAndGivenWhileItIsLentIsNotForgotten() throws Exception {
+  void keepsTasksAndTimersAddedWhileItIsLent() throws Exception {
     for (int i = 0; i < 2_000; i++) {
       CountDownLatch ran = new CountDownLatch(3);
       borrow(
@@ -107,26 +107,26 @@ class ThreadLoopTest {
   }
 
   @Test
-  void whatThrowsOnABorrowedThreadIsAFaultToo() throws Exception {
+  void reportsAnExceptionOnABorrowingThreadAsAFault() throws Exception {
     IllegalStateException broken = new IllegalStateException("broken");
     borrow(
         () -> {
           throw broken;
         });
     assertSame(broken, fault.get());
-    everyTaskWakesIt();
+    everyTaskWakesTheLoop();
   }
 
-  /** Runs it here, once the loop's own thread sleeps. */
+  /** Runs the task on this thread, once the loop's own thread sleeps. */
   private void borrow(Runnable task) {
     while (!loop.runHere(task)) {
       Thread.onSpinWait();
     }
   }
 
-  /** Again and again the loop falls asleep just as the next task comes. */
+  /** The loop repeatedly falls asleep just as the next task arrives. */
   @Test
-  void everyTaskWakesIt() throws Exception {
+  void everyTaskWakesTheLoop() throws Exception {
     for (int i = 0; i < 20_000; i++) {
       CompletableFuture<Integer> done = new CompletableFuture<>();
       int number = i;
@@ -139,8 +139,8 @@ class ThreadLoopTest {
   void timersRunWhenTheyAreDueAndInOrder() throws Exception {
     List<String> ran = new ArrayList<>();
     CountDownLatch last = new CountDownLatch(1);
-    long begun = System.nanoTime();
-    // In one task, so that none is due before the next one is set or the last one is cancelled.
+    long started = System.nanoTime();
+    // Sets all timers in one task, so that none fires before the others are set or cancelled.
     loop.execute(
         () -> {
           loop.after(TimeUnit.MILLISECONDS.toNanos(30), () -> ran.add("later"));
@@ -150,33 +150,33 @@ class ThreadLoopTest {
           cancelled.cancel();
         });
     last.await();
-    assertTrue(System.nanoTime() - begun >= TimeUnit.MILLISECONDS.toNanos(60));
+    assertTrue(System.nanoTime() - started >= TimeUnit.MILLISECONDS.toNanos(60));
     assertEquals(List.of("now", "later"), ran);
   }
 
   @Test
-  void aTaskHasItsTurnWhileATimerIsAlwaysDue() throws Exception {
-    Runnable[] again = new Runnable[1];
-    again[0] = () -> loop.after(0, again[0]);
-    loop.execute(again[0]);
+  void timersDoNotStarveTasks() throws Exception {
+    Runnable[] repeating = new Runnable[1];
+    repeating[0] = () -> loop.after(0, repeating[0]);
+    loop.execute(repeating[0]);
     CountDownLatch ran = new CountDownLatch(1);
     loop.after(TimeUnit.MILLISECONDS.toNanos(5), () -> loop.execute(ran::countDown));
     assertTrue(ran.await(30, TimeUnit.SECONDS));
   }
 
   @Test
-  void aTimerIsDueAlsoWhileTasksKeepComing() throws Exception {
+  void tasksDoNotStarveTimers() throws Exception {
     CountDownLatch fired = new CountDownLatch(1);
     AtomicInteger tasks = new AtomicInteger();
-    Runnable[] again = new Runnable[1];
-    again[0] =
+    Runnable[] repeating = new Runnable[1];
+    repeating[0] =
         () -> {
           tasks.incrementAndGet();
           if (fired.getCount() > 0) {
-            loop.execute(again[0]);
+            loop.execute(repeating[0]);
           }
         };
-    loop.execute(again[0]);
+    loop.execute(repeating[0]);
     loop.after(TimeUnit.MILLISECONDS.toNanos(5), fired::countDown);
     fired.await();
     assertTrue(tasks.get() > 0);
@@ -190,18 +190,18 @@ class ThreadLoopTest {
           throw broken;
         });
     loop.execute(() -> Thread.currentThread().interrupt());
-    everyTaskWakesIt();
+    everyTaskWakesTheLoop();
     assertSame(broken, fault.get());
   }
 
   @Test
-  void aClosedLoopDropsWhatWaits() throws Exception {
-    CountDownLatch begun = new CountDownLatch(1);
+  void closeDropsPendingTasks() throws Exception {
+    CountDownLatch started = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     AtomicInteger after = new AtomicInteger();
     loop.execute(
         () -> {
-          begun.countDown();
+          started.countDown();
           try {
             new CountDownLatch(1).await();
           } catch (InterruptedException expected) {
@@ -210,7 +210,7 @@ class ThreadLoopTest {
           }
         });
     loop.execute(after::incrementAndGet);
-    begun.await();
+    started.await();
     loop.close();
     interrupted.await();
     loop.execute(after::incrementAndGet);

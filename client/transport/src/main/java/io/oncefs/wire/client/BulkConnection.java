@@ -36,25 +36,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The asking end of one connection for large reads. It takes calls from when the server has greeted
- * it until it breaks, and then every call has an outcome.
+ * The client's end of one connection for large reads. It accepts calls from the server's hello
+ * until it breaks, and then fails the pending ones.
  */
 final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.Watched {
   private static final int CONNECT_MILLIS_MAX = 5_000;
 
-  /** Nobody may listen there, and then that seldom changes. */
+  /** The pause after a failed connection. A server without a bulk port rarely gains one. */
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** If nothing came for so long and a call is given up, so is the connection. */
+  /** If a call times out and nothing has arrived for this long, the connection is closed. */
   private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-  /** Taken from the socket at once: with less, both ends wait for each other more often. */
+  /** The size of a socket read. With less, both ends wait for each other more often. */
   private static final int RECEIVED_BYTES = 1 << 20;
 
   private final Network network;
   private final String address;
 
-  /** What follows is guarded by this. */
+  /** This and the following fields are guarded by the monitor. */
   private final Map<Long, PendingCall<ChunkCall, ChunkReply>> unanswered = new HashMap<>();
 
   private @Nullable Channel channel;
@@ -62,8 +62,8 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   private boolean ended;
   private long retryAtNanos;
 
-  /** When bytes came last, or were first waited for since. */
-  private long heardNanos;
+  /** When bytes last arrived, or when the idle connection got a call. */
+  private long lastReadNanos;
 
   private BulkConnection(Network network, String address) {
     super(Limits.READ_BYTES_MAX);
@@ -71,7 +71,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
     this.address = address;
   }
 
-  /** Begins to connect. */
+  /** Starts to connect in the background. */
   static BulkConnection open(Network network, String address) {
     BulkConnection connection = new BulkConnection(network, address);
     network.lookups().execute(connection::connect);
@@ -81,7 +81,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
   @SuppressWarnings("FutureReturnValueIgnored")
   private void connect() {
     try {
-      HostPort server = HostPort.parse(address).above(PORT_ABOVE);
+      HostPort server = HostPort.parse(address).above(PORT_OFFSET);
       Bootstrap bootstrap =
           new Bootstrap()
               .group(network.threads())
@@ -93,7 +93,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
               .handler(network.credentials().connectsWithTls() ? withTls(server) : this);
       ChannelFuture connecting =
           bootstrap.connect(new InetSocketAddress(server.host(), server.port()));
-      // A channel that could not even be made, for want of a file descriptor, is never closed.
+      // A channel that could not be created, for lack of a file descriptor, never reports a close.
       connecting.addListener(
           connected -> {
             if (!connected.isSuccess()) {
@@ -124,28 +124,28 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
     synchronized (this) {
       channel = context.channel();
     }
-    if (isOver()) {
+    if (hasEnded()) {
       close(context);
       return;
     }
     TcpKeepalive.enable(context.channel());
   }
 
-  private synchronized boolean isOver() {
+  private synchronized boolean hasEnded() {
     return ended;
   }
 
   @Override
-  protected synchronized void greeted(ChannelHandlerContext context) {
-    // Before any call: those are sent once this is seen.
+  protected synchronized void onHello(ChannelHandlerContext context) {
+    // The hello must precede all calls, which are sent once the flag is set.
     send(context, hello());
     greeted = true;
   }
 
   /**
-   * Takes a call: it will have an outcome.
+   * Sends a call, and guarantees it an outcome.
    *
-   * @return false if it cannot be asked here now; the call is as it was
+   * @return false if this connection cannot take it now. The call is then unchanged.
    */
   boolean offer(PendingCall<ChunkCall, ChunkReply> pending) {
     Channel to;
@@ -155,27 +155,27 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
         return false;
       }
       if (unanswered.isEmpty()) {
-        heardNanos = network.host().clock().nanos();
+        lastReadNanos = network.host().clock().nanos();
       }
       unanswered.put(pending.id(), pending);
     }
-    send(to, beginning(pending.takeMessage(), 0));
+    send(to, frameHeader(pending.takeMessage(), 0));
     network.deadlines().watch(this);
     return true;
   }
 
-  /** Whether another one is to be tried in its place. */
-  synchronized boolean isToBeReplaced() {
+  /** Whether it has ended, and a new connection may be tried. */
+  synchronized boolean isReplaceable() {
     return ended && network.host().clock().nanos() - retryAtNanos >= 0;
   }
 
   @Override
   public synchronized void channelReadComplete(ChannelHandlerContext context) {
-    heardNanos = network.host().clock().nanos();
+    lastReadNanos = network.host().clock().nanos();
   }
 
   @Override
-  protected void received(ChannelHandlerContext context, byte[] message, byte[] content)
+  protected void onFrame(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage {
     ChunkAnswer answer = RawMarshaller.read(ChunkAnswer.parser(), message);
     PendingCall<ChunkCall, ChunkReply> answered;
@@ -183,7 +183,7 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
       answered = unanswered.remove(answer.getId());
     }
     if (answered != null) {
-      ListenerRunner.tell(network.host().faults(), () -> deliver(answered, answer, content));
+      ListenerRunner.run(network.host().faults(), () -> deliver(answered, answer, content));
     }
   }
 
@@ -211,20 +211,20 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
           .values()
           .removeIf(each -> each.deadlineNanos() - nowNanos <= 0 && overdue.add(each));
       waiting = !unanswered.isEmpty();
-      silent = !overdue.isEmpty() && nowNanos - heardNanos >= SILENCE_NANOS_MAX;
-      // It does not work any more: the next one is not to be tried at once.
+      silent = !overdue.isEmpty() && nowNanos - lastReadNanos >= SILENCE_NANOS_MAX;
+      // Treats it as never established, so that the next connection waits for the pause.
       greeted &= !silent;
     }
     failAll(overdue, CallFailure.TIMEOUT, "no answer from " + address + " in time");
     if (silent) {
-      end("nothing came any more");
+      end("the server has stopped responding");
     }
     return waiting;
   }
 
-  /** Breaks it: every unanswered call fails, and it takes no other. */
+  /** Closes the connection, and fails every pending call. */
   void end(String reason) {
-    List<PendingCall<ChunkCall, ChunkReply>> left;
+    List<PendingCall<ChunkCall, ChunkReply>> abandoned;
     Channel open;
     synchronized (this) {
       if (ended) {
@@ -232,15 +232,15 @@ final class BulkConnection extends BulkFrameHandler implements DeadlineTracker.W
       }
       ended = true;
       open = channel;
-      // At once if it worked.
+      // A connection that worked is replaced at once.
       retryAtNanos = network.host().clock().nanos() + (greeted ? 0 : RETRY_NANOS);
-      left = new ArrayList<>(unanswered.values());
+      abandoned = new ArrayList<>(unanswered.values());
       unanswered.clear();
     }
     if (open != null) {
       close(open);
     }
-    failAll(left, CallFailure.BROKEN, address + ": " + reason);
+    failAll(abandoned, CallFailure.BROKEN, address + ": " + reason);
   }
 
   private void failAll(

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * and reads use gRPC until then.
  */
 final class BulkConnectionPool {
-  /** Less is not worth a connection. */
+  /** A smaller read is not worth a connection. */
   private static final int READ_BYTES_MIN = 128 << 10;
 
   private final Network network;
@@ -24,7 +24,7 @@ final class BulkConnectionPool {
     this.network = network;
   }
 
-  /** Takes a call if it is a large read and there is a connection for it. */
+  /** Sends the call if it is a large read and a connection is ready, and returns whether it did. */
   boolean offer(String address, ChunkRequest request, PendingCall<ChunkCall, ChunkReply> call) {
     if (!(request instanceof Read read) || read.max() < READ_BYTES_MIN || read.waitMillis() > 0) {
       return false;
@@ -33,7 +33,7 @@ final class BulkConnectionPool {
     if (connection != null && connection.offer(call)) {
       return true;
     }
-    if (connection == null || connection.isToBeReplaced()) {
+    if (connection == null || connection.isReplaceable()) {
       open(address);
     }
     return false;
@@ -41,12 +41,12 @@ final class BulkConnectionPool {
 
   private synchronized void open(String address) {
     if (!closed) {
-      byAddress.values().removeIf(BulkConnection::isToBeReplaced);
+      byAddress.values().removeIf(BulkConnection::isReplaceable);
       byAddress.computeIfAbsent(address, to -> BulkConnection.open(network, to));
     }
   }
 
-  /** Breaks all of them: unanswered calls fail. */
+  /** Closes all connections, and fails their pending calls. */
   synchronized void close() {
     closed = true;
     byAddress.values().forEach(each -> each.end("this client is closed"));

@@ -29,45 +29,48 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calling end of one stream, to a chunkserver or a master: calls go out in the order they are
- * offered, answers come back in any order. Only as much is handed to gRPC as it can send soon; the
- * rest waits here, where it is counted and can still be withdrawn. Once it has ended, every call
- * has an outcome and no further one is taken.
+ * The client's end of one stream to a chunkserver or a master. Calls are sent in the order in which
+ * they are offered, and replies arrive in any order. gRPC gets only as much as it can send soon.
+ * The rest waits here, where it is counted and can still be withdrawn. When the stream ends, it
+ * fails its pending calls and accepts no more.
  *
- * @param <M> what is sent
- * @param <A> what comes back
- * @param <R> what that says
+ * @param <M> the Protobuf call
+ * @param <A> the Protobuf answer
+ * @param <R> the decoded reply
  */
 final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     implements DeadlineTracker.Watched {
-  /** Bytes gRPC may hold before it says it is not ready for more. */
+  /** How many bytes gRPC may buffer before it reports that it is not ready. */
   private static final int SENDING_BYTES = 1 << 20;
 
-  /** What a waiting call costs beside its bytes. */
+  /** The memory that a queued call needs in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 256;
 
   /**
-   * Answers gRPC is asked for at a time. It counts them down and tells none beyond, so a stream
-   * that asked once would fall silent some day.
+   * How many messages are requested from gRPC at a time. It delivers no more than were requested,
+   * so the request must be renewed.
    */
-  private static final int ANSWERS_ASKED_FOR = 1 << 10;
+  private static final int REQUEST_BATCH = 1 << 10;
 
-  private final ClientCodec<M, A, R> dialect;
+  private final ClientCodec<M, A, R> codec;
   private final Network network;
   private final Endpoint endpoint;
   private final String address;
   private final ManagedChannel channel;
   private final ClientCall<M, byte[]> call;
 
-  /** Of the answers asked for, those that came; gRPC tells one after the other. */
-  private int answersTold;
+  /** The messages received since the last request. gRPC delivers them one at a time. */
+  private int messagesReceived;
 
-  /** Sends: that of the connection, as soon as it is known, so that no other has to wake up. */
+  /**
+   * The thread that sends. It is the connection's own as soon as that is known, which saves a
+   * wake-up.
+   */
   private volatile Executor thread;
 
-  private volatile MessageBatcher together = MessageBatcher.NOT_YET;
+  private volatile MessageBatcher batcher = MessageBatcher.UNBATCHED;
 
-  /** All of what follows is guarded by this. Ascending ids, which is the order of the calls. */
+  /** The pending calls, in order. This and the following fields are guarded by the monitor. */
   private final Map<Long, PendingCall<M, R>> unanswered = new LinkedHashMap<>();
 
   private final Queue<PendingCall<M, R>> queued = new ArrayDeque<>();
@@ -75,17 +78,17 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
   private long nearestDeadlineNanos;
   private boolean sendDue;
   private boolean watched;
-  private boolean usedSinceLook;
+  private boolean usedSinceCheck;
   private boolean connected;
-  private @Nullable String ending;
+  private @Nullable String endReason;
 
   private CallStream(
-      ClientCodec<M, A, R> dialect,
+      ClientCodec<M, A, R> codec,
       Network network,
       Endpoint endpoint,
       String address,
       ManagedChannel channel) {
-    this.dialect = dialect;
+    this.codec = codec;
     this.network = network;
     this.endpoint = endpoint;
     this.address = address;
@@ -93,55 +96,56 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     this.thread = network.thread();
     this.call =
         Endpoint.newCall(
-            channel, dialect.method(), CallOptions.DEFAULT.withOnReadyThreshold(SENDING_BYTES));
+            channel, codec.method(), CallOptions.DEFAULT.withOnReadyThreshold(SENDING_BYTES));
   }
 
-  /** Connects if need be; does not wait for it. */
+  /** Opens a stream. It connects in the background if necessary. */
   static <M, A, R> CallStream<M, A, R> open(
-      ClientCodec<M, A, R> dialect, Network network, Endpoint endpoint, String address)
+      ClientCodec<M, A, R> codec, Network network, Endpoint endpoint, String address)
       throws Unreachable {
     CallStream<M, A, R> stream =
-        new CallStream<>(dialect, network, endpoint, address, endpoint.channel());
+        new CallStream<>(codec, network, endpoint, address, endpoint.channel());
     Metadata headers = MessageBatcher.headers();
     if (network.isServer()) {
       ClientAdmission.markAsServer(headers);
     }
-    if (dialect.serverRole() == CallContext.Role.MASTER) {
+    if (codec.serverRole() == CallContext.Role.MASTER) {
       CallerAuthentication.present(network.credentials().bearerToken(), headers);
     }
     stream.call.start(stream, headers);
-    // Twice: while one half is told, the other is asked for already.
-    stream.call.request(2 * ANSWERS_ASKED_FOR);
+    // Requests twice the amount, so that one half is always outstanding while the other is
+    // consumed.
+    stream.call.request(2 * REQUEST_BATCH);
     return stream;
   }
 
   /**
-   * Takes a call: it will have an outcome.
+   * Accepts a call, and guarantees it an outcome.
    *
-   * @return false if the stream has ended; the call is as it was
+   * @return false if the stream has ended. The call is then unchanged.
    */
   boolean offer(PendingCall<M, R> pending) {
     synchronized (this) {
-      if (ending != null) {
+      if (endReason != null) {
         return false;
       }
-      if (hasRoomFor(pending)) {
+      if (hasCapacityFor(pending)) {
         accept(pending);
         return true;
       }
     }
-    // The stream is as good as ever: whoever asks has to slow down, not to look for another server.
-    network.loop().execute(() -> dialect.overloaded(pending, address));
+    // The stream itself is healthy, so only this call is refused.
+    network.loop().execute(() -> codec.overloaded(pending, address));
     return true;
   }
 
-  /** Why it ended; null while it has not. */
-  synchronized @Nullable String ending() {
-    return ending;
+  /** Returns why the stream has ended, or null if it has not. */
+  synchronized @Nullable String endReason() {
+    return endReason;
   }
 
-  private boolean hasRoomFor(PendingCall<M, R> pending) {
-    return unanswered.size() < dialect.callsMax()
+  private boolean hasCapacityFor(PendingCall<M, R> pending) {
+    return unanswered.size() < codec.callsMax()
         && (queued.isEmpty()
             || queuedBytes + pending.bytes() + OVERHEAD_BYTES <= Limits.STREAM_QUEUED_BYTES_MAX);
   }
@@ -155,9 +159,9 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     queuedBytes += pending.bytes() + OVERHEAD_BYTES;
     if (!sendDue && call.isReady()) {
       sendDue = true;
-      thread.execute(() -> ListenerRunner.tell(network.host().faults(), this::sendQueued));
+      thread.execute(() -> ListenerRunner.run(network.host().faults(), this::sendQueued));
     }
-    usedSinceLook = true;
+    usedSinceCheck = true;
     if (!watched) {
       watched = true;
       network.deadlines().watch(this);
@@ -167,7 +171,7 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
   @Override
   public void onHeaders(Metadata headers) {
     thread = network.thread();
-    together = MessageBatcher.asReadBy(headers);
+    batcher = MessageBatcher.forPeer(headers);
   }
 
   @Override
@@ -176,72 +180,74 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     sendQueued();
   }
 
-  /** What was offered since the thread had last time for it leaves together. */
+  /** Sends the queued calls, combined into as few messages as possible. */
   private synchronized void sendQueued() {
     sendDue = false;
     boolean sent = true;
-    while (sent && ending == null && !queued.isEmpty() && call.isReady()) {
-      // Before gRPC says so through onReady: from here on a failure leaves it open what was done.
+    while (sent && endReason == null && !queued.isEmpty() && call.isReady()) {
+      // Set before gRPC calls onReady, because from now on a failure leaves the outcome unknown.
       connected = true;
-      sent = send(together.take(queued, PendingCall::bytes, this::messageOf, dialect::together));
+      sent = send(batcher.take(queued, PendingCall::bytes, this::messageOf, codec::combine));
     }
   }
 
-  /** False if the network has no memory for it: gRPC ends the call, and will say why. */
+  /**
+   * Returns false if no network memory is available. gRPC then ends the call and reports the cause.
+   */
   private boolean send(M message) {
     try {
       call.sendMessage(message);
       return true;
-    } catch (OutOfMemoryError held) {
+    } catch (OutOfMemoryError noMemory) {
       return false;
     }
   }
 
-  private M messageOf(PendingCall<M, R> leaving) {
-    queuedBytes -= leaving.bytes() + OVERHEAD_BYTES;
-    return leaving.takeMessage();
+  private M messageOf(PendingCall<M, R> outgoing) {
+    queuedBytes -= outgoing.bytes() + OVERHEAD_BYTES;
+    return outgoing.takeMessage();
   }
 
   @Override
   public void onMessage(byte[] bytes) {
-    askForMore();
+    requestMore();
     A answer;
     try {
-      answer = dialect.parse(bytes);
+      answer = codec.parse(bytes);
     } catch (MalformedMessage unreadable) {
       end(CallFailure.MALFORMED, address + ": " + unreadable.getMessage());
       call.cancel("the reply is malformed", null);
       return;
     }
-    tell(answer);
-    dialect.others(answer).forEach(this::tell);
+    dispatch(answer);
+    codec.others(answer).forEach(this::dispatch);
   }
 
-  private void tell(A answer) {
+  private void dispatch(A answer) {
     PendingCall<M, R> answered;
     synchronized (this) {
       connected = true;
-      answered = unanswered.remove(dialect.idOf(answer));
+      answered = unanswered.remove(codec.idOf(answer));
     }
     if (answered == null) {
-      // Too late: its caller has heard of the timeout.
+      // The call has already timed out.
       return;
     }
-    ListenerRunner.tell(network.host().faults(), () -> deliver(answered, answer));
+    ListenerRunner.run(network.host().faults(), () -> deliver(answered, answer));
   }
 
-  /** They are taken as they come: there are never more than calls, and those are bounded. */
-  private void askForMore() {
-    answersTold++;
-    if (answersTold == ANSWERS_ASKED_FOR) {
-      answersTold = 0;
-      call.request(ANSWERS_ASKED_FOR);
+  /** Replies need no flow control, because each answers a call, and the calls are bounded. */
+  private void requestMore() {
+    messagesReceived++;
+    if (messagesReceived == REQUEST_BATCH) {
+      messagesReceived = 0;
+      call.request(REQUEST_BATCH);
     }
   }
 
   private void deliver(PendingCall<M, R> answered, A answer) {
     try {
-      answered.succeed(dialect.reply(answer));
+      answered.succeed(codec.reply(answer));
     } catch (MalformedMessage malformed) {
       answered.fail(CallFailure.MALFORMED, String.valueOf(malformed.getMessage()));
     }
@@ -253,34 +259,34 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
     synchronized (this) {
       wasConnected = connected && !ClientAdmission.wasRefused(trailers);
     }
-    GrpcFailures.Ending why = dialect.ended(address, status, wasConnected);
-    if (why.failure() == CallFailure.UNAUTHENTICATED) {
-      endpoint.rejected(channel, why.detail());
+    GrpcFailures.StreamFailure result = codec.failureOf(address, status, wasConnected);
+    if (result.failure() == CallFailure.UNAUTHENTICATED) {
+      endpoint.onRejected(channel, result.detail());
     } else if (status.getCode() == Status.Code.UNAVAILABLE) {
-      endpoint.broke(channel, wasConnected, status.getCause(), why.detail());
+      endpoint.onBroken(channel, wasConnected, status.getCause(), result.detail());
     }
-    end(why.failure(), why.detail());
+    end(result.failure(), result.detail());
   }
 
-  /** Ends it from this side: nothing more is sent. */
+  /** Closes the stream from this side, and fails its pending calls. */
   void close(String reason) {
     end(CallFailure.BROKEN, reason);
     call.cancel(reason, null);
   }
 
   private void end(CallFailure failure, String detail) {
-    Collection<PendingCall<M, R>> left;
+    Collection<PendingCall<M, R>> abandoned;
     synchronized (this) {
-      if (ending != null) {
+      if (endReason != null) {
         return;
       }
-      ending = detail;
-      left = new ArrayList<>(unanswered.values());
+      endReason = detail;
+      abandoned = new ArrayList<>(unanswered.values());
       unanswered.clear();
       queued.clear();
       queuedBytes = 0;
     }
-    failAll(left, failure, detail);
+    failAll(abandoned, failure, detail);
   }
 
   @Override
@@ -291,9 +297,9 @@ final class CallStream<M, A, R> extends ClientCall.Listener<byte[]>
       if (!unanswered.isEmpty() && nowNanos - nearestDeadlineNanos >= 0) {
         takeOverdue(nowNanos, overdue);
       }
-      // Watched for one look more than it waits: one call after the other starts no timer each.
-      waiting = !unanswered.isEmpty() || usedSinceLook;
-      usedSinceLook = false;
+      // Stays watched for one more tick, so that consecutive calls do not each start a timer.
+      waiting = !unanswered.isEmpty() || usedSinceCheck;
+      usedSinceCheck = false;
       watched = waiting;
     }
     if (!overdue.isEmpty()) {

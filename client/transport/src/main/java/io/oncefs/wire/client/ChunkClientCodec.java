@@ -18,7 +18,7 @@ import java.util.List;
 public final class ChunkClientCodec implements ClientCodec<ChunkCall, ChunkAnswer, ChunkReply> {
   @Override
   public MethodDescriptor<ChunkCall, byte[]> method() {
-    return GrpcMethods.ASK_CHUNKSERVER;
+    return GrpcMethods.CHUNK_CLIENT;
   }
 
   @Override
@@ -32,7 +32,7 @@ public final class ChunkClientCodec implements ClientCodec<ChunkCall, ChunkAnswe
   }
 
   @Override
-  public ChunkCall together(ChunkCall first, List<ChunkCall> others) {
+  public ChunkCall combine(ChunkCall first, List<ChunkCall> others) {
     return first.toBuilder().addAllOthers(others).build();
   }
 
@@ -56,14 +56,14 @@ public final class ChunkClientCodec implements ClientCodec<ChunkCall, ChunkAnswe
     return ChunkReplyCodec.read(answer);
   }
 
-  /** The stream is as good as ever: whoever asks has to slow down, not to look for another. */
+  /** Answers as overloaded, so that the caller slows down instead of sealing the chunk. */
   @Override
   public void overloaded(PendingCall<ChunkCall, ChunkReply> call, String address) {
     call.succeed(ChunkErrorReplies.overloaded(address));
   }
 
   @Override
-  public GrpcFailures.Ending ended(String address, Status status, boolean connected) {
+  public GrpcFailures.StreamFailure failureOf(String address, Status status, boolean connected) {
     return GrpcFailures.of(address, status, connected);
   }
 }

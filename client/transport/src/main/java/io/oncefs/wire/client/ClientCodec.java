@@ -9,35 +9,35 @@ import java.util.List;
 /**
  * Encodes the calls of one gRPC service and decodes its replies.
  *
- * @param <M> what is sent
- * @param <A> what comes back
- * @param <R> what that says
+ * @param <M> the Protobuf call
+ * @param <A> the Protobuf answer
+ * @param <R> the decoded reply
  */
 interface ClientCodec<M, A, R> {
   MethodDescriptor<M, byte[]> method();
 
-  /** Calls without an answer on one stream. */
+  /** Returns the limit of unanswered calls on one stream. */
   int callsMax();
 
-  /** One message that says what all of these say. */
-  M together(M first, List<M> others);
+  /** Combines several calls into one message. */
+  M combine(M first, List<M> others);
 
   A parse(byte[] bytes) throws MalformedMessage;
 
-  /** What was sent together with an answer, after it. */
+  /** Returns the further answers that were combined with this one. */
   List<A> others(A answer);
 
-  /** Of the call that this answers. */
+  /** Returns the id of the call that this answers. */
   long idOf(A answer);
 
   R reply(A answer) throws MalformedMessage;
 
-  /** Tells a call that there is no room for it. */
+  /** Completes a call that the stream has no capacity for. */
   void overloaded(PendingCall<M, R> call, String address);
 
-  /** What became of the calls of a stream that ended. */
-  GrpcFailures.Ending ended(String address, Status status, boolean connected);
+  /** Returns the failure for the pending calls of a stream that has ended. */
+  GrpcFailures.StreamFailure failureOf(String address, Status status, boolean connected);
 
-  /** The role that the server must have. */
+  /** Returns the role that the server must have. */
   CallContext.Role serverRole();
 }

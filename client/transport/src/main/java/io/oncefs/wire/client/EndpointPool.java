@@ -10,11 +10,11 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Holds a client's endpoints by key, and creates each on first use.
  *
- * @param <K> has the address in it
+ * @param <K> the key, which must include the address
  */
 final class EndpointPool<K> {
-  /** From here on those that are not in use are forgotten when another one is made. */
-  private static final int KEPT_MAX = 1_000;
+  /** Beyond this many endpoints, the idle ones are dropped whenever another is created. */
+  private static final int CLEANUP_THRESHOLD = 1_000;
 
   private final Network network;
   private final CallContext.Role role;
@@ -37,13 +37,13 @@ final class EndpointPool<K> {
     if (closed) {
       throw new Unreachable("this client is closed");
     }
-    if (byKey.size() >= KEPT_MAX) {
+    if (byKey.size() >= CLEANUP_THRESHOLD) {
       byKey.values().removeIf(Endpoint::isIdle);
     }
     return byKey.computeIfAbsent(key, k -> new Endpoint(network, address, role, answerBytesMax));
   }
 
-  /** Breaks all connections. */
+  /** Closes all connections. */
   synchronized void close() {
     closed = true;
     byKey.values().forEach(Endpoint::close);

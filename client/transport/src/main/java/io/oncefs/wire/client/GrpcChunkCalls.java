@@ -21,14 +21,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks chunkservers over gRPC: one stream for each destination and lane. Lanes have connections of
- * their own, because streams that share one share its flow control window: a lane whose server
- * stopped reading would hold up the others. Large reads have a way of their own ({@code
+ * Sends requests to chunkservers over gRPC, with one stream for each destination and lane. Each
+ * lane has its own connection, because the streams of a connection share its flow control window,
+ * and a stalled lane would block the others. Large reads use a separate protocol ({@code
  * BulkFrameHandler}).
  *
- * <p>Answers are told on a network thread, failures on the network's loop, neither inside {@link
- * #call}. A request over {@link Limits#MESSAGE_BYTES_MAX} is answered here, as too large. Calls
- * that wait to be sent are bounded: beyond, a call is answered here, as {@link
+ * <p>Replies are delivered on a network thread, and failures on the network's loop, but neither
+ * inside {@link #call}. A request over {@link Limits#MESSAGE_BYTES_MAX} is refused locally as too
+ * large. If too many calls are queued, a call is refused locally as {@link
  * ChunkReply.Refused.Code#OVERLOADED}. A call that times out before it was sent is never sent.
  */
 public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
@@ -44,24 +44,24 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
   private final Function<ChunkId, @Nullable Slice> tokens;
   private final AtomicLong lastId = new AtomicLong();
 
-  /** The same prepare goes to several replicas, one right after the other. */
-  private volatile @Nullable Written lastPrepare;
+  /** Caches the last encoded prepare, because the same one goes to several replicas in a row. */
+  private volatile @Nullable EncodedPrepare lastPrepare;
 
-  private record Written(ChunkRequest.Prepare prepare, PrepareRequest message) {
-    /** Another one that says the same is rare, and to compare them would take long. */
+  private record EncodedPrepare(ChunkRequest.Prepare prepare, PrepareRequest message) {
+    /** Compares by identity. Equal copies are rare, and comparing their contents would be slow. */
     @SuppressWarnings("ReferenceEquality")
-    boolean isOf(ChunkRequest.Prepare other) {
+    boolean encodes(ChunkRequest.Prepare other) {
       return prepare == other;
     }
   }
 
-  /** Close it before the network. */
+  /** Creates the client, which must be closed before the network. */
   public GrpcChunkCalls(Network network) {
     this(network, chunk -> null);
   }
 
   /**
-   * The same for a client of a secure cluster.
+   * Creates the client of a secure cluster.
    *
    * @param tokens returns the token to send with a request about a chunk, or null; must not block
    */
@@ -102,9 +102,9 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
     if (!(request instanceof ChunkRequest.Prepare prepare)) {
       return ChunkRequestCodec.write(id, to.store(), request);
     }
-    Written last = lastPrepare;
-    if (last == null || !last.isOf(prepare)) {
-      last = new Written(prepare, PrepareCodec.write(prepare));
+    EncodedPrepare last = lastPrepare;
+    if (last == null || !last.encodes(prepare)) {
+      last = new EncodedPrepare(prepare, PrepareCodec.write(prepare));
       lastPrepare = last;
     }
     return ChunkRequestCodec.write(id, to.store(), last.message);
@@ -120,7 +120,7 @@ public final class GrpcChunkCalls implements ChunkCalls, AutoCloseable {
     return network.run(task);
   }
 
-  /** Breaks every connection at once: unanswered calls fail, and later ones find nothing. */
+  /** Closes every connection at once. Pending calls fail, and so do later ones. */
   @Override
   public void close() {
     bulk.close();

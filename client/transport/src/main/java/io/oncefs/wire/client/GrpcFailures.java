@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 final class GrpcFailures {
   private GrpcFailures() {}
 
-  /** What became of calls, and why, for people. */
-  record Ending(CallFailure failure, String detail) {}
+  /** The failure of a stream's calls, with an explanation for people. */
+  record StreamFailure(CallFailure failure, String detail) {}
 
   /**
    * @param connected whether the call had reached a connection
    */
-  static Ending of(String address, Status status, boolean connected) {
+  static StreamFailure of(String address, Status status, boolean connected) {
     String rejection = rejection(status);
     return rejection != null
-        ? new Ending(CallFailure.UNAUTHENTICATED, address + ": " + rejection)
-        : new Ending(kind(status, connected), detail(address, status));
+        ? new StreamFailure(CallFailure.UNAUTHENTICATED, address + ": " + rejection)
+        : new StreamFailure(kind(status, connected), detail(address, status));
   }
 
-  /** Says why one end did not accept the other; null if the call ended for another reason. */
+  /** Returns why one end did not accept the other, or null if the call ended for another reason. */
   private static @Nullable String rejection(Status status) {
     if (status.getCode() == Status.Code.UNAUTHENTICATED) {
       return String.valueOf(status.getDescription());
@@ -47,7 +47,7 @@ final class GrpcFailures {
     return connected ? CallFailure.BROKEN : CallFailure.UNREACHABLE;
   }
 
-  /** For people: what happened, down to the first cause. */
+  /** Describes the status and its root cause for people. */
   private static String detail(String address, Status status) {
     StringBuilder text = new StringBuilder(address).append(": ").append(status.getCode());
     if (status.getDescription() != null) {

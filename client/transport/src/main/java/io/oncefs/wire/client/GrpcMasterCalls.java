@@ -18,10 +18,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Asks masters over gRPC: one stream for each, as a call of its own costs gRPC several times what a
- * message does. Answers are told on a network thread, failures on the network's loop, neither
- * inside {@link #call}. At most {@link Limits#MASTER_CALLS_MAX} calls wait at one address; beyond,
- * a call fails as unreachable and says so: nothing was sent.
+ * Sends requests to masters over gRPC. It uses one stream per master, because a gRPC call costs
+ * several times as much as a message. Replies are delivered on a network thread, and failures on
+ * the network's loop, but neither inside {@link #call}. Beyond {@link Limits#MASTER_CALLS_MAX}
+ * pending calls at one address, a call fails as unreachable without being sent.
  */
 public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
   private static final long TIMEOUT_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
@@ -32,13 +32,13 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
   private final Function<MasterRequest, List<FileHandle>> handles;
   private final AtomicLong lastId = new AtomicLong();
 
-  /** Close it before the network. */
+  /** Creates the client, which must be closed before the network. */
   public GrpcMasterCalls(Network network) {
     this(network, (request, granted) -> {});
   }
 
   /**
-   * The same for a caller that needs what a secure cluster grants it.
+   * Creates a client that receives the grants of a secure cluster.
    *
    * @param grants gets each reply that has a grant before its listener does; must not block
    */
@@ -47,7 +47,7 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
   }
 
   /**
-   * The same for a caller that names files by their ids.
+   * Creates a client that also names files by their ids.
    *
    * @param handles returns the handles to send with a request; must not block
    */
@@ -76,9 +76,10 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
       return;
     }
     long deadline = network.host().clock().nanos() + Math.min(timeoutNanos, TIMEOUT_NANOS_MAX);
-    CallListener<MasterReply> told =
+    CallListener<MasterReply> receiver =
         network.credentials().connectsWithTls() ? unwrapping(request, listener) : listener;
-    streams.send(address, address, address, new PendingCall<>(id, message, bytes, deadline, told));
+    streams.send(
+        address, address, address, new PendingCall<>(id, message, bytes, deadline, receiver));
   }
 
   private CallListener<MasterReply> unwrapping(
@@ -95,7 +96,7 @@ public final class GrpcMasterCalls implements MasterCalls, AutoCloseable {
         listener::onFailure);
   }
 
-  /** Breaks every connection at once: unanswered calls fail, and later ones find nothing. */
+  /** Closes every connection at once. Pending calls fail, and so do later ones. */
   @Override
   public void close() {
     streams.close();

@@ -18,7 +18,7 @@ import java.util.List;
 final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, MasterReply> {
   @Override
   public MethodDescriptor<MasterCall, byte[]> method() {
-    return GrpcMethods.ASK_MASTER;
+    return GrpcMethods.MASTER_CLIENT;
   }
 
   @Override
@@ -32,7 +32,7 @@ final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, M
   }
 
   @Override
-  public MasterCall together(MasterCall first, List<MasterCall> others) {
+  public MasterCall combine(MasterCall first, List<MasterCall> others) {
     return first.toBuilder().addAllOthers(others).build();
   }
 
@@ -56,7 +56,7 @@ final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, M
     return MasterReplyCodec.read(answer);
   }
 
-  /** Nothing was sent: another master may be asked. */
+  /** Fails the call as unreachable. Nothing was sent, so the caller may try another master. */
   @Override
   public void overloaded(PendingCall<MasterCall, MasterReply> call, String address) {
     call.fail(
@@ -70,9 +70,10 @@ final class MasterClientCodec implements ClientCodec<MasterCall, MasterAnswer, M
   }
 
   @Override
-  public GrpcFailures.Ending ended(String address, Status status, boolean connected) {
-    return WrongPortDetector.is(status)
-        ? new GrpcFailures.Ending(CallFailure.STRANGER, WrongPortDetector.detail(address, status))
+  public GrpcFailures.StreamFailure failureOf(String address, Status status, boolean connected) {
+    return WrongPortDetector.isWrongPort(status)
+        ? new GrpcFailures.StreamFailure(
+            CallFailure.STRANGER, WrongPortDetector.detail(address, status))
         : GrpcFailures.of(address, status, connected);
   }
 }

@@ -6,10 +6,10 @@ import io.oncefs.protocol.rpc.CallListener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that has no outcome yet. Its stream decides, under its lock, who ends it.
+ * A call that has no outcome yet. Its stream decides under its lock which thread completes it.
  *
- * @param <M> the message it is sent as
- * @param <R> its answer
+ * @param <M> the message to send
+ * @param <R> the reply
  */
 final class PendingCall<M, R> {
   private final long id;
@@ -17,11 +17,11 @@ final class PendingCall<M, R> {
   private final long deadlineNanos;
   private final CallListener<R> listener;
 
-  /** Let go as soon as it is sent: it holds the payload. */
+  /** Cleared as soon as it is sent, because it holds the payload. */
   private @Nullable M message;
 
   /**
-   * @param bytes of the message
+   * @param bytes the size of the message
    */
   PendingCall(long id, M message, int bytes, long deadlineNanos, CallListener<R> listener) {
     this.id = id;
@@ -43,7 +43,7 @@ final class PendingCall<M, R> {
     return deadlineNanos;
   }
 
-  /** The message to send; only once. */
+  /** Returns the message to send. It may be called only once. */
   M takeMessage() {
     M taken = message;
     Checks.invariant(taken != null, "call %s is sent twice", id);

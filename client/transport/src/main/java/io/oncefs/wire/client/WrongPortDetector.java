@@ -21,8 +21,8 @@ final class WrongPortDetector {
 
   private WrongPortDetector() {}
 
-  /** Whether who answered does not know what a master is asked. */
-  static boolean is(Status status) {
+  /** Whether the status shows that the peer is not a master's gRPC service. */
+  static boolean isWrongPort(Status status) {
     return speaksOtherGrpc(status) || speaksHttp(status);
   }
 
@@ -40,7 +40,7 @@ final class WrongPortDetector {
     return false;
   }
 
-  /** What to tell who asked there. */
+  /** Explains the mistake, and suggests the right port. */
   static String detail(String address, Status status) {
     boolean http = speaksHttp(status);
     return address
@@ -48,12 +48,12 @@ final class WrongPortDetector {
         + (http
             ? "it speaks HTTP, as the port two above does"
             : "it may be a chunkserver's, or a master's raft port, which is one above")
-        + guess(address, http ? HTTP : RAFT);
+        + suggestion(address, http ? HTTP : RAFT);
   }
 
-  private static String guess(String address, int above) {
+  private static String suggestion(String address, int offset) {
     try {
-      return "; for that master try " + HostPort.parse(address).above(-above);
+      return "; for that master try " + HostPort.parse(address).above(-offset);
     } catch (IllegalArgumentException noPort) {
       return "";
     }

@@ -1,10 +1,10 @@
 package io.oncefs.wire.server;
 
 /**
- * Where a server is to listen.
+ * The address at which a server listens.
  *
- * @param port 0 for any that is free
- * @param configKey the setting an operator changes to have another one
+ * @param port 0 for any free port
+ * @param configKey the configuration key of this address, for error messages
  */
 public record BindAddress(String host, int port, String configKey) {
   @Override

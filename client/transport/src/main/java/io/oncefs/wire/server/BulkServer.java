@@ -20,15 +20,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * Listens for large reads beside a chunkserver's {@link GrpcServer}, one port above it. Clients
- * that find nobody here ask there.
+ * Serves large reads, one port above a chunkserver's {@link GrpcServer}. Clients that cannot
+ * connect here read over gRPC.
  */
 public final class BulkServer implements AutoCloseable {
-  /** How far above the chunkserver's own port it listens. */
-  public static final int PORT_ABOVE = BulkFrameHandler.PORT_ABOVE;
+  /** The offset of this port from the chunkserver's gRPC port. */
+  public static final int PORT_OFFSET = BulkFrameHandler.PORT_OFFSET;
 
-  /** Of the network's memory, what clients together may leave of their answers: a quarter. */
-  private static final int UNTAKEN_SHARE = 4;
+  /** The unsent replies of all clients may take one part in this many of the network's memory. */
+  private static final int UNSENT_SHARE = 4;
 
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
@@ -41,28 +41,29 @@ public final class BulkServer implements AutoCloseable {
   /**
    * Starts to listen.
    *
-   * @param beside where the chunkserver itself listens
-   * @param limit beyond it connections are closed, and their clients read over gRPC
+   * @param grpcAddress the chunkserver's own address
+   * @param limit further connections are closed, and their clients read over gRPC
    * @param filesMax how many reads may hold a file open; the bytes of further ones are copied
-   * @throws CannotListen if the port above cannot be had
+   * @throws CannotListen if the port is not available
    */
   public static BulkServer start(
       Network network,
-      BindAddress beside,
+      BindAddress grpcAddress,
       ChunkService service,
       ConnectionLimit limit,
       int filesMax)
       throws CannotListen {
     BindAddress bind =
-        new BindAddress(beside.host(), beside.port() + PORT_ABOVE, beside.configKey());
+        new BindAddress(
+            grpcAddress.host(), grpcAddress.port() + PORT_OFFSET, grpcAddress.configKey());
     if (bind.port() > HostPort.PORT_MAX) {
       throw new CannotListen(bind, new IOException("there is no such port"));
     }
     HandlerRunner handlers = new HandlerRunner(network.host().faults());
     ChannelGroup channels = new DefaultChannelGroup(network.threads().next(), true);
     Set<BulkServerHandler> connections = ConcurrentHashMap.newKeySet();
-    MemoryLimiter untaken =
-        new MemoryLimiter(PlatformDependent.maxDirectMemory() / UNTAKEN_SHARE, connections);
+    MemoryLimiter memory =
+        new MemoryLimiter(PlatformDependent.maxDirectMemory() / UNSENT_SHARE, connections);
     Semaphore files = new Semaphore(filesMax);
     PeerConnection.Port port =
         new PeerConnection.Port("bulk", network, network.authenticator(), true);
@@ -80,7 +81,7 @@ public final class BulkServer implements AutoCloseable {
                     TcpKeepalive.enable(channel);
                     channels.add(channel);
                     BulkServerHandler connection =
-                        new BulkServerHandler(channel, service, handlers, untaken, files);
+                        new BulkServerHandler(channel, service, handlers, memory, files);
                     connections.add(connection);
                     channel.closeFuture().addListener(closed -> connections.remove(connection));
                     if (network.credentials().isEnabled()) {
@@ -101,8 +102,8 @@ public final class BulkServer implements AutoCloseable {
   }
 
   /**
-   * Breaks all connections at once: who reads goes to another replica. Not to be called by a
-   * handler.
+   * Closes all connections at once, so that their readers try another replica. A handler must not
+   * call it.
    */
   @Override
   public void close() {

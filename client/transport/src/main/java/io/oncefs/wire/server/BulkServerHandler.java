@@ -38,29 +38,32 @@ import org.jspecify.annotations.Nullable;
  * connections.
  */
 final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.Holder {
-  /** Bytes asked for and not taken before no further call is handed over. */
-  private static final int ANSWERING_BYTES = 8 << 20;
+  /** No further call is dispatched while this many requested bytes are unsent. */
+  private static final int IN_FLIGHT_BYTES_MAX = 8 << 20;
 
-  /** What a call costs beside the bytes it asks for: it may ask for none. */
+  /** The cost of a call in addition to the bytes that it requests, which may be none. */
   private static final int OVERHEAD_BYTES = 1 << 10;
 
   private final Channel connection;
   private final ChunkService service;
   private final HandlerRunner handlers;
-  private final MemoryLimiter untaken;
+  private final MemoryLimiter memory;
 
-  /** Permits to answer from a file, which stays open until the answer is sent; shared. */
+  /**
+   * Permits to answer from a file, which stays open until the reply is sent. All connections share
+   * them.
+   */
   private final Semaphore files;
 
-  private final MemoryLimiter.Movement movement = new MemoryLimiter.Movement();
+  private final MemoryLimiter.Progress movement = new MemoryLimiter.Progress();
 
-  /** Copied, and not taken yet. */
+  /** The bytes that were copied to network buffers and are not sent yet. */
   private final AtomicLong heldBytes = new AtomicLong();
 
-  /** These belong to the connection's network thread. */
+  /** This and the next field belong to the connection's network thread. */
   private final Queue<ChunkCall> waiting = new ArrayDeque<>();
 
-  private long answeringBytes;
+  private long inFlightBytes;
 
   /** Null on a server without TLS. */
   private @Nullable PeerConnection peer;
@@ -72,13 +75,13 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
       Channel connection,
       ChunkService service,
       HandlerRunner handlers,
-      MemoryLimiter untaken,
+      MemoryLimiter memory,
       Semaphore files) {
     super(0);
     this.connection = connection;
     this.service = service;
     this.handlers = handlers;
-    this.untaken = untaken;
+    this.memory = memory;
     this.files = files;
   }
 
@@ -96,18 +99,18 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
   }
 
   @Override
-  public MemoryLimiter.Movement movement() {
+  public MemoryLimiter.Progress progress() {
     return movement;
   }
 
   @Override
-  public void cutOff() {
+  public void evict() {
     close(connection);
   }
 
-  private void hold(long more) {
-    heldBytes.addAndGet(more);
-    untaken.changed(this, more);
+  private void hold(long delta) {
+    heldBytes.addAndGet(delta);
+    memory.changed(this, delta);
   }
 
   @Override
@@ -116,43 +119,43 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
   }
 
   @Override
-  protected void greeted(ChannelHandlerContext context) {
+  protected void onHello(ChannelHandlerContext context) {
     try {
       if (peer != null) {
         caller = peer.authenticate("");
       }
     } catch (AuthenticationFailed refused) {
-      // The client falls back to gRPC, where it is told why.
+      // The client falls back to gRPC, which reports the reason.
       close(context);
     }
   }
 
   @Override
-  protected void received(ChannelHandlerContext context, byte[] message, byte[] content)
+  protected void onFrame(ChannelHandlerContext context, byte[] message, byte[] content)
       throws MalformedMessage {
     if (caller != null) {
       waiting.add(RawMarshaller.read(ChunkCall.parser(), message));
-      handOver(context);
+      dispatch(context);
     }
   }
 
-  private void handOver(ChannelHandlerContext context) {
+  private void dispatch(ChannelHandlerContext context) {
     while (mayAnswer() && !waiting.isEmpty()) {
       ChunkCall call = waiting.remove();
       long cost = OVERHEAD_BYTES + Math.max(0L, call.getRead().getMax());
       Answer answer = new Answer(context, call.getId(), cost);
-      answeringBytes += cost;
-      handOver(call, answer);
+      inFlightBytes += cost;
+      dispatch(call, answer);
     }
     context.channel().config().setAutoRead(waiting.isEmpty());
   }
 
-  /** While much waits to be taken each connection has one answer after the other. */
+  /** While memory is scarce, each connection gets one reply at a time. */
   private boolean mayAnswer() {
-    return answeringBytes == 0 || (answeringBytes < ANSWERING_BYTES && !untaken.isScarce());
+    return inFlightBytes == 0 || (inFlightBytes < IN_FLIGHT_BYTES_MAX && !memory.isScarce());
   }
 
-  private void handOver(ChunkCall call, Answer answer) {
+  private void dispatch(ChunkCall call, Answer answer) {
     try {
       StoreId target = ChunkRequestCodec.readTarget(call);
       Read read = MalformedMessage.guard(ChunkRequestCodec.read(call), BulkServerHandler::onlyRead);
@@ -164,7 +167,7 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
               ? () -> service.read(reader, target, read, answer)
               : () -> service.handle(reader, target, read, answer);
       if (!handlers.run(reading)) {
-        answer.giveIfDue(ChunkErrorReplies.failed(), Unpooled.EMPTY_BUFFER, 0);
+        answer.tryReply(ChunkErrorReplies.failed(), Unpooled.EMPTY_BUFFER, 0);
       }
     } catch (MalformedMessage malformed) {
       answer.accept(ChunkErrorReplies.malformed(malformed));
@@ -178,20 +181,20 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
     throw new IllegalArgumentException("only reads are answered on this port");
   }
 
-  /** Nobody waits for the answers any more. */
+  /** Drops the waiting calls, because their client is gone. */
   @Override
   public void channelInactive(ChannelHandlerContext context) {
     waiting.clear();
   }
 
-  /** Sends the one answer of a call. */
+  /** Sends the single reply to a call. */
   private final class Answer implements ReadAnswer {
     private final ChannelHandlerContext context;
     private final long id;
     private final long cost;
-    private final AtomicBoolean given = new AtomicBoolean();
+    private final AtomicBoolean replied = new AtomicBoolean();
 
-    /** Whether it holds a permit; belongs to the connection's network thread. */
+    /** Whether it holds a file permit. It belongs to the connection's network thread. */
     private boolean mayUseFile;
 
     Answer(ChannelHandlerContext context, long id, long cost) {
@@ -204,29 +207,29 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
     public void accept(ChunkReply reply) {
       if (reply instanceof ReadBytes read) {
         Slice bytes = read.bytes();
-        give(
+        reply(
             new ReadBytes(Slice.EMPTY, read.crc32c(), read.committedLength(), read.sealed()),
             Unpooled.wrappedBuffer(bytes.array(), bytes.arrayOffset(), bytes.length()),
             bytes.length());
       } else {
-        give(reply, Unpooled.EMPTY_BUFFER, 0);
+        reply(reply, Unpooled.EMPTY_BUFFER, 0);
       }
     }
 
     @Override
     public void accept(ReadBytes reply, FileRun bytes) {
-      give(reply, new Region(bytes), bytes.length());
+      reply(reply, new Region(bytes), bytes.length());
     }
 
-    private void give(ChunkReply reply, Object content, int contentBytes) {
-      if (!giveIfDue(reply, content, contentBytes)) {
+    private void reply(ChunkReply reply, Object content, int contentBytes) {
+      if (!tryReply(reply, content, contentBytes)) {
         handlers.report("a read was answered twice; the second answer is " + reply);
       }
     }
 
-    /** From here on the content is released by whoever sends it, or cannot. */
-    boolean giveIfDue(ChunkReply reply, Object content, int contentBytes) {
-      if (!given.compareAndSet(false, true)) {
+    /** Sends the reply unless one was already given. In either case, the content is released. */
+    boolean tryReply(ChunkReply reply, Object content, int contentBytes) {
+      if (!replied.compareAndSet(false, true)) {
         ReferenceCountUtil.release(content);
         return false;
       }
@@ -242,27 +245,27 @@ final class BulkServerHandler extends BulkFrameHandler implements MemoryLimiter.
     private void send(ChunkReply reply, Object content, int contentBytes) {
       int copied = content instanceof ByteBuf ? contentBytes : 0;
       hold(copied);
-      context.write(beginning(ChunkErrorReplies.write(id, reply), contentBytes));
+      context.write(frameHeader(ChunkErrorReplies.write(id, reply), contentBytes));
       context
           .writeAndFlush(content)
           .addListener(
               sent -> {
-                answeringBytes -= cost;
+                inFlightBytes -= cost;
                 hold(-copied);
                 if (mayUseFile) {
                   files.release();
                 }
                 if (sent.isSuccess()) {
-                  handOver(context);
+                  dispatch(context);
                 } else {
-                  // Maybe in the middle of an answer: nothing that followed would be understood.
+                  // A reply may be half sent, so the client could not parse anything after it.
                   close(context);
                 }
               });
     }
   }
 
-  /** Sent by the kernel, from its page cache. */
+  /** A file range that the kernel sends from its page cache. */
   private static final class Region extends DefaultFileRegion {
     private final FileRun bytes;
 

@@ -2,7 +2,9 @@ package io.oncefs.wire.server;
 
 import java.io.IOException;
 
-/** A server cannot have its address: another process has it, or this machine does not. */
+/**
+ * Thrown when a server cannot bind its address, because it is in use or belongs to another machine.
+ */
 public final class CannotListen extends IOException {
   private static final long serialVersionUID = 1L;
 

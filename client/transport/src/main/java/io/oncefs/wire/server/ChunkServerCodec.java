@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 /** Decodes calls to a chunkserver and encodes its replies. */
 public record ChunkServerCodec(ChunkService service, CallContext caller)
     implements ServerCodec<ChunkCall, ChunkAnswer, ChunkReply> {
-  private static final DecodedSizeEstimator FOOTPRINT =
+  private static final DecodedSizeEstimator SIZE_ESTIMATOR =
       DecodedSizeEstimator.of(ChunkCall.getDescriptor());
 
-  /** For a plaintext connection. */
+  /** Creates the codec of a plaintext connection. */
   public ChunkServerCodec(ChunkService service) {
     this(service, CallContext.UNAUTHENTICATED);
   }
 
   @Override
   public ChunkCall parse(byte[] bytes) throws MalformedMessage {
-    FOOTPRINT.check(bytes);
+    SIZE_ESTIMATOR.check(bytes);
     return RawMarshaller.read(ChunkCall.parser(), bytes);
   }
 
@@ -44,12 +44,12 @@ public record ChunkServerCodec(ChunkService service, CallContext caller)
   }
 
   @Override
-  public long asksFor(ChunkCall call) {
+  public long expectedReplyBytes(ChunkCall call) {
     return call.hasRead() ? Math.max(0, call.getRead().getMax()) : 0;
   }
 
   @Override
-  public Runnable taken(ChunkCall call, Consumer<ChunkReply> answer) throws MalformedMessage {
+  public Runnable handlerFor(ChunkCall call, Consumer<ChunkReply> answer) throws MalformedMessage {
     StoreId target = ChunkRequestCodec.readTarget(call);
     ChunkRequest request = ChunkRequestCodec.read(call);
     return () -> service.handle(ChunkRequestCodec.readToken(call, caller), target, request, answer);
@@ -65,9 +65,9 @@ public record ChunkServerCodec(ChunkService service, CallContext caller)
     return ChunkErrorReplies.failed();
   }
 
-  /** What was sent and not taken may go to the server that is started next. */
+  /** Gives no reply, so that the client can send such calls to the restarted server. */
   @Override
-  public @Nullable ChunkReply finishing() {
+  public @Nullable ChunkReply shutdownReply() {
     return null;
   }
 
@@ -77,12 +77,12 @@ public record ChunkServerCodec(ChunkService service, CallContext caller)
   }
 
   @Override
-  public ChunkAnswer together(ChunkAnswer first, List<ChunkAnswer> others) {
+  public ChunkAnswer combine(ChunkAnswer first, List<ChunkAnswer> others) {
     return first.toBuilder().addAllOthers(others).build();
   }
 
   @Override
-  public ChunkAnswer nothing() {
+  public ChunkAnswer abortMessage() {
     return ChunkAnswer.getDefaultInstance();
   }
 }

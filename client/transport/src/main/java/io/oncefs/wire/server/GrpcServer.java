@@ -26,18 +26,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Offers a service to the network. Requests are handed over on network threads, so the service must
- * not block; what it throws stays here. Calls without an answer, and their bytes, are bounded on
- * every stream. Neither {@link #close} nor {@link #kill} may be called by a handler: both wait for
+ * Serves a service over gRPC. Requests are dispatched on network threads, so the service must not
+ * block. Its exceptions are not sent to the client. Every stream limits its unanswered calls and
+ * their bytes. A handler must call neither {@link #close} nor {@link #kill}, because both wait for
  * the network threads.
  */
 public final class GrpcServer implements AutoCloseable {
-  /** Streams of one client connection: one for each store it ever meant by this address. */
+  /** A client opens one stream for each store that it has known at this address. */
   private static final int STREAMS_PER_CONNECTION_MAX = 64;
 
   /**
-   * Of the network's memory, what callers together may leave of their answers and begin of their
-   * messages: a half.
+   * The unsent replies and partial messages of all callers may take one part in this many of the
+   * network's memory.
    */
   private static final int HELD_SHARE = 2;
 
@@ -45,7 +45,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final long KEEPALIVE_SECONDS = 5;
   private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
 
-  /** Clients that ask more often whether the server is there are cut off. */
+  /** Clients that send keepalive pings more often are disconnected. */
   private static final long CLIENT_KEEPALIVE_SECONDS_MIN = 2;
 
   private static final long FINISH_MILLIS_MAX = 2_000;
@@ -62,9 +62,9 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Listens for any number of clients of a chunkserver.
+   * Starts a chunkserver's service, without a connection limit.
    *
-   * @throws CannotListen if the address cannot be had
+   * @throws CannotListen if the address is not available
    */
   public static GrpcServer forChunks(Network network, BindAddress bind, ChunkService service)
       throws CannotListen {
@@ -72,9 +72,9 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Listens for clients of a chunkserver.
+   * Starts a chunkserver's service.
    *
-   * @throws CannotListen if the address cannot be had
+   * @throws CannotListen if the address is not available
    */
   public static GrpcServer forChunks(
       Network network, BindAddress bind, ChunkService service, GrpcLimits limits)
@@ -83,16 +83,16 @@ public final class GrpcServer implements AutoCloseable {
         network,
         bind,
         limits,
-        GrpcMethods.ANSWER_FOR_CHUNKSERVER,
+        GrpcMethods.CHUNK_SERVER,
         new PeerConnection.Port("grpc", network, network.authenticator(), true),
         caller -> new ChunkServerCodec(service, caller),
         Limits.MESSAGE_BYTES_MAX);
   }
 
   /**
-   * Listens for any number of clients of a master.
+   * Starts a master's service, without a connection limit.
    *
-   * @throws CannotListen if the address cannot be had
+   * @throws CannotListen if the address is not available
    */
   public static GrpcServer forMaster(Network network, BindAddress bind, MasterService service)
       throws CannotListen {
@@ -100,9 +100,9 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Listens for clients of a master.
+   * Starts a master's service.
    *
-   * @throws CannotListen if the address cannot be had
+   * @throws CannotListen if the address is not available
    */
   public static GrpcServer forMaster(
       Network network, BindAddress bind, MasterService service, GrpcLimits limits)
@@ -111,7 +111,7 @@ public final class GrpcServer implements AutoCloseable {
         network,
         bind,
         limits,
-        GrpcMethods.ANSWER_FOR_MASTER,
+        GrpcMethods.MASTER_SERVER,
         new PeerConnection.Port("grpc", network, network.authenticator(), false),
         caller -> new MasterServerCodec(service, caller),
         Limits.MASTER_REQUEST_BYTES_MAX);
@@ -123,26 +123,26 @@ public final class GrpcServer implements AutoCloseable {
       GrpcLimits limits,
       MethodDescriptor<byte[], A> method,
       PeerConnection.Port port,
-      Function<CallContext, ServerCodec<C, A, R>> answering,
+      Function<CallContext, ServerCodec<C, A, R>> codecFor,
       int requestBytesMax)
       throws CannotListen {
     HandlerRunner handlers = new HandlerRunner(network.host().faults());
     Set<ServiceStream<?, ?, ?>> streams = ConcurrentHashMap.newKeySet();
-    MemoryLimiter held =
+    MemoryLimiter memory =
         new MemoryLimiter(PlatformDependent.maxDirectMemory() / HELD_SHARE, streams);
     ServerCallHandler<byte[], A> accept =
         (call, headers) -> {
           ServiceStream<C, A, R> stream =
               new ServiceStream<>(
                   call,
-                  answering.apply(CallerAuthentication.CALLER.get()),
+                  codecFor.apply(CallerAuthentication.CALLER.get()),
                   handlers,
-                  held,
+                  memory,
                   streams::remove,
                   network.thread(),
-                  MessageBatcher.asReadBy(headers));
+                  MessageBatcher.forPeer(headers));
           streams.add(stream);
-          PartialFrameTracker.tell(stream::arriving);
+          PartialFrameTracker.subscribe(stream::onPartialMessage);
           stream.start();
           return stream;
         };
@@ -174,7 +174,7 @@ public final class GrpcServer implements AutoCloseable {
         .withChildOption(ChannelOption.TCP_NODELAY, true)
         .withChildOption(ChannelOption.ALLOCATOR, BufferAllocator.POOL)
         .withChildOption(ChannelOption.RECVBUF_ALLOCATOR, BufferAllocator.forRequests())
-        // None: a small message could become a huge one.
+        // Accepts no compression, because a small message could expand to a huge one.
         .decompressorRegistry(DecompressorRegistry.emptyInstance())
         .addStreamTracerFactory(PartialFrameTracker.FACTORY)
         .flowControlWindow(Endpoint.FLOW_WINDOW_BYTES)
@@ -189,40 +189,40 @@ public final class GrpcServer implements AutoCloseable {
   private static Server started(Server server, BindAddress bind) throws CannotListen {
     try {
       return server.start();
-    } catch (IOException taken) {
-      throw new CannotListen(bind, taken);
+    } catch (IOException failure) {
+      throw new CannotListen(bind, failure);
     }
   }
 
-  /** The port it listens on, also if any was asked for. */
+  /** Returns the actual port, even if port 0 was requested. */
   public int port() {
     return port;
   }
 
   /**
-   * Takes nothing more, waits up to two seconds until what was taken is answered, then breaks all
+   * Stops accepting calls, waits up to two seconds for the pending replies, and then closes all
    * connections.
    */
   @Override
   public void close() {
     server.shutdown();
     streams.forEach(ServiceStream::finish);
-    if (!ended(FINISH_MILLIS_MAX)) {
+    if (!awaitTermination(FINISH_MILLIS_MAX)) {
       kill();
     }
   }
 
-  /** Breaks all connections at once: no answer leaves any more, as if the process had died. */
+  /** Closes all connections at once, and sends no further reply, as if the process had died. */
   public void kill() {
     streams.forEach(ServiceStream::abandon);
     server.shutdownNow();
-    ended(KILL_MILLIS_MAX);
+    awaitTermination(KILL_MILLIS_MAX);
   }
 
-  private boolean ended(long millisMax) {
+  private boolean awaitTermination(long millisMax) {
     try {
       return server.awaitTermination(millisMax, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }

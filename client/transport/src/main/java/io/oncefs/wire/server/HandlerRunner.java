@@ -18,7 +18,7 @@ final class HandlerRunner {
     this.faults = faults;
   }
 
-  /** Whether it went through. */
+  /** Runs the handler, and returns whether it completed without an exception. */
   boolean run(Runnable handler) {
     try {
       handler.run();

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /** Decodes calls to a master and encodes its replies. */
 record MasterServerCodec(MasterService service, CallContext caller)
     implements ServerCodec<MasterCall, MasterAnswer, MasterReply> {
-  private static final DecodedSizeEstimator FOOTPRINT =
+  private static final DecodedSizeEstimator SIZE_ESTIMATOR =
       DecodedSizeEstimator.of(MasterCall.getDescriptor());
 
   @Override
   public MasterCall parse(byte[] bytes) throws MalformedMessage {
-    FOOTPRINT.check(bytes);
+    SIZE_ESTIMATOR.check(bytes);
     return RawMarshaller.read(MasterCall.parser(), bytes);
   }
 
@@ -38,12 +38,13 @@ record MasterServerCodec(MasterService service, CallContext caller)
   }
 
   @Override
-  public long asksFor(MasterCall call) {
+  public long expectedReplyBytes(MasterCall call) {
     return 0;
   }
 
   @Override
-  public Runnable taken(MasterCall call, Consumer<MasterReply> answer) throws MalformedMessage {
+  public Runnable handlerFor(MasterCall call, Consumer<MasterReply> answer)
+      throws MalformedMessage {
     MasterRequest request = MasterRequestCodec.read(call);
     CallContext sender = MasterRequestCodec.callerOf(call, caller);
     return () -> service.handle(sender, request, answer);
@@ -59,9 +60,9 @@ record MasterServerCodec(MasterService service, CallContext caller)
     return MasterErrorReplies.failed();
   }
 
-  /** It will not lead; whoever asks goes to another one at once. */
+  /** Answers that this master does not lead, so that the caller tries another at once. */
   @Override
-  public @Nullable MasterReply finishing() {
+  public @Nullable MasterReply shutdownReply() {
     return new MasterReply.NotLeader(null);
   }
 
@@ -71,12 +72,12 @@ record MasterServerCodec(MasterService service, CallContext caller)
   }
 
   @Override
-  public MasterAnswer together(MasterAnswer first, List<MasterAnswer> others) {
+  public MasterAnswer combine(MasterAnswer first, List<MasterAnswer> others) {
     return first.toBuilder().addAllOthers(others).build();
   }
 
   @Override
-  public MasterAnswer nothing() {
+  public MasterAnswer abortMessage() {
     return MasterAnswer.getDefaultInstance();
   }
 }

@@ -10,57 +10,62 @@ import java.util.concurrent.atomic.AtomicLong;
  * for the longest time.
  */
 final class MemoryLimiter {
-  /** Of what the one with most holds: to cut off who has less would free little. */
-  private static final int MUCH_SHARE = 4;
+  /**
+   * Only holders with at least this fraction of the largest holding are closed. Smaller ones would
+   * free little.
+   */
+  private static final int LARGE_SHARE = 4;
 
   private final long bytesMax;
   private final Set<? extends Holder> holders;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong changes = new AtomicLong();
 
-  /** Tells when a holder's memory changed last. */
-  static final class Movement {
-    private volatile long change;
+  /** Records when a holder's memory use last changed. */
+  static final class Progress {
+    private volatile long lastChange;
   }
 
-  /** One stream or connection. Any thread may ask it. */
+  /** One stream or connection. Its methods must be thread-safe. */
   interface Holder {
     long heldBytes();
 
-    Movement movement();
+    Progress progress();
 
-    /** Ends it for the sake of others. */
-    void cutOff();
+    /** Closes it to free its memory. */
+    void evict();
   }
 
   /**
-   * @param holders all that there are, at any time
+   * @param holders a live view of all holders
    */
   MemoryLimiter(long bytesMax, Set<? extends Holder> holders) {
     this.bytesMax = bytesMax;
     this.holders = holders;
   }
 
-  /** Whether it is time to make somebody hold no more than it must. */
+  /**
+   * Whether more than half of the limit is in use, so that holders should take only what they need.
+   */
   boolean isScarce() {
     return bytes.get() > bytesMax / 2;
   }
 
   /**
-   * One of them holds so much more, or less. Not to be called with its lock: another one may be cut
-   * off in here.
+   * Records a change of a holder's memory use. The caller must not hold its lock, because this may
+   * close another holder.
    */
-  void changed(Holder holder, long by) {
-    if (by == 0) {
+  void changed(Holder holder, long delta) {
+    if (delta == 0) {
       return;
     }
-    holder.movement().change = changes.incrementAndGet();
-    if (bytes.addAndGet(by) > bytesMax && by > 0) {
-      long most = holders.stream().mapToLong(Holder::heldBytes).max().orElse(0);
+    holder.progress().lastChange = changes.incrementAndGet();
+    if (bytes.addAndGet(delta) > bytesMax && delta > 0) {
+      long largest = holders.stream().mapToLong(Holder::heldBytes).max().orElse(0);
       holders.stream()
-          .filter(each -> each.heldBytes() >= most / MUCH_SHARE)
-          .min(Comparator.comparingLong(each -> each.movement().change))
-          .ifPresent(Holder::cutOff);
+          .filter(each -> each.heldBytes() >= largest / LARGE_SHARE)
+          .min(Comparator.comparingLong(each -> each.progress().lastChange))
+          .ifPresent(Holder::evict);
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
  * control, up to the maximum message size, and reports nothing until the message is complete.
  */
 final class PartialFrameTracker extends ServerStreamTracer {
-  /** Less is not told: most messages are whole at once. */
+  /** Smaller amounts are not reported, because most messages arrive complete. */
   static final int BYTES_MIN = 64 << 10;
 
   static final Factory FACTORY =
@@ -21,25 +21,26 @@ final class PartialFrameTracker extends ServerStreamTracer {
         }
       };
 
-  private static final Context.Key<PartialFrameTracker> OF_CALL = Context.key("oncefs-arrivals");
+  private static final Context.Key<PartialFrameTracker> CONTEXT_KEY =
+      Context.key("oncefs-arrivals");
 
   private volatile LongConsumer listener = bytes -> {};
 
-  /** For the network thread of the connection only. */
+  /** Used only on the connection's network thread. */
   private long bytes;
 
   /**
-   * To be called by what begins to answer a call, before it asks for the first message.
+   * Subscribes to the current call. Its handler must do so before it requests the first message.
    *
-   * @param listener hears the bytes there are, and 0 once the message is whole
+   * @param listener gets the number of bytes so far, and 0 once the message is complete
    */
-  static void tell(LongConsumer listener) {
-    OF_CALL.get().listener = listener;
+  static void subscribe(LongConsumer listener) {
+    CONTEXT_KEY.get().listener = listener;
   }
 
   @Override
   public Context filterContext(Context context) {
-    return context.withValue(OF_CALL, this);
+    return context.withValue(CONTEXT_KEY, this);
   }
 
   @Override

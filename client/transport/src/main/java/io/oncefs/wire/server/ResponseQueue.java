@@ -11,53 +11,53 @@ import java.util.Queue;
 import java.util.function.BiFunction;
 
 /**
- * Holds a stream's replies until the client has read them, and sends waiting ones together. Guarded
- * by its stream's lock.
+ * Holds a stream's replies until the client has read them, and combines the waiting ones. It is
+ * guarded by its stream's lock.
  *
- * @param <A> what is sent
+ * @param <A> the Protobuf answer
  */
 final class ResponseQueue<A extends MessageLite> {
-  /** What one that waits costs beside its bytes. */
+  /** The memory that a waiting reply needs in addition to its bytes. */
   private static final int OVERHEAD_BYTES = 256;
 
-  /** So much gRPC may hold before it is too much. */
-  private static final int UNTAKEN_BYTES = 4 << 20;
+  /** The stream accepts no further calls while gRPC buffers this many bytes. */
+  private static final int BUFFERED_BYTES_MAX = 4 << 20;
 
-  /** Of which so many are on their way as a rule, and are not counted. */
+  /** This many bytes are normally in transit, and are not counted. */
   private static final int SENDING_BYTES = 256 << 10;
 
   private final ServerCall<byte[], A> call;
-  private final MessageBatcher together;
+  private final MessageBatcher batcher;
   private final BiFunction<A, List<A>, A> join;
 
-  /** Not given to gRPC yet. */
+  /** The replies that were not passed to gRPC yet. */
   private final Queue<A> waiting = new ArrayDeque<>();
 
   private long waitingBytes;
   private boolean sendDue;
 
-  /** Given to gRPC since the caller had last taken nearly all. */
-  private long untakenBytes;
+  /** The bytes passed to gRPC since its buffer was last nearly empty. */
+  private long bufferedBytes;
 
   private boolean ended;
 
   /**
-   * @param join makes one message of the first and the others
+   * @param join combines the first reply with the others
    */
   ResponseQueue(
-      ServerCall<byte[], A> call, MessageBatcher together, BiFunction<A, List<A>, A> join) {
+      ServerCall<byte[], A> call, MessageBatcher batcher, BiFunction<A, List<A>, A> join) {
     this.call = call;
-    this.together = together;
+    this.batcher = batcher;
     this.join = join;
   }
 
-  /** Opens the stream in this direction. */
+  /** Sends the response headers. */
   void start() {
     call.setOnReadyThreshold(SENDING_BYTES);
     call.sendHeaders(MessageBatcher.headers());
   }
 
-  /** Lets one more wait; returns whether somebody has to be told to {@link #send}. */
+  /** Queues a reply. Returns whether the caller must schedule a {@link #send}. */
   boolean add(A answer) {
     if (ended) {
       return false;
@@ -73,17 +73,20 @@ final class ResponseQueue<A extends MessageLite> {
     return OVERHEAD_BYTES + answer.getSerializedSize();
   }
 
-  /** Sends all that wait. False if the network has no memory for it: then nothing more is sent. */
+  /**
+   * Sends all waiting replies. Returns false if no network memory is available, which ends the
+   * stream.
+   */
   boolean send() {
     sendDue = false;
     boolean sent = true;
     while (sent && !ended && !waiting.isEmpty()) {
-      sent = send(together.take(waiting, A::getSerializedSize, this::leaves, join));
+      sent = send(batcher.take(waiting, A::getSerializedSize, this::dequeued, join));
     }
     return sent;
   }
 
-  private A leaves(A answer) {
+  private A dequeued(A answer) {
     waitingBytes -= costOf(answer);
     return answer;
   }
@@ -91,67 +94,67 @@ final class ResponseQueue<A extends MessageLite> {
   private boolean send(A message) {
     try {
       call.sendMessage(message);
-      untakenBytes = call.isReady() ? 0 : untakenBytes + message.getSerializedSize();
-    } catch (OutOfMemoryError held) {
+      bufferedBytes = call.isReady() ? 0 : bufferedBytes + message.getSerializedSize();
+    } catch (OutOfMemoryError noMemory) {
       // gRPC has closed the call.
       ended = true;
     }
     return !ended;
   }
 
-  /** The caller may have taken some. */
+  /** Updates the count after the client may have read some replies. */
   void onReady() {
     if (call.isReady()) {
-      untakenBytes = 0;
+      bufferedBytes = 0;
     }
   }
 
-  /** What waits to be sent costs so much. */
+  /** Returns the memory cost of the waiting replies. */
   long waitingBytes() {
     return waitingBytes;
   }
 
-  long untakenBytes() {
-    return untakenBytes;
+  long bufferedBytes() {
+    return bufferedBytes;
   }
 
-  /** Whether the caller leaves more untaken than it should. */
-  boolean isTooMuch() {
-    return untakenBytes >= UNTAKEN_BYTES && !call.isReady();
+  /** Whether the client is too far behind in reading its replies. */
+  boolean isBackedUp() {
+    return bufferedBytes >= BUFFERED_BYTES_MAX && !call.isReady();
   }
 
-  /** Whether the caller has taken all there were. */
-  boolean areTaken() {
-    return waiting.isEmpty() && untakenBytes == 0;
+  /** Whether the client has read all replies. */
+  boolean isDrained() {
+    return waiting.isEmpty() && bufferedBytes == 0;
   }
 
-  /** Whether nothing is sent any more. */
-  boolean haveEnded() {
+  /** Whether the stream has ended. */
+  boolean hasEnded() {
     return ended;
   }
 
-  /** Ends the stream; what was sent still arrives. */
+  /** Ends the stream. The replies that were sent still arrive. */
   void close(Status status) {
     ended = true;
     call.close(status, new Metadata());
   }
 
   /**
-   * Ends the stream, and what was sent with it.
+   * Ends the stream, and drops the replies that gRPC still buffers.
    *
-   * @param nothing drops the call when it is sent
+   * @param abortMessage makes gRPC drop the call when it is sent
    */
-  void cutOff(A nothing) {
+  void abort(A abortMessage) {
     if (!ended) {
       ended = true;
-      call.sendMessage(nothing);
+      call.sendMessage(abortMessage);
     }
   }
 
-  /** Nobody waits for them any more. */
+  /** Discards all replies, because the client no longer waits for them. */
   void abandon() {
     ended = true;
     waiting.clear();
-    untakenBytes = 0;
+    bufferedBytes = 0;
   }
 }

@@ -8,37 +8,37 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the calls of one gRPC service and encodes its replies.
  *
- * @param <C> what comes
- * @param <A> what is sent back
- * @param <R> what that says
+ * @param <C> the Protobuf call
+ * @param <A> the Protobuf answer
+ * @param <R> the service's reply
  */
 interface ServerCodec<C, A, R> {
   C parse(byte[] bytes) throws MalformedMessage;
 
-  /** What was sent together with a call, after it. */
+  /** Returns the further calls that were combined with this one. */
   List<C> others(C call);
 
   long idOf(C call);
 
-  /** Bytes that the answer will have, as far as the call says. */
-  long asksFor(C call);
+  /** Returns the size of the reply, as far as the call reveals it. */
+  long expectedReplyBytes(C call);
 
-  /** What hands the request to the service. */
-  Runnable taken(C call, Consumer<R> answer) throws MalformedMessage;
+  /** Decodes a call, and returns the task that passes it to the service. */
+  Runnable handlerFor(C call, Consumer<R> answer) throws MalformedMessage;
 
   R malformed(MalformedMessage malformed);
 
-  /** The service failed on it. */
+  /** Returns the reply for a call whose handler threw an exception. */
   R failed();
 
-  /** What those hear who come while the stream is being finished; null to leave them waiting. */
-  @Nullable R finishing();
+  /** Returns the reply for calls that arrive during shutdown, or null to leave them unanswered. */
+  @Nullable R shutdownReply();
 
   A write(long id, R reply);
 
-  /** One message that says what all of these say. */
-  A together(A first, List<A> others);
+  /** Combines several answers into one message. */
+  A combine(A first, List<A> others);
 
-  /** What drops the call when it is sent: see {@code ResponseMarshaller}. */
-  A nothing();
+  /** Returns the message that makes gRPC drop the call; see {@code ResponseMarshaller}. */
+  A abortMessage();
 }

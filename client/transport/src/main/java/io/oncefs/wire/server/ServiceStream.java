@@ -13,66 +13,69 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * The answering end of one stream. It asks gRPC for one message at a time, takes the calls in it,
- * and none while too much is unanswered or the other side does not take its answers; what is not
- * asked for waits at the caller. Answers come from any thread in any order, and leave together.
+ * The server's end of one stream. It requests one message at a time from gRPC, and dispatches the
+ * calls in it. It pauses while too much is unanswered, or while the client does not read its
+ * replies, so that further calls wait at the client. Replies come from any thread in any order, and
+ * are sent in batches.
  *
- * @param <C> what comes
- * @param <A> what is sent back
- * @param <R> what that says
+ * @param <C> the Protobuf call
+ * @param <A> the Protobuf answer
+ * @param <R> the service's reply
  */
 final class ServiceStream<C, A extends MessageLite, R> extends ServerCall.Listener<byte[]>
     implements MemoryLimiter.Holder {
-  /** What an unanswered call costs beside the bytes of it and of what it reads. */
+  /** The cost of an unanswered call, in addition to its own bytes and those that it reads. */
   private static final int OVERHEAD_BYTES = 256;
 
   private final ServerCall<byte[], A> call;
-  private final ServerCodec<C, A, R> answering;
+  private final ServerCodec<C, A, R> codec;
   private final HandlerRunner handlers;
-  private final MemoryLimiter quota;
-  private final MemoryLimiter.Movement movement = new MemoryLimiter.Movement();
-  private final Consumer<ServiceStream<?, ?, ?>> whenEnded;
+  private final MemoryLimiter memory;
+  private final MemoryLimiter.Progress movement = new MemoryLimiter.Progress();
+  private final Consumer<ServiceStream<?, ?, ?>> onEnd;
 
-  /** Sends: that of the connection, so that no other has to wake up. */
+  /** The connection's own thread, which sends the replies, so that no other has to be woken. */
   private final Executor thread;
 
-  /** Of the last message, what was not taken yet; only for that thread, as the next two. */
+  /**
+   * The undispatched calls of the last message. Only that thread uses this and the next two fields.
+   */
   private final Queue<C> arrived = new ArrayDeque<>();
 
-  private Shared arrivedIn = new Shared(0, 0);
-  private boolean asked;
+  private MessageBytes currentMessage = new MessageBytes(0, 0);
+  private boolean requested;
 
-  /** All of what follows is guarded by this. */
+  /** This and the following fields are guarded by the monitor. */
   private int unanswered;
 
   private long unansweredBytes;
-  private final ResponseQueue<A> leaving;
+  private final ResponseQueue<A> responses;
 
-  /** Come of a message that is not whole. */
-  private long arrivingBytes;
+  /** The bytes received of an incomplete message. */
+  private long partialBytes;
 
   private boolean finishing;
 
   ServiceStream(
       ServerCall<byte[], A> call,
-      ServerCodec<C, A, R> answering,
+      ServerCodec<C, A, R> codec,
       HandlerRunner handlers,
-      MemoryLimiter quota,
-      Consumer<ServiceStream<?, ?, ?>> whenEnded,
+      MemoryLimiter memory,
+      Consumer<ServiceStream<?, ?, ?>> onEnd,
       Executor thread,
-      MessageBatcher together) {
+      MessageBatcher batcher) {
     this.call = call;
-    this.answering = answering;
+    this.codec = codec;
     this.handlers = handlers;
-    this.quota = quota;
-    this.whenEnded = whenEnded;
+    this.memory = memory;
+    this.onEnd = onEnd;
     this.thread = thread;
-    this.leaving = new ResponseQueue<>(call, together, answering::together);
+    this.responses = new ResponseQueue<>(call, batcher, codec::combine);
   }
 
-  /** Begins to take calls. */
+  /** Starts to accept calls. */
   void start() {
-    leaving.start();
+    responses.start();
     takeMore();
   }
 
@@ -80,158 +83,160 @@ final class ServiceStream<C, A extends MessageLite, R> extends ServerCall.Listen
   public void onMessage(byte[] bytes) {
     C first;
     try {
-      first = answering.parse(bytes);
+      first = codec.parse(bytes);
     } catch (MalformedMessage unreadable) {
-      // Without an id it cannot be answered, and nothing after it can be trusted.
+      // The call has no id to answer, and nothing after it can be trusted.
       end(Status.INVALID_ARGUMENT.withDescription(unreadable.getMessage()));
       return;
     }
-    List<C> others = answering.others(first);
-    if (!MessageBatcher.mayBe(others.size(), bytes.length)) {
+    List<C> others = codec.others(first);
+    if (!MessageBatcher.isWithinLimits(others.size(), bytes.length)) {
       end(Status.INVALID_ARGUMENT.withDescription("too many calls in one message"));
       return;
     }
     arrived.add(first);
     arrived.addAll(others);
-    arrivedIn = new Shared(bytes.length, arrived.size());
-    asked = false;
+    currentMessage = new MessageBytes(bytes.length, arrived.size());
+    requested = false;
     takeMore();
   }
 
   private void take(C message) {
-    long cost = OVERHEAD_BYTES + answering.asksFor(message);
-    Answer answer = new Answer(answering.idOf(message), cost, arrivedIn);
+    long cost = OVERHEAD_BYTES + codec.expectedReplyBytes(message);
+    Answer answer = new Answer(codec.idOf(message), cost, currentMessage);
     R refusal;
     synchronized (this) {
       unanswered++;
-      unansweredBytes += cost + arrivedIn.hold();
-      refusal = finishing ? answering.finishing() : null;
+      unansweredBytes += cost + currentMessage.hold();
+      refusal = finishing ? codec.shutdownReply() : null;
     }
     if (refusal != null) {
       answer.accept(refusal);
       return;
     }
     try {
-      if (!handlers.run(answering.taken(message, answer))) {
-        answer.giveIfDue(answering.failed());
+      if (!handlers.run(codec.handlerFor(message, answer))) {
+        answer.tryReply(codec.failed());
       }
     } catch (MalformedMessage malformed) {
-      answer.accept(answering.malformed(malformed));
+      answer.accept(codec.malformed(malformed));
     }
   }
 
   @Override
   public void onReady() {
     boolean finished;
-    long more;
+    long delta;
     synchronized (this) {
-      more = -leaving.untakenBytes();
-      leaving.onReady();
-      more += leaving.untakenBytes();
+      delta = -responses.bufferedBytes();
+      responses.onReady();
+      delta += responses.bufferedBytes();
       finished = finishIfDone();
     }
-    quota.changed(this, more);
+    memory.changed(this, delta);
     if (finished) {
-      whenEnded.accept(this);
+      onEnd.accept(this);
     } else {
       takeMore();
     }
   }
 
-  /** Takes what has come, as far as it may be unanswered; then asks for the next message. */
+  /**
+   * Dispatches the received calls as far as the limits allow, and then requests the next message.
+   */
   private void takeMore() {
     while (!arrived.isEmpty() && mayTake()) {
       take(arrived.remove());
     }
-    if (arrived.isEmpty() && !asked && mayTake()) {
-      asked = true;
+    if (arrived.isEmpty() && !requested && mayTake()) {
+      requested = true;
       call.request(1);
     }
   }
 
   private synchronized boolean mayTake() {
-    return !leaving.haveEnded()
-        && (!finishing || answering.finishing() != null)
+    return !responses.hasEnded()
+        && (!finishing || codec.shutdownReply() != null)
         && unanswered < Limits.STREAM_UNANSWERED_MAX
-        && unansweredBytes + leaving.waitingBytes() < Limits.STREAM_UNANSWERED_BYTES_MAX
-        && !leaving.isTooMuch();
+        && unansweredBytes + responses.waitingBytes() < Limits.STREAM_UNANSWERED_BYTES_MAX
+        && !responses.isBackedUp();
   }
 
-  private void answered(Answer answer, R reply) {
-    A message = answering.write(answer.id, reply);
+  private void onReply(Answer answer, R reply) {
+    A message = codec.write(answer.id, reply);
     boolean sendDue;
     synchronized (this) {
       unanswered--;
-      unansweredBytes -= answer.cost + answer.cameIn.release();
-      sendDue = leaving.add(message);
+      unansweredBytes -= answer.cost + answer.source.release();
+      sendDue = responses.add(message);
     }
     if (sendDue) {
       thread.execute(
           () -> {
-            if (!handlers.run(this::sendLeaving)) {
-              cutOff();
+            if (!handlers.run(this::sendResponses)) {
+              evict();
             }
           });
     }
   }
 
-  /** What was answered since the thread had last time for it leaves together. */
-  private void sendLeaving() {
+  /** Sends the replies that have accumulated, combined into as few messages as possible. */
+  private void sendResponses() {
     boolean sent;
     boolean finished;
-    long more;
+    long delta;
     synchronized (this) {
-      more = -leaving.untakenBytes();
-      sent = leaving.send();
-      more += leaving.untakenBytes();
+      delta = -responses.bufferedBytes();
+      sent = responses.send();
+      delta += responses.bufferedBytes();
       finished = sent && finishIfDone();
     }
-    quota.changed(this, more);
+    memory.changed(this, delta);
     if (!sent) {
-      cutOff();
+      evict();
     } else if (finished) {
-      whenEnded.accept(this);
+      onEnd.accept(this);
     } else {
       takeMore();
     }
   }
 
-  /** So much has come of a message that is not whole; 0 once it is. */
-  void arriving(long bytes) {
-    long more;
+  /** Records how much of an incomplete message has arrived, or 0 once it is complete. */
+  void onPartialMessage(long bytes) {
+    long delta;
     synchronized (this) {
-      more = leaving.haveEnded() ? 0 : bytes - arrivingBytes;
-      arrivingBytes += more;
+      delta = responses.hasEnded() ? 0 : bytes - partialBytes;
+      partialBytes += delta;
     }
-    quota.changed(this, more);
+    memory.changed(this, delta);
   }
 
   @Override
   public synchronized long heldBytes() {
-    return leaving.untakenBytes() + arrivingBytes;
+    return responses.bufferedBytes() + partialBytes;
   }
 
   @Override
-  public MemoryLimiter.Movement movement() {
+  public MemoryLimiter.Progress progress() {
     return movement;
   }
 
-  /** What its caller has not taken, or not sent to its end, is dropped. */
+  /** Aborts the stream, and drops its unread replies and its incomplete message. */
   @Override
-  public void cutOff() {
+  public void evict() {
     synchronized (this) {
-      leaving.cutOff(answering.nothing());
+      responses.abort(codec.abortMessage());
     }
     abandon();
   }
 
-  /** The caller will send nothing more. */
+  /** Handles the end of the client's calls. */
   @Override
   public void onHalfClose() {
     finish();
   }
 
-  /** Takes nothing more, answers what is unanswered, then ends once that is taken. */
+  /** Stops dispatching calls, and ends the stream once the client has read the pending replies. */
   void finish() {
     boolean finished;
     synchronized (this) {
@@ -239,26 +244,26 @@ final class ServiceStream<C, A extends MessageLite, R> extends ServerCall.Listen
       finished = finishIfDone();
     }
     if (finished) {
-      whenEnded.accept(this);
+      onEnd.accept(this);
     }
   }
 
   private boolean finishIfDone() {
-    if (!finishing || leaving.haveEnded() || unanswered > 0 || !leaving.areTaken()) {
+    if (!finishing || responses.hasEnded() || unanswered > 0 || !responses.isDrained()) {
       return false;
     }
-    leaving.close(Status.UNAVAILABLE.withDescription("this stream is finished"));
+    responses.close(Status.UNAVAILABLE.withDescription("this stream is finished"));
     return true;
   }
 
   private void end(Status status) {
-    sendLeaving();
+    sendResponses();
     synchronized (this) {
-      if (!leaving.haveEnded() && leaving.untakenBytes() == 0) {
-        leaving.close(status);
+      if (!responses.hasEnded() && responses.bufferedBytes() == 0) {
+        responses.close(status);
       }
     }
-    cutOff();
+    evict();
   }
 
   @Override
@@ -271,71 +276,74 @@ final class ServiceStream<C, A extends MessageLite, R> extends ServerCall.Listen
     abandon();
   }
 
-  /** Sends nothing more, not even answers. */
+  /** Ends the stream without sending anything more. */
   void abandon() {
     long dropped;
     synchronized (this) {
       dropped = heldBytes();
-      leaving.abandon();
-      arrivingBytes = 0;
+      responses.abandon();
+      partialBytes = 0;
     }
-    quota.changed(this, -dropped);
-    whenEnded.accept(this);
+    memory.changed(this, -dropped);
+    onEnd.accept(this);
   }
 
-  /** The bytes of a message, of which each of its calls keeps all until it is answered. */
-  private static final class Shared {
+  /** Accounts for the bytes of a message, which stay in memory until all its calls are answered. */
+  private static final class MessageBytes {
     private final long bytes;
     private int calls;
     private boolean held;
 
-    Shared(long bytes, int calls) {
+    MessageBytes(long bytes, int calls) {
       this.bytes = bytes;
       this.calls = calls;
     }
 
-    /** One of its calls is taken; returns what is in use with it that was not. */
+    /**
+     * Notes that one of its calls is dispatched. Returns the bytes to charge, which only the first
+     * call pays.
+     */
     long hold() {
-      long more = held ? 0 : bytes;
+      long delta = held ? 0 : bytes;
       held = true;
-      return more;
+      return delta;
     }
 
-    /** One of them is answered; returns what is free with it. */
+    /** Notes that one of its calls is answered. Returns the bytes that this frees. */
     long release() {
       calls--;
       return calls == 0 ? bytes : 0;
     }
   }
 
-  /** Hands the one answer of a call to the stream. */
+  /** Passes the single reply to a call to the stream. */
   private final class Answer implements Consumer<R> {
     private final long id;
     private final long cost;
-    private final Shared cameIn;
-    private boolean given;
+    private final MessageBytes source;
+    private boolean replied;
 
-    Answer(long id, long cost, Shared cameIn) {
+    Answer(long id, long cost, MessageBytes source) {
       this.id = id;
       this.cost = cost;
-      this.cameIn = cameIn;
+      this.source = source;
     }
 
     @Override
     public void accept(R reply) {
-      if (!giveIfDue(reply)) {
+      if (!tryReply(reply)) {
         handlers.report("a call was answered twice; the second answer is " + reply);
       }
     }
 
-    boolean giveIfDue(R reply) {
+    boolean tryReply(R reply) {
       synchronized (this) {
-        if (given) {
+        if (replied) {
           return false;
         }
-        given = true;
+        replied = true;
       }
-      answered(this, reply);
+      onReply(this, reply);
       return true;
     }
   }

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages that would take many times their bytes once they are read. */
+/** Checks messages that would take many times their size once they are decoded. */
 class DecodedSizeEstimatorTest {
   private static final int MANY = 3 << 20;
 
   private final ChunkServerCodec chunks =
       new ChunkServerCodec(
-          (caller, target, request, answer) -> assertTrue(false, "nothing is asked"));
+          (caller, target, request, answer) -> assertTrue(false, "no request is expected"));
 
   private static ChunkCall with(int number, Field field) {
     return ChunkCall.newBuilder()
@@ -36,8 +36,8 @@ class DecodedSizeEstimatorTest {
         .build();
   }
 
-  /** So many bytes of fields that are empty messages. */
-  private static ByteString empties(int number) {
+  /** Returns {@link #MANY} bytes of fields that are empty messages. */
+  private static ByteString emptyFields(int number) {
     byte[] bytes = new byte[MANY];
     for (int at = 0; at < bytes.length; at += 2) {
       bytes[at] = (byte) (number << 3 | 2);
@@ -45,35 +45,37 @@ class DecodedSizeEstimatorTest {
     return ByteString.copyFrom(bytes);
   }
 
-  private void assertNotRead(byte[] message) {
+  private void assertRejected(byte[] message) {
     MalformedMessage refused = assertThrows(MalformedMessage.class, () -> chunks.parse(message));
     assertTrue(String.valueOf(refused.getMessage()).contains("bytes of memory"), refused::toString);
   }
 
   @Test
-  void aMessageOfNothingButCallsIsNotRead() {
-    assertNotRead(empties(ChunkCall.OTHERS_FIELD_NUMBER).toByteArray());
+  void rejectsAMessageOfEmptyCalls() {
+    assertRejected(emptyFields(ChunkCall.OTHERS_FIELD_NUMBER).toByteArray());
   }
 
   @Test
-  void anAppendOfNothingButEmptyRecordsIsNotRead() {
+  void rejectsAnAppendOfEmptyRecords() {
     Field append =
-        Field.newBuilder().addLengthDelimited(empties(AppendRequest.RECORDS_FIELD_NUMBER)).build();
-    assertNotRead(with(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
+        Field.newBuilder()
+            .addLengthDelimited(emptyFields(AppendRequest.RECORDS_FIELD_NUMBER))
+            .build();
+    assertRejected(with(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
   }
 
   @Test
-  void aRunOfNothingButEmptyRecordsIsNotRead() {
-    ByteString run = empties(AppendRecordProto.NEXT_CONTENTS_FIELD_NUMBER);
+  void rejectsARunOfEmptyRecords() {
+    ByteString run = emptyFields(AppendRecordProto.NEXT_CONTENTS_FIELD_NUMBER);
     ByteString append = field(AppendRequest.RECORDS_FIELD_NUMBER, run);
-    assertNotRead(field(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
+    assertRejected(field(ChunkCall.APPEND_FIELD_NUMBER, append).toByteArray());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void millionsOfSmallNumbersAreNotRead(boolean packed) {
+  void rejectsMillionsOfSmallNumbers(boolean packed) {
     int number = ExpungeRequest.DELETIONS_FIELD_NUMBER;
-    // Each is the tag of such a number as well as a number.
+    // Each byte is valid both as the field's tag and as its value.
     byte[] numbers = new byte[8 * MANY];
     Arrays.fill(numbers, (byte) (number << 3));
     ByteString all = ByteString.copyFrom(numbers);
@@ -101,7 +103,7 @@ class DecodedSizeEstimatorTest {
   }
 
   @Test
-  void callsInCallsWithoutEndAreNotFollowed() throws IOException {
+  void rejectsDeeplyNestedCalls() throws IOException {
     byte[] message = new byte[MANY];
     int at = message.length;
     while (at > 2 * Integer.BYTES) {
@@ -116,7 +118,7 @@ class DecodedSizeEstimatorTest {
   }
 
   @Test
-  void whatThisVersionDoesNotKnowIsDropped() throws MalformedMessage {
+  void dropsUnknownFields() throws MalformedMessage {
     Field numbers = Field.newBuilder().addVarint(1 << 20).addVarint(1 << 20).build();
     ChunkCall read = chunks.parse(with(1_000, numbers).toByteArray());
     assertEquals(ChunkCall.newBuilder().setId(1).build(), read);

@@ -16,32 +16,36 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A table within its limits can always be carried to the next chunk: it is one message. */
+/**
+ * Checks that a writer table within its limits fits in one message, so that it can always move to
+ * the next chunk.
+ */
 class LargestTableTest {
-  /** What stands around the table in a message: the description of a chunk, and framing. */
-  private static final int AROUND_BYTES = 1 << 20;
+  /** An allowance for the rest of the message: the chunk's description and the framing. */
+  private static final int ENVELOPE_BYTES = 1 << 20;
 
-  /** Of as many writers as there may be, with the names that are the longest for so many. */
+  /** The longest names that the maximum number of writers can have. */
   private static final int NAME_BYTES = Limits.WRITER_IDS_BYTES_MAX / Limits.WRITERS_PER_FILE_MAX;
 
   @Test
   void theLargestTableFitsIntoOneMessage() throws MalformedMessage {
     List<WriterRow> rows = new ArrayList<>();
     int left = Limits.TABLE_RESULTS_MAX;
-    for (int who = 0; who < Limits.WRITERS_PER_FILE_MAX; who++) {
+    for (int writer = 0; writer < Limits.WRITERS_PER_FILE_MAX; writer++) {
       int results = Math.min(left, Limits.WRITER_WINDOW_MAX);
       left -= results;
-      rows.add(row(who, results));
+      rows.add(row(writer, results));
     }
     assertEquals(0, left);
     WriterTable largest = new WriterTable(new WriterEpoch(Long.MAX_VALUE), rows);
     byte[] message = WriterCodec.write(largest).toByteArray();
-    assertTrue(message.length + AROUND_BYTES < Limits.MESSAGE_BYTES_MAX, message.length + " bytes");
+    assertTrue(
+        message.length + ENVELOPE_BYTES < Limits.MESSAGE_BYTES_MAX, message.length + " bytes");
     DecodedSizeEstimator.of(WriterTableProto.getDescriptor()).check(message);
   }
 
-  private static WriterRow row(int who, int results) {
-    String name = String.format("%0" + NAME_BYTES + "d", who);
+  private static WriterRow row(int writer, int results) {
+    String name = String.format("%0" + NAME_BYTES + "d", writer);
     List<RecordedResult> recorded = new ArrayList<>(results);
     for (int i = 0; i < results; i++) {
       recorded.add(

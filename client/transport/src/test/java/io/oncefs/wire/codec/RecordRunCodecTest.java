@@ -29,23 +29,23 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Records that mostly follow each other, and now and then differ in any one thing. */
+/** Checks records that mostly form runs, and occasionally differ in one field. */
 class RecordRunCodecTest {
   private static final int RECORDS = 1_000;
   private static final ChunkId CHUNK = new ChunkId(1);
 
   private final SplittableRandom random = new SplittableRandom(1);
 
-  private int seldom() {
+  private int rarelyOne() {
     return random.nextInt(25) == 0 ? 1 : 0;
   }
 
   private Append append() {
     List<AppendRecord> records = new ArrayList<>();
-    for (long sequence = 1; records.size() < RECORDS; sequence += 1 + seldom()) {
+    for (long sequence = 1; records.size() < RECORDS; sequence += 1 + rarelyOne()) {
       byte[] bytes = new byte[random.nextInt(4)];
       random.nextBytes(bytes);
-      long ifLength = seldom() == 1 ? sequence : AppendRecord.ANY_LENGTH;
+      long ifLength = rarelyOne() == 1 ? sequence : AppendRecord.ANY_LENGTH;
       records.add(new AppendRecord(sequence, Slice.of(bytes), random.nextInt(), ifLength));
     }
     return new Append(CHUNK, SampleValues.NAMED, new WriterEpoch(1), 0, records, 0);
@@ -54,12 +54,12 @@ class RecordRunCodecTest {
   private Appended appended() {
     List<AppendOutcome> outcomes = new ArrayList<>();
     long offset = 0;
-    for (long sequence = 1; outcomes.size() < RECORDS; sequence += 1 + seldom()) {
+    for (long sequence = 1; outcomes.size() < RECORDS; sequence += 1 + rarelyOne()) {
       AppendOutcome.Kind kind =
-          seldom() == 1 ? AppendOutcome.Kind.DUPLICATE : AppendOutcome.Kind.COMMITTED;
+          rarelyOne() == 1 ? AppendOutcome.Kind.DUPLICATE : AppendOutcome.Kind.COMMITTED;
       int length = random.nextInt(4);
       outcomes.add(new AppendOutcome(kind, sequence, offset, length));
-      offset += length + seldom();
+      offset += length + rarelyOne();
     }
     return new Appended(outcomes, null);
   }
@@ -67,18 +67,18 @@ class RecordRunCodecTest {
   private Prepare prepare() {
     List<IdempotencyRecord> records = new ArrayList<>();
     int bytes = 0;
-    for (long sequence = 1; records.size() < RECORDS; sequence += 1 + seldom()) {
-      boolean refused = seldom() == 1;
+    for (long sequence = 1; records.size() < RECORDS; sequence += 1 + rarelyOne()) {
+      boolean refused = rarelyOne() == 1;
       int length = refused ? 0 : random.nextInt(4);
       records.add(
           new IdempotencyRecord(
               refused ? RecordKind.REFUSED : RecordKind.APPEND,
-              seldom() == 1 ? SampleValues.RANDOM : SampleValues.NAMED,
-              new WriterEpoch(seldom()),
-              seldom(),
+              rarelyOne() == 1 ? SampleValues.RANDOM : SampleValues.NAMED,
+              new WriterEpoch(rarelyOne()),
+              rarelyOne(),
               sequence,
-              seldom(),
-              bytes + seldom(),
+              rarelyOne(),
+              bytes + rarelyOne(),
               length,
               random.nextInt()));
       bytes += length;
@@ -112,7 +112,7 @@ class RecordRunCodecTest {
   }
 
   @Test
-  void eachOfARunNeedsItsChecksum() {
+  void eachRecordOfARunNeedsItsChecksum() {
     AppendRequest.Builder append = AppendCodec.write(append()).toBuilder();
     append.getRecordsBuilder(0).addNextContents(ByteString.EMPTY);
     assertRefused("next_crc32c", () -> AppendCodec.read(append.build()));
@@ -122,7 +122,7 @@ class RecordRunCodecTest {
   }
 
   @Test
-  void runsHoldNoMoreThanABatchMay() {
+  void limitsRunsToTheRecordsOfABatch() {
     AppendedReply.Builder appended = AppendCodec.write(appended()).toBuilder();
     appended
         .getOutcomesBuilder(0)

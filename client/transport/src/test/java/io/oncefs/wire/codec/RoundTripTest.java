@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every message says on the other side what it said on this one. */
+/** Checks that every message is decoded to what was encoded. */
 class RoundTripTest {
   static Stream<ChunkRequest> chunkRequests() {
     return SampleMessages.chunkRequests().stream();
@@ -87,7 +87,7 @@ class RoundTripTest {
   }
 
   @Test
-  void payloadReceivedIsAWindowOfTheMessage() throws Exception {
+  void receivedPayloadSharesTheMessagesArray() throws Exception {
     ChunkReply.ReadBytes read = new ChunkReply.ReadBytes(SampleValues.HELLO, 1, 5, false);
     byte[] message = ChunkReplyCodec.write(1, read).toByteArray();
 
@@ -100,9 +100,9 @@ class RoundTripTest {
   void anExplanationThatIsTooLongIsCut() throws Exception {
     Refused wordy = new Refused(Refused.Code.INVALID, 0, "\u4e16".repeat(Limits.TEXT_BYTES_MAX));
 
-    Refused heard = (Refused) ChunkReplyCodec.read(ChunkReplyCodec.write(1, wordy));
+    Refused decoded = (Refused) ChunkReplyCodec.read(ChunkReplyCodec.write(1, wordy));
 
-    assertTrue(wordy.message().startsWith(heard.message()), heard.message());
+    assertTrue(wordy.message().startsWith(decoded.message()), decoded.message());
   }
 
   @Test

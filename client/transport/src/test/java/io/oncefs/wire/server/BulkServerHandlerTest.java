@@ -26,12 +26,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Connections for large reads whose other sides take nothing. */
+/** Checks large-read connections whose clients read no replies. */
 class BulkServerHandlerTest {
   private static final int BYTES = 1 << 20;
 
   private final Set<BulkServerHandler> connections = new HashSet<>();
-  private final MemoryLimiter untaken = new MemoryLimiter(10 * BYTES, connections);
+  private final MemoryLimiter memory = new MemoryLimiter(10 * BYTES, connections);
   private final Semaphore files = new Semaphore(100);
   private int copiedReads;
 
@@ -50,16 +50,16 @@ class BulkServerHandlerTest {
     }
   }
 
-  private static final class Stuck extends EmbeddedChannel {
+  private static final class StalledChannel extends EmbeddedChannel {
     @Override
     protected void doWrite(ChannelOutboundBuffer waiting) {}
   }
 
   private EmbeddedChannel connect() {
-    EmbeddedChannel channel = new Stuck();
+    EmbeddedChannel channel = new StalledChannel();
     BulkServerHandler connection =
         new BulkServerHandler(
-            channel, new Service(), new HandlerRunner(new FailOnFault()), untaken, files);
+            channel, new Service(), new HandlerRunner(new FailOnFault()), memory, files);
     connections.add(connection);
     channel.pipeline().addLast(connection);
     channel.writeInbound(BulkFrameHandler.hello());
@@ -70,7 +70,7 @@ class BulkServerHandlerTest {
     for (int id = 1; id <= times; id++) {
       Read read = new Read(SampleValues.CHUNK, 0, BYTES, 0, 0);
       channel.writeInbound(
-          BulkFrameHandler.beginning(ChunkRequestCodec.write(id, SampleValues.STORE, read), 0));
+          BulkFrameHandler.frameHeader(ChunkRequestCodec.write(id, SampleValues.STORE, read), 0));
     }
   }
 
@@ -78,9 +78,9 @@ class BulkServerHandlerTest {
     return channels.stream().map(EmbeddedChannel::isOpen).toList();
   }
 
-  /** Many read what was just appended, from the same server: none is cut off for the others. */
+  /** Many clients read freshly appended bytes from one server, and none is disconnected. */
   @Test
-  void whileMuchIsHeldEachHasOneAnswerAtATime() {
+  void sendsOneReplyAtATimeWhileMemoryIsScarce() {
     List<EmbeddedChannel> all = Stream.generate(this::connect).limit(5).toList();
     all.forEach(each -> ask(each, 8));
     assertEquals(Collections.nCopies(5, true), areOpen(all));
@@ -88,7 +88,7 @@ class BulkServerHandlerTest {
   }
 
   @Test
-  void readsBeyondTheOpenFilesAreCopiedAndAClosedConnectionGivesItsFilesBack() {
+  void copiesReadsBeyondTheFileLimitAndReleasesFilesOnClose() {
     files.acquireUninterruptibly(98);
     EmbeddedChannel channel = connect();
     ask(channel, 3);
@@ -99,7 +99,7 @@ class BulkServerHandlerTest {
   }
 
   @Test
-  void whoStandsStillLongestIsCutOffWhenAllTogetherHoldTooMuch() {
+  void closesTheLongestStalledConnectionAtTheMemoryLimit() {
     List<EmbeddedChannel> all = Stream.generate(this::connect).limit(7).toList();
     ask(all.get(0), 3);
     all.subList(1, 6).forEach(each -> ask(each, 5));

@@ -19,17 +19,17 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Callers that ask for much and take none of it, or begin messages and end none. */
+/** Checks clients that read none of their replies, or never complete their messages. */
 class MemoryLimiterTest {
   private static final int BYTES = 1 << 20;
 
   private final Set<ServiceStream<?, ?, ?>> streams = new HashSet<>();
-  private final MemoryLimiter quota = new MemoryLimiter(10 * BYTES, streams);
+  private final MemoryLimiter memory = new MemoryLimiter(10 * BYTES, streams);
 
-  /** Its other side takes nothing, or all at once. */
+  /** A call whose client reads either nothing or everything at once. */
   private static final class Call extends FakeServerCall {
     private final List<ChunkAnswer> sent = new ArrayList<>();
-    private boolean takes;
+    private boolean reading;
 
     @Override
     public void sendMessage(ChunkAnswer message) {
@@ -38,7 +38,7 @@ class MemoryLimiterTest {
 
     @Override
     public boolean isReady() {
-      return takes;
+      return reading;
     }
 
     @Override
@@ -49,8 +49,8 @@ class MemoryLimiterTest {
     }
   }
 
-  /** Asks for a megabyte so many times, and is answered. */
-  private ServiceStream<?, ?, ?> answered(Call call, int times) {
+  /** Opens a stream, and answers this many of its calls with a megabyte each. */
+  private ServiceStream<?, ?, ?> streamWithReplies(Call call, int times) {
     Slice bytes = Slice.of(new byte[BYTES]);
     ReadBytes reply = new ReadBytes(bytes, bytes.crc32c(), BYTES, true);
     ServiceStream<?, ?, ?> stream =
@@ -58,10 +58,10 @@ class MemoryLimiterTest {
             call,
             new ChunkServerCodec((caller, target, request, answer) -> answer.accept(reply)),
             new HandlerRunner(new FailOnFault()),
-            quota,
+            memory,
             streams::remove,
             Runnable::run,
-            MessageBatcher.NOT_YET);
+            MessageBatcher.UNBATCHED);
     streams.add(stream);
     stream.start();
     for (int id = 1; id <= times; id++) {
@@ -72,42 +72,42 @@ class MemoryLimiterTest {
   }
 
   @Test
-  void whoStandsStillLongestIsDroppedWhenAllTogetherHoldTooMuch() {
+  void dropsTheLongestStalledStreamAtTheLimit() {
     Call first = new Call();
     Call second = new Call();
     Call last = new Call();
-    ServiceStream<?, ?, ?> dropped = answered(first, 3);
-    answered(second, 5);
-    answered(last, 1);
+    ServiceStream<?, ?, ?> dropped = streamWithReplies(first, 3);
+    streamWithReplies(second, 5);
+    streamWithReplies(last, 1);
     assertEquals(3, streams.size());
-    answered(last, 2);
+    streamWithReplies(last, 2);
     assertEquals(List.of(true, false), List.of(first.isDropped(), second.isDropped()));
     assertEquals(0, dropped.heldBytes());
   }
 
-  /** A large append on its way, and one that somebody began and does not end. */
+  /** One large append is still arriving, while another has stalled halfway. */
   @Test
-  void messagesThatAreBegunAndStandStillAreDroppedForThoseThatArrive() {
-    Call still = new Call();
-    Call arriving = new Call();
-    ServiceStream<?, ?, ?> begun = answered(still, 0);
-    ServiceStream<?, ?, ?> goesOn = answered(arriving, 0);
-    begun.arriving(3 * BYTES);
+  void dropsAStalledPartialMessageForAnArrivingOne() {
+    Call stalledCall = new Call();
+    Call activeCall = new Call();
+    ServiceStream<?, ?, ?> stalled = streamWithReplies(stalledCall, 0);
+    ServiceStream<?, ?, ?> active = streamWithReplies(activeCall, 0);
+    stalled.onPartialMessage(3 * BYTES);
     for (int part = 1; part <= 7; part++) {
-      goesOn.arriving((long) part * BYTES);
+      active.onPartialMessage((long) part * BYTES);
     }
-    assertEquals(List.of(false, false), List.of(still.isDropped(), arriving.isDropped()));
-    goesOn.arriving(8 * BYTES);
-    assertEquals(List.of(true, false), List.of(still.isDropped(), arriving.isDropped()));
-    assertEquals(0, begun.heldBytes());
+    assertEquals(List.of(false, false), List.of(stalledCall.isDropped(), activeCall.isDropped()));
+    active.onPartialMessage(8 * BYTES);
+    assertEquals(List.of(true, false), List.of(stalledCall.isDropped(), activeCall.isDropped()));
+    assertEquals(0, stalled.heldBytes());
   }
 
   @Test
-  void whatWasTakenDoesNotCount() {
+  void repliesThatWereReadDoNotCount() {
     for (int i = 0; i < 10; i++) {
       Call call = new Call();
-      ServiceStream<?, ?, ?> stream = answered(call, 5);
-      call.takes = true;
+      ServiceStream<?, ?, ?> stream = streamWithReplies(call, 5);
+      call.reading = true;
       stream.onReady();
       assertEquals(false, call.isDropped());
     }

@@ -29,37 +29,37 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What gRPC says of a message while it comes. */
+/** Checks what gRPC reports about a message while it arrives. */
 @Timeout(60)
 class PartialFrameTrackerTest {
   private static final int BYTES = 1 << 20;
 
-  /** Told, and then the length of the message that was handed over. */
-  private final List<Long> heard = new ArrayList<>();
+  /** The reported sizes, followed by the length of the delivered message. */
+  private final List<Long> reports = new ArrayList<>();
 
-  private final CompletableFuture<List<Long>> whole = new CompletableFuture<>();
+  private final CompletableFuture<List<Long>> complete = new CompletableFuture<>();
 
   private ServerServiceDefinition service() {
     ServerCallHandler<byte[], ChunkAnswer> handler =
         (call, headers) -> {
-          PartialFrameTracker.tell(heard::add);
+          PartialFrameTracker.subscribe(reports::add);
           call.request(1);
           return new ServerCall.Listener<>() {
             @Override
             public void onMessage(byte[] message) {
-              heard.add((long) message.length);
-              whole.complete(heard);
+              reports.add((long) message.length);
+              complete.complete(reports);
               call.close(Status.OK, new Metadata());
             }
           };
         };
-    return ServerServiceDefinition.builder(GrpcMethods.ANSWER_FOR_CHUNKSERVER.getServiceName())
-        .addMethod(GrpcMethods.ANSWER_FOR_CHUNKSERVER, handler)
+    return ServerServiceDefinition.builder(GrpcMethods.CHUNK_SERVER.getServiceName())
+        .addMethod(GrpcMethods.CHUNK_SERVER, handler)
         .build();
   }
 
   @Test
-  void aLargeMessageIsToldOfUntilItIsWhole() throws Exception {
+  void reportsALargeMessageUntilItIsComplete() throws Exception {
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
@@ -71,7 +71,7 @@ class PartialFrameTrackerTest {
         NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
     try {
       ClientCall<ChunkCall, byte[]> call =
-          channel.newCall(GrpcMethods.ASK_CHUNKSERVER, CallOptions.DEFAULT);
+          channel.newCall(GrpcMethods.CHUNK_CLIENT, CallOptions.DEFAULT);
       call.start(new ClientCall.Listener<>() {}, new Metadata());
       AppendRecordProto record =
           AppendRecordProto.newBuilder().setContent(ByteString.copyFrom(new byte[BYTES])).build();
@@ -79,11 +79,11 @@ class PartialFrameTrackerTest {
           ChunkCall.newBuilder().setAppend(AppendRequest.newBuilder().addRecords(record)).build();
       call.sendMessage(message);
 
-      List<Long> told = await(whole);
+      List<Long> sizes = await(complete);
       long length = message.getSerializedSize();
-      int last = told.size() - 1;
-      assertEquals(List.of(length, 0L, length), told.subList(last - 2, last + 1));
-      assertTrue(told.get(0) < length, () -> "only when it was whole: " + told);
+      int last = sizes.size() - 1;
+      assertEquals(List.of(length, 0L, length), sizes.subList(last - 2, last + 1));
+      assertTrue(sizes.get(0) < length, () -> "reported only when it was complete: " + sizes);
     } finally {
       channel.shutdownNow();
       server.shutdownNow().awaitTermination();

@@ -33,25 +33,25 @@ import org.junit.jupiter.api.Test;
 class ServiceStreamTest {
   private static final int MEGABYTE = 1 << 20;
 
-  private final List<Long> taken = new ArrayList<>();
+  private final List<Long> dispatched = new ArrayList<>();
   private final List<Consumer<ChunkReply>> unanswered = new ArrayList<>();
   private final List<ServiceStream<?, ?, ?>> ended = new ArrayList<>();
 
-  /** What the thread of the connection has to do. */
+  /** The tasks for the connection's thread. */
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 
   private final Call call = new Call();
   private final ServiceStream<?, ?, ?> stream = start(call, MessageBatcher.headers());
 
-  /** Its other side takes all at once. */
+  /** A call whose client reads every reply at once. */
   private static class Call extends FakeServerCall {
     final List<ChunkAnswer> sent = new ArrayList<>();
-    int askedFor;
+    int requested;
     @Nullable Status status;
 
     @Override
     public void request(int numMessages) {
-      askedFor += numMessages;
+      requested += numMessages;
     }
 
     @Override
@@ -65,9 +65,9 @@ class ServiceStreamTest {
     }
 
     @Override
-    public void close(Status why, Metadata trailers) {
+    public void close(Status closeStatus, Metadata trailers) {
       assertNull(status, "it is closed already");
-      status = why;
+      status = closeStatus;
     }
   }
 
@@ -77,14 +77,14 @@ class ServiceStreamTest {
             on,
             new ChunkServerCodec(
                 (caller, target, request, answer) -> {
-                  taken.add(request.chunk().value());
+                  dispatched.add(request.chunk().value());
                   unanswered.add(answer);
                 }),
             new HandlerRunner(new FailOnFault()),
             new MemoryLimiter(Long.MAX_VALUE, Set.of()),
             ended::add,
             tasks::add,
-            MessageBatcher.asReadBy(headers));
+            MessageBatcher.forPeer(headers));
     started.start();
     return started;
   }
@@ -93,11 +93,11 @@ class ServiceStreamTest {
     return ChunkRequestCodec.write(id, SampleValues.STORE, Loopback.fence(id));
   }
 
-  private static byte[] together(long first, long last) {
+  private static byte[] combined(long first, long last) {
     List<ChunkCall> calls =
         LongStream.rangeClosed(first, last).mapToObj(ServiceStreamTest::call).toList();
     return new ChunkClientCodec()
-        .together(calls.get(0), calls.subList(1, calls.size()))
+        .combine(calls.get(0), calls.subList(1, calls.size()))
         .toByteArray();
   }
 
@@ -113,9 +113,9 @@ class ServiceStreamTest {
   }
 
   @Test
-  void anAnswerThatThereIsNoMemoryForEndsItsStreamAndNothingElse() {
-    // As gRPC does it: the first failure closes the call, and nothing may be sent after it.
-    Call without =
+  void aReplyWithoutMemoryEndsOnlyItsStream() {
+    // As in gRPC, the first failure closes the call, and nothing may be sent after it.
+    Call outOfMemory =
         new Call() {
           @Override
           public void sendMessage(ChunkAnswer message) {
@@ -124,21 +124,21 @@ class ServiceStreamTest {
             throw new OutOfMemoryError("no direct memory");
           }
         };
-    ServiceStream<?, ?, ?> broken = start(without, new Metadata());
+    ServiceStream<?, ?, ?> broken = start(outOfMemory, new Metadata());
     broken.onMessage(call(1).toByteArray());
     broken.onMessage(call(2).toByteArray());
 
     answerAll(new Done());
     runTasks();
 
-    assertEquals(1, without.sent.size());
+    assertEquals(1, outOfMemory.sent.size());
     assertEquals(List.of(broken), ended);
   }
 
   @Test
-  void callsThatCameTogetherAreTakenInOrderAndTheirAnswersLeaveTogether() {
-    stream.onMessage(together(1, 3));
-    assertEquals(List.of(1L, 2L, 3L), taken);
+  void dispatchesCombinedCallsInOrderAndCombinesTheirReplies() {
+    stream.onMessage(combined(1, 3));
+    assertEquals(List.of(1L, 2L, 3L), dispatched);
 
     answerAll(new Done());
     assertEquals(List.of(), call.sent);
@@ -151,51 +151,51 @@ class ServiceStreamTest {
     assertEquals(List.of(2L, 3L), first.getOthersList().stream().map(ChunkAnswer::getId).toList());
   }
 
-  /** It would read the first, and wait for the others for ever. */
+  /** Such a client would read the first reply, and wait for the others forever. */
   @Test
-  void whoDoesNotSayThatItReadsAnswersTogetherGetsEachAlone() {
+  void sendsSingleRepliesToAClientWithoutBatching() {
     Call old = new Call();
-    start(old, new Metadata()).onMessage(together(1, 3));
+    start(old, new Metadata()).onMessage(combined(1, 3));
     answerAll(new Done());
     runTasks();
     assertEquals(List.of(1L, 2L, 3L), old.sent.stream().map(ChunkAnswer::getId).toList());
   }
 
   @Test
-  void tooMuchInOneMessageEndsTheStream() {
-    stream.onMessage(together(1, MessageBatcher.MESSAGES_MAX));
-    assertEquals(MessageBatcher.MESSAGES_MAX, taken.size());
+  void tooManyCallsInOneMessageEndTheStream() {
+    stream.onMessage(combined(1, MessageBatcher.MESSAGES_MAX));
+    assertEquals(MessageBatcher.MESSAGES_MAX, dispatched.size());
     assertNull(call.status);
 
-    stream.onMessage(together(1, MessageBatcher.MESSAGES_MAX + 1));
+    stream.onMessage(combined(1, MessageBatcher.MESSAGES_MAX + 1));
 
-    assertEquals(MessageBatcher.MESSAGES_MAX, taken.size());
+    assertEquals(MessageBatcher.MESSAGES_MAX, dispatched.size());
     assertEquals(Status.Code.INVALID_ARGUMENT, call.status.getCode());
   }
 
-  /** The thread of the connection may be busy with taking calls that are answered at once. */
+  /** The connection's thread may be busy dispatching calls that are answered at once. */
   @Test
-  void answersThatWaitToBeSentHoldUpFurtherCalls() {
+  void unsentRepliesHoldBackFurtherCalls() {
     Slice bytes = Slice.of(new byte[MEGABYTE]);
     ChunkReply reply = new ChunkReply.ReadBytes(bytes, bytes.crc32c(), MEGABYTE, true);
     int atOnce = Limits.STREAM_UNANSWERED_BYTES_MAX / MEGABYTE;
     int messages = 0;
-    while (call.askedFor > messages && messages < 2 * atOnce) {
+    while (call.requested > messages && messages < 2 * atOnce) {
       messages++;
       stream.onMessage(call(messages).toByteArray());
       answerAll(reply);
     }
-    assertEquals(atOnce, taken.size());
+    assertEquals(atOnce, dispatched.size());
     assertEquals(atOnce + 1, messages);
 
     runTasks();
     assertEquals(atOnce, call.sent.size());
-    assertEquals(messages, taken.size());
+    assertEquals(messages, dispatched.size());
   }
 
-  /** Calls are windows on the bytes of the message they came in. */
+  /** Each call shares the array of the message that it arrived in. */
   @Test
-  void whatCameTogetherCountsUntilAllOfItIsAnswered() {
+  void aCombinedMessageCountsUntilAllItsCallsAreAnswered() {
     ByteString bytes = ByteString.copyFrom(new byte[MessageBatcher.BYTES_MAX]);
     UnknownFieldSet.Field field =
         UnknownFieldSet.Field.newBuilder().addLengthDelimited(bytes).build();
@@ -203,11 +203,11 @@ class ServiceStreamTest {
         call(1).toBuilder()
             .setUnknownFields(UnknownFieldSet.newBuilder().addField(1_000, field).build())
             .build();
-    byte[] message = new ChunkClientCodec().together(large, List.of(call(2))).toByteArray();
+    byte[] message = new ChunkClientCodec().combine(large, List.of(call(2))).toByteArray();
     List<Consumer<ChunkReply>> slow = new ArrayList<>();
     int atOnce = Limits.STREAM_UNANSWERED_BYTES_MAX / MessageBatcher.BYTES_MAX;
     int messages = 0;
-    while (call.askedFor > messages && messages < 2 * atOnce) {
+    while (call.requested > messages && messages < 2 * atOnce) {
       messages++;
       stream.onMessage(message);
       unanswered.remove(0).accept(new Done());
@@ -219,6 +219,6 @@ class ServiceStreamTest {
 
     slow.get(0).accept(new Done());
     runTasks();
-    assertEquals(messages + 1, call.askedFor);
+    assertEquals(messages + 1, call.requested);
   }
 }

@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The parsers of the transport answer damaged input with their own kind of error. */
+/** Checks that the transport's parsers reject damaged input with their own kind of error. */
 class WireMutationTest {
   private static final int ROUNDS = 5_000;
   private static final int ROUNDS_PER_SAMPLE = 120;
@@ -150,8 +150,8 @@ class WireMutationTest {
     ByteBuf stream =
         Unpooled.wrappedBuffer(
             BulkFrameHandler.hello(),
-            BulkFrameHandler.beginning(read, 0),
-            BulkFrameHandler.beginning(read, 0));
+            BulkFrameHandler.frameHeader(read, 0),
+            BulkFrameHandler.frameHeader(read, 0));
 
     Mutations.run(
         "bulk protocol",
@@ -215,7 +215,7 @@ class WireMutationTest {
   private static boolean isCall(byte[] input) {
     ChunkServerCodec codec = new ChunkServerCodec((caller, target, request, answer) -> {});
     try {
-      codec.taken(codec.parse(input), reply -> {}).run();
+      codec.handlerFor(codec.parse(input), reply -> {}).run();
       return true;
     } catch (MalformedMessage typed) {
       return false;

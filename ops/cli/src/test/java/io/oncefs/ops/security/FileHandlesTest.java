@@ -75,7 +75,7 @@ class FileHandlesTest {
     if (deleted) {
       alice.delete(path, false);
     }
-    MasterRequest.Look list = new MasterRequest.ListChunks(file, 0, 1, true);
+    MasterRequest.Query list = new MasterRequest.ListChunks(file, 0, 1, true);
 
     assertRefused(ask(list));
     assertRefused(ask(new MasterRequest.Witnessed(list)));

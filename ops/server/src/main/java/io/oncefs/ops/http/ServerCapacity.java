@@ -1,6 +1,6 @@
 package io.oncefs.ops.http;
 
-import io.oncefs.common.CopyRoom;
+import io.oncefs.common.CopySpace;
 import io.oncefs.master.policy.Placement;
 import io.oncefs.protocol.ServerInfo;
 
@@ -21,7 +21,7 @@ record ServerCapacity(long chunkBytes) {
   /** Whether a chunk is copied there. */
   boolean forCopies(ServerInfo server) {
     return !isKnown(server)
-        || CopyRoom.forAnother(server.capacityBytes(), server.freeBytes(), chunkBytes);
+        || CopySpace.allowsCopy(server.capacityBytes(), server.freeBytes(), chunkBytes);
   }
 
   /** What it does not take any more for want of space, and how much it wants; empty if nothing. */
@@ -31,7 +31,7 @@ record ServerCapacity(long chunkBytes) {
       return "takes no new chunks, needs " + (lacking + MIB - 1) / MIB + " MiB more";
     }
     boolean copies =
-        !isKnown(server) || CopyRoom.forOneStep(server.capacityBytes(), server.freeBytes());
+        !isKnown(server) || CopySpace.allowsStep(server.capacityBytes(), server.freeBytes());
     return copies ? "" : "takes no copies, its disk is nearly full";
   }
 

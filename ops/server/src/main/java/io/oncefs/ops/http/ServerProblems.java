@@ -108,7 +108,7 @@ final class ServerProblems {
 
   /** One in maintenance does while it runs, where there are too few others. */
   private static boolean takesNewIfNeeded(ServerInfo server) {
-    return server.duty().takesNew() || server.duty() == AdminState.MAINTENANCE;
+    return server.duty().acceptsNewReplicas() || server.duty() == AdminState.MAINTENANCE;
   }
 
   private static String addresses(List<ServerInfo> servers) {

@@ -100,7 +100,7 @@ public final class ServerLoad {
     choices.drop(file);
     List<Site> live = live(rows);
     if (Placement.chunkservers(live.stream().filter(each -> isGood(each, wish))) < wish.minimum()) {
-      live = live(rows, duty -> duty.takesNew() || duty == AdminState.MAINTENANCE);
+      live = live(rows, duty -> duty.acceptsNewReplicas() || duty == AdminState.MAINTENANCE);
     }
     List<Candidate> chosen = Placement.choose(live, wish, entropy.nextLong());
     choices.add(file, chosen.stream().map(Candidate::store).toList(), from, clock.nanos());
@@ -113,7 +113,7 @@ public final class ServerLoad {
 
   /** The servers that take new replicas and whose leases run. */
   List<Site> live(RowSource rows) {
-    return live(rows, AdminState::takesNew);
+    return live(rows, AdminState::acceptsNewReplicas);
   }
 
   private List<Site> live(RowSource rows, Predicate<AdminState> duties) {

@@ -198,7 +198,7 @@ public final class ReplicationMonitor {
       states.put(each.store(), state(each.store(), taken.contains(each.address()), duty, nowNanos));
       duties.put(each.store(), duty);
       HeartbeatReport beat = liveness.lastBeat(each.store());
-      if (beat != null && duty.takesNew() && liveness.isTrusted(each, nowNanos)) {
+      if (beat != null && duty.acceptsNewReplicas() && liveness.isTrusted(each, nowNanos)) {
         targets.put(
             each.store(),
             new Target(
@@ -252,7 +252,7 @@ public final class ReplicationMonitor {
     if (liveness.isLive(store, nowNanos)) {
       return resting
           ? ServerState.RESTING
-          : duty.takesNew() ? ServerState.GOOD : ServerState.LEAVING;
+          : duty.acceptsNewReplicas() ? ServerState.GOOD : ServerState.LEAVING;
     }
     if (taken) {
       return ServerState.GONE;

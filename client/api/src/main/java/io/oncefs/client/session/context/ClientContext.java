@@ -161,7 +161,7 @@ public record ClientContext(
       long timeoutNanos,
       Consumer<ChunkReply> onReply,
       BiConsumer<CallFailure, String> onFailure) {
-    call(to, request, timeoutNanos, loop::hereOrThere, onReply, onFailure);
+    call(to, request, timeoutNanos, loop::runHereOrExecute, onReply, onFailure);
   }
 
   /**

@@ -178,7 +178,7 @@ public final class MasterClient {
               if (completeOffLoop && address.equals(leader) && expected.isInstance(reply)) {
                 answer.complete(expected.cast(reply));
               } else {
-                loop.hereOrThere(() -> Call.this.onReply(address, reply));
+                loop.runHereOrExecute(() -> Call.this.onReply(address, reply));
               }
             }
 
@@ -203,7 +203,7 @@ public final class MasterClient {
       }
       wrongEndpoints = 0;
       // Followers answer queries too, so such a reply must not replace a known leader.
-      if (leader == null || !(request instanceof MasterRequest.Look)) {
+      if (leader == null || !(request instanceof MasterRequest.Query)) {
         leader = address;
       }
       if (expected.isInstance(reply)) {
@@ -227,7 +227,7 @@ public final class MasterClient {
         case UNAVAILABLE, OUTCOME_UNKNOWN -> {
           mayHaveHappened |= failed.code() == MasterReply.Failed.Code.OUTCOME_UNKNOWN;
           onProblem(failed.message());
-          if (request instanceof MasterRequest.Look) {
+          if (request instanceof MasterRequest.Query) {
             // It may be a follower that cannot reach the leader.
             skipMaster(address);
           }

@@ -5,7 +5,7 @@ import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterReply.Claimed;
 import io.oncefs.protocol.MasterReply.Identity;
 import io.oncefs.protocol.MasterRequest;
-import io.oncefs.protocol.MasterRequest.Look;
+import io.oncefs.protocol.MasterRequest.Query;
 import io.oncefs.protocol.rpc.CallFailure;
 import io.oncefs.protocol.rpc.CallListener;
 import io.oncefs.protocol.rpc.MasterCalls;
@@ -53,7 +53,7 @@ final class TermProbeReads implements MasterCalls {
       MasterRequest request,
       long timeoutNanos,
       CallListener<MasterReply> listener) {
-    if (!(request instanceof Look query)) {
+    if (!(request instanceof Query query)) {
       calls.call(address, request, timeoutNanos, listener);
       return;
     }
@@ -101,7 +101,7 @@ final class TermProbeReads implements MasterCalls {
    */
   private final class PendingRead implements CallListener<MasterReply> {
     private final String address;
-    private final Look query;
+    private final Query query;
     private final long beganNanos = clock.nanos();
     private final long timeoutNanos;
     private final CallListener<MasterReply> reader;
@@ -119,7 +119,7 @@ final class TermProbeReads implements MasterCalls {
 
     PendingRead(
         String address,
-        Look query,
+        Query query,
         long timeoutNanos,
         CallListener<MasterReply> reader,
         int witnesses) {
@@ -166,7 +166,7 @@ final class TermProbeReads implements MasterCalls {
         if (claimedLeader != null) {
           confirmLeader(claimedLeader);
         }
-      } else if (claimed.claim().isBorneOutBy(identities)) {
+      } else if (claimed.claim().isConfirmedBy(identities)) {
         accept(claimed.reply());
       } else {
         selector.onFailure();

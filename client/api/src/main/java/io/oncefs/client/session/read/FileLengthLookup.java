@@ -29,14 +29,14 @@ public final class FileLengthLookup {
   /**
    * Looks up the committed length.
    *
-   * @param chunks the file's cache, which learns what is found out about the last chunk
+   * @param chunks the file's cache, which is updated with the last chunk
    */
   public static CompletableFuture<Long> of(
       ClientContext context, ChunkLocationCache chunks, long deadlineNanos) {
     return measure(context, chunks, deadlineNanos).thenApply(Measured::length);
   }
 
-  /** The same, with what else was found out. */
+  /** Looks up the committed length, with the layout and the time of the last append. */
   public static CompletableFuture<Measured> measure(
       ClientContext context, ChunkLocationCache chunks, long deadlineNanos) {
     return chunks

@@ -233,7 +233,7 @@ public final class AppendSession {
    */
   private void dispatch(Runnable task) {
     if (singleInFlight) {
-      context.loop().hereOrThere(task);
+      context.loop().runHereOrExecute(task);
     } else {
       context.loop().execute(task);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class TermProbeReadsTest {
   private static final long SECOND = 1_000_000_000L;
   private static final ClusterId CLUSTER = new ClusterId(new Id128(1, 1));
-  private static final MasterRequest.Look QUERY = new MasterRequest.Stat("/f");
+  private static final MasterRequest.Query QUERY = new MasterRequest.Stat("/f");
   private static final MasterReply READ = new MasterReply.Deleted(1);
   private static final MasterReply PROVEN = new MasterReply.Deleted(2);
   private static final MasterReply CLAIMED =

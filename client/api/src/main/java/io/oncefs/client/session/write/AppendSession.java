@@ -279,20 +279,18 @@ public final class AppendSession {
 
   /**
    * Returns the failure for a repeat that is not found. What a stopped session sent may still
-   * arrive, unless it was fenced.
+   * arrive, unless it was fenced or a later sequence is recorded.
    */
   private Failure ifAbsent(long sequence) {
     Failure stopped = session.stopped();
     if (stopped != null && stopped.kind() == Failure.Kind.WRITER_FENCED) {
       return stopped;
     }
-    if (stopped != null
-        && stopped.kind() == Failure.Kind.FINISHED
-        && sequence > session.lastRecorded()) {
-      return stopped;
+    if (stopped == null || sequence <= session.lastRecorded()) {
+      return Failures.outOfSequence(session.lastRecorded());
     }
-    return stopped == null || stopped.kind() == Failure.Kind.FINISHED
-        ? Failures.outOfSequence(session.lastRecorded())
+    return stopped.kind() == Failure.Kind.FINISHED
+        ? stopped
         : Failures.outcomeUnknown(
             writer, sequence, "the record was not found, but may still arrive");
   }

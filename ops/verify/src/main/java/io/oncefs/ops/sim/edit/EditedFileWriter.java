@@ -183,7 +183,8 @@ final class EditedFileWriter extends EditActor {
     long id = workload.freshRecordId();
     ByteBuffer.wrap(bytes).putLong(id);
     boolean skip = random.nextInt(4) == 0;
-    Past record = new Past(opened.appender.lastSequence() + (skip ? 2 : 1), Slice.of(bytes));
+    long previous = opened.appender.lastSequence();
+    Past record = new Past(previous + (skip ? 2 : 1), Slice.of(bytes));
     WriterCall call = call(opened, record.sequence());
     then(
         opened.appender.append(record.sequence(), record.bytes(), ANY_LENGTH),
@@ -197,7 +198,7 @@ final class EditedFileWriter extends EditActor {
           then.run();
         },
         failure -> {
-          call.appendFailed(id, failure, opened.fenced);
+          call.appendFailed(id, failure, opened.fenced, previous);
           if (failure.kind() == Failure.Kind.FINISHED) {
             saw(CoverageProbe.APPEND_TO_FINISHED);
           } else if (failure.kind() == Failure.Kind.QUOTA_EXCEEDED) {

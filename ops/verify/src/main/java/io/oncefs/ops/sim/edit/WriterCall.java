@@ -94,8 +94,9 @@ final class WriterCall {
    * A new record failed.
    *
    * @param fenced whether a successor has begun to open the writer
+   * @param previous the last sequence of this incarnation before the call
    */
-  void appendFailed(long recordId, Failure failure, boolean fenced) {
+  void appendFailed(long recordId, Failure failure, boolean fenced, long previous) {
     ModelFile.Placed early = file.records.get(recordId);
     boolean freedWithFile =
         early != null && failure.kind() == Kind.NOT_FOUND && workload.isFreed(early.chunk());
@@ -105,7 +106,7 @@ final class WriterCall {
         () -> {
           boolean absent = !file.records.containsKey(recordId);
           return switch (failure.kind()) {
-            case OUTCOME_UNKNOWN -> mayBeUnknown(failure, fenced);
+            case OUTCOME_UNKNOWN -> mayBeUnknown(failure, fenced, previous);
             case WRITER_FENCED -> fenced && absent;
             case UNAVAILABLE -> deliveryTimedOut() && absent;
             default -> isRefusedByFile(failure) && (absent || freedWithFile);
@@ -117,20 +118,31 @@ final class WriterCall {
    * Without a timeout, an outcome is unknown only if the writer had to stop and its record can have
    * been freed. A fenced writer must be told of the fence even then.
    */
-  private boolean mayBeUnknown(Failure failure, boolean fenced) {
+  private boolean mayBeUnknown(Failure failure, boolean fenced, long previous) {
     if (deliveryTimedOut() || after.gone()) {
       return true;
     }
     boolean freed = mayBeTrimmed() || mayBeCutOff();
     Failure cause = failure.earlier();
     if (cause == null) {
-      return freed && (after.finished() || workload.model.hadQuota);
+      return (freed || (fenced && mayBeFreedAfter(previous)))
+          && (after.finished() || workload.model.hadQuota);
     }
     boolean overtaken = file.recordsOf(writer).ceilingKey(sequence) != null;
     return fenced
         && cause.kind() == Kind.WRITER_FENCED
         && freed
         && (overtaken || after.finished() || workload.model.hadQuota);
+  }
+
+  /**
+   * Returns whether the part of the file after a sequence can have been freed. A fenced writer's
+   * attempt would lie there, whichever sequences its successor has used since.
+   */
+  private boolean mayBeFreedAfter(long previous) {
+    Map.Entry<Long, ModelFile.Placed> last = file.recordsOf(writer).floorEntry(previous);
+    return (last == null ? after.firstOffset() > 0 : isBeforeTrim(last.getValue()))
+        || after.version() > (last == null ? 0 : last.getValue().version());
   }
 
   /** A writer that knows of its fence appended again. */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Clones and replaces files without widening anybody's access to their content. */
+/** Clones and replaces files without widening any user's access to their content. */
 final class FileCopier {
   private static final Logger LOG = LoggerFactory.getLogger(FileCopier.class);
 

@@ -47,8 +47,8 @@ final class FileEditor {
   }
 
   /**
-   * This client's open readers learn of the change at once. If the lookup fails, they learn of it
-   * like all others.
+   * Tells this client's open readers of the change at once. If the lookup fails, they learn of it
+   * later, like those of other clients.
    */
   private FileInfo notifyReaders(FileInfo changed) throws OnceFsException {
     ExceptionMapper.await(

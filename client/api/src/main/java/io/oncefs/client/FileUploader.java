@@ -103,7 +103,8 @@ final class FileUploader {
   }
 
   /**
-   * The last bytes go to a temporary file, which one change then joins to the file and finishes it.
+   * Writes the last bytes to a temporary file. One change then appends that to the file and
+   * finishes it.
    */
   FileInfo finish(String path, byte[] last) throws OnceFsException {
     FileStatus file = namespace.file(path);

@@ -31,7 +31,7 @@ final class PropertyClient {
     this.namespace = namespace;
   }
 
-  /** Makes a change to what is at a path. */
+  /** Makes a change to the file or directory at a path. */
   void set(String path, BiFunction<RequestId, String, MasterRequest.Change> change)
       throws OnceFsException {
     String checked = TextChecks.path(path);

@@ -42,7 +42,10 @@ final class TailSealer {
     }
   }
 
-  /** An open tail would count against quotas at its full size until it is sealed, a day later. */
+  /**
+   * Seals the open tail. It would otherwise count against quotas at its full size until it is
+   * sealed a day later.
+   */
   void sealTail(FileId file, long length) throws OnceFsException {
     MasterRequest.ListChunks last = new MasterRequest.ListChunks(file, length, 1, true);
     ChunkInfo tail =

@@ -138,8 +138,8 @@ public final class Transactions {
     }
   }
 
-  private TransactionStatus ask(MasterRequest.Query look) throws OnceFsException {
-    return ExceptionMapper.await(session.ask(look, MasterReply.Transaction.class)).status();
+  private TransactionStatus ask(MasterRequest.Query query) throws OnceFsException {
+    return ExceptionMapper.await(session.ask(query, MasterReply.Transaction.class)).status();
   }
 
   MasterReply.Transaction step(Function<RequestId, MasterRequest.Change> step)

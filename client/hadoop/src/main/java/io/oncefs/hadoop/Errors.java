@@ -29,7 +29,7 @@ final class Errors {
     T run() throws IOException;
   }
 
-  /** The same without a result. */
+  /** An action without a result that may fail with one of the client's exceptions. */
   interface Action {
     void run() throws IOException;
   }

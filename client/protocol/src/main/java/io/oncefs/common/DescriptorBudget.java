@@ -26,7 +26,7 @@ public record DescriptorBudget(int spare) {
 
   private static volatile int servers = 1;
 
-  /** Declares that so many servers, such as the disks of a chunkserver, share this process. */
+  /** Declares that this many servers, such as the disks of a chunkserver, share this process. */
   public static void divideAmong(int count) {
     servers = count;
   }

@@ -107,7 +107,10 @@ public record CallContext(
     return maySend(request.getClass());
   }
 
-  /** The same for a request to a master. A witnessed read needs what the read itself needs. */
+  /**
+   * Whether the caller may send this request to a master. A witnessed query needs the roles of the
+   * query itself.
+   */
   public boolean maySend(MasterRequest request) {
     if (request instanceof MasterRequest.SealChunk seal && seal.clean() != null) {
       // Only a primary can vouch for the position of all replicas.

@@ -67,14 +67,14 @@ public record FileLayout(
 
     /** Returns these truncations followed by one to the given length. */
     public Truncations then(long length) {
-      List<Cut> kept = new ArrayList<>(cuts);
-      kept.removeIf(cut -> cut.length() >= length);
-      kept.add(new Cut(count() + 1, length));
-      if (kept.size() > CUTS_MAX) {
-        Cut oldest = kept.remove(0);
-        kept.set(0, new Cut(kept.get(0).number(), oldest.length()));
+      List<Cut> remaining = new ArrayList<>(cuts);
+      remaining.removeIf(cut -> cut.length() >= length);
+      remaining.add(new Cut(count() + 1, length));
+      if (remaining.size() > CUTS_MAX) {
+        Cut oldest = remaining.remove(0);
+        remaining.set(0, new Cut(remaining.get(0).number(), oldest.length()));
       }
-      return new Truncations(kept);
+      return new Truncations(remaining);
     }
   }
 

@@ -51,7 +51,7 @@ public record Operation(Account user, Kind kind, String path, String other, int 
     MKDIR(Target.NOTHING),
     /** Puts a new file of one byte in the place of another. */
     REPLACE(Target.FILE),
-    /** The same with the rule of HDFS. */
+    /** Replaces a file like {@link #REPLACE}, but under the permission rule of HDFS. */
     OVERWRITE(Target.FILE),
     RENAME(Target.ANY),
     COPY(Target.FILE),

@@ -211,14 +211,14 @@ public final class PermissionCheck {
         && model.trash.stream().filter(each -> (each.path() + "/").startsWith(below)).count() == 1;
   }
 
-  /** Returns an unused path in a directory that is not deep and not inside {@code outside}. */
-  private String newPath(Node outside) {
+  /** Returns an unused path in a directory that is not deep and not inside {@code excluded}. */
+  private String newPath(Node excluded) {
     List<Node> directories =
         model
             .root
             .tree()
             .filter(each -> each.directory && each.above().count() < 3)
-            .filter(each -> outside == null || outside.tree().noneMatch(each::equals))
+            .filter(each -> excluded == null || excluded.tree().noneMatch(each::equals))
             .toList();
     return pick(directories).path() + "/n" + ++names;
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which connections to a gRPC port are made, refused and given up. */
+/** Checks which connections to a gRPC port are accepted, refused and closed. */
 @Timeout(60)
 class ConnectionsTest {
   private static final ChunkReply REPLY = new Refused(Refused.Code.INVALID, 0, "answered");
@@ -75,7 +75,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aClientBeyondTheLimitIsToldWhyAndIsServedWhenAnotherLeaves() throws Exception {
+  void refusesAClientBeyondTheLimitUntilAnotherLeaves() throws Exception {
     assertEquals(REPLY, ask(loopback.chunkCalls).reply());
     try (GrpcChunkCalls second = new GrpcChunkCalls(loopback.network)) {
       Outcome<ChunkReply> outcome = ask(second);

@@ -101,7 +101,7 @@ public interface Rule {
     };
   }
 
-  /** A duration of at least so many milliseconds. */
+  /** A duration of at least this many milliseconds. */
   static Rule duration(long minMillis) {
     return (value, standard, warn) -> {
       ConfigValue usable = duration(value);
@@ -116,7 +116,7 @@ public interface Rule {
     };
   }
 
-  /** A duration above zero and of at most so many minutes. */
+  /** A duration above zero and of at most this many minutes. */
   static Rule timeout(long maxMinutes) {
     return (value, standard, warn) -> {
       ConfigValue usable = duration(value);

@@ -11,5 +11,5 @@ public record TokenKey(long id, Slice secret) {
   public static final int SECRET_BYTES = 32;
 
   /** The newest key, the one that signs until chunkservers have it, and the one before. */
-  public static final int KEPT = 3;
+  public static final int RETAINED_KEYS = 3;
 }

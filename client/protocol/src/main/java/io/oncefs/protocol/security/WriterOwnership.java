@@ -16,9 +16,10 @@ public final class WriterOwnership {
 
   /** Turns random bits into the id of a writer that belongs to the user. */
   public static Id128 randomIdOf(String user, Id128 random) {
-    long kept = random.low() & ~TAG;
-    long tag = BearerToken.hashOf(user + " " + random.high() + " " + kept).buffer().getInt() & TAG;
-    return new Id128(random.high(), kept | tag);
+    long untagged = random.low() & ~TAG;
+    long tag =
+        BearerToken.hashOf(user + " " + random.high() + " " + untagged).buffer().getInt() & TAG;
+    return new Id128(random.high(), untagged | tag);
   }
 
   /** Whether the writer belongs to the user. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Feeds a parser seeded mutations of valid inputs. Anything that the parser throws fails the test,
  * and so does an input for which it allocates too much.
  *
- * <p>With {@code -Doncefs.fuzz.seconds=600} it goes on for that long.
+ * <p>With {@code -Doncefs.fuzz.seconds=600} it runs for that long.
  */
 public final class Mutations {
   private static final long SECONDS = Long.getLong("oncefs.fuzz.seconds", 0);
@@ -28,7 +28,7 @@ public final class Mutations {
 
   private Mutations() {}
 
-  /** Tries at least so many inputs, of which the parser must reject some. */
+  /** Tries at least this many inputs, of which the parser must reject some. */
   public static void run(String name, int rounds, List<byte[]> valid, Parser parser)
       throws Exception {
     for (byte[] each : valid) {

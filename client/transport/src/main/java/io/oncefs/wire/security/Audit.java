@@ -60,7 +60,7 @@ public final class Audit {
   }
 
   static String quote(String text) {
-    String kept = text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
-    return '"' + Printable.of(kept.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
+    String clipped = text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text;
+    return '"' + Printable.of(clipped.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the calls of clients whose connections exceed a limit. Other servers identify themselves
- * in a header and are exempt, so replication and heartbeats go on while clients are refused.
+ * in a header and are exempt, so replication and heartbeats continue while clients are refused.
  *
  * <p>The status is {@code UNAVAILABLE}, on which a client closes its connection and tries again.
  */

@@ -117,7 +117,7 @@ class FileHandlesTest {
       assertEquals(4, bob.stat(listed).length());
     }
 
-    for (int i = 0; i < TokenKey.KEPT; i++) {
+    for (int i = 0; i < TokenKey.RETAINED_KEYS; i++) {
       CLUSTER.admin.rotateTokenKey();
     }
     restartMaster();

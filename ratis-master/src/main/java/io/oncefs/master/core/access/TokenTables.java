@@ -37,7 +37,8 @@ public final class TokenTables {
     List<TokenKey> keys = new ArrayList<>(keys(tables::table));
     long id = keys.isEmpty() ? nowMillis : Math.max(nowMillis, keys.get(keys.size() - 1).id() + 1);
     keys.add(new TokenKey(id, secret));
-    List<TokenKey> kept = keys.subList(Math.max(0, keys.size() - TokenKey.KEPT), keys.size());
+    List<TokenKey> kept =
+        keys.subList(Math.max(0, keys.size() - TokenKey.RETAINED_KEYS), keys.size());
     tables.table(KEYS).put(RING, List.copyOf(kept));
   }
 

@@ -79,7 +79,7 @@ public final class ChunkTokens {
     return user == null ? random : WriterOwnership.randomIdOf(user, random);
   }
 
-  /** Takes what came with a reply. */
+  /** Stores the tokens of a reply. */
   public void onGrant(MasterRequest request, MasterReply.Granted granted) {
     Grant grant = granted.grant();
     principal = grant.principal();

@@ -35,7 +35,7 @@ public final class FileHandles {
     return RecentlyUsed.map(ENTRIES_MAX);
   }
 
-  /** Takes what came with a reply. */
+  /** Stores the handles of a reply. */
   public void onGrant(MasterReply.Granted granted) {
     FileHandle handle = granted.grant().handle();
     if (handle == null) {

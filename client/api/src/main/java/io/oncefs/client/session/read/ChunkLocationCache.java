@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A sealed chunk never changes, although its replicas may move and restored masters may not know
  * it. For the open chunk, the cache keeps how much is known to be committed in that very chunk. The
  * file's length alone does not show that: the chunk may have been sealed below it, and a replica
- * that has not heard of the seal still holds aborted bytes.
+ * that does not know the seal still holds aborted bytes.
  *
- * <p>A truncation gives offsets a new meaning, so the cache is emptied when it hears of one. Each
+ * <p>A truncation gives offsets a new meaning, so the cache is emptied when it learns of one. Each
  * reader remembers the number of truncations that its lengths refer to, and checks its reads with
  * {@link #refusal}.
  *

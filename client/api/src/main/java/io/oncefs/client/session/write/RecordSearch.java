@@ -378,7 +378,7 @@ final class RecordSearch {
   /** Returns whether a truncation can have left a length from {@code from} to {@code to}. */
   private static boolean mayBeCutWithin(FileLayout layout, long from, long to) {
     List<FileLayout.Cut> cuts = layout.truncations().cuts();
-    // After so many truncations, the first cut also stands for forgotten ones below the second.
+    // After this many truncations, the first cut also stands for forgotten ones below the second.
     boolean forgotten =
         layout.truncations().count() > FileLayout.Truncations.CUTS_MAX
             && cuts.get(0).length() <= to

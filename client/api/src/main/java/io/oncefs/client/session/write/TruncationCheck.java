@@ -42,7 +42,7 @@ final class TruncationCheck {
     INTACT,
     CUT,
     UNKNOWN,
-    /** A question was sent, whose answer is needed first. */
+    /** A request was sent, and its reply is needed first. */
     PENDING
   }
 
@@ -60,7 +60,7 @@ final class TruncationCheck {
   private @Nullable Listing listing;
   private @Nullable Page page;
 
-  /** Whether the last question failed. The checks that waited for it have less time left. */
+  /** Whether the last request failed. The checks that waited for it have less time left. */
   private boolean retrying;
 
   TruncationCheck(
@@ -142,9 +142,9 @@ final class TruncationCheck {
         || record.sequence() > records.to()) {
       return lookUp(covering, record.sequence());
     }
-    boolean there =
+    boolean present =
         records.results().stream().anyMatch(each -> each.sequence() == record.sequence());
-    return there ? Verdict.INTACT : Verdict.CUT;
+    return present ? Verdict.INTACT : Verdict.CUT;
   }
 
   /** Decides about a record that ends at {@code end}, and that no chunk of the file covers. */

@@ -167,7 +167,7 @@ public final class TokenCommand {
           boolean all)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
-      for (int i = 0; i < (all ? TokenKey.KEPT : 1); i++) {
+      for (int i = 0; i < (all ? TokenKey.RETAINED_KEYS : 1); i++) {
         fs.rotateTokenKey();
       }
     }

@@ -13,7 +13,7 @@ import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.ops.daemon.RunningMaster;
 import io.oncefs.ops.http.AdminGuard;
 import io.oncefs.ops.http.MasterPorts;
-import io.oncefs.ops.http.NodeView;
+import io.oncefs.ops.http.view.NodeView;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;

@@ -2,7 +2,7 @@ package io.oncefs.ops.cluster;
 
 import io.oncefs.ops.cluster.Await.NotYet;
 import io.oncefs.ops.http.AdminClient;
-import io.oncefs.ops.http.NodeView;
+import io.oncefs.ops.http.view.NodeView;
 import java.io.IOException;
 import java.util.stream.Collectors;
 

@@ -1,7 +1,7 @@
 package io.oncefs.ops.s3;
 
 import io.oncefs.ops.http.AdminGuard;
-import io.oncefs.ops.http.NodeView;
+import io.oncefs.ops.http.view.NodeView;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.ServiceLoader;

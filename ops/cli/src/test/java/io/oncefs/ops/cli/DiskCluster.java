@@ -13,7 +13,7 @@ import io.oncefs.ops.config.DaemonSettings;
 import io.oncefs.ops.daemon.ChunkStores;
 import io.oncefs.ops.daemon.RunningChunkserver;
 import io.oncefs.ops.http.AdminGuard;
-import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.ops.http.view.ReadinessCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.oncefs.ops.daemon;
 
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.ops.http.view.ReadinessCheck;
 
 /** Whether a chunkserver's disk can be written to. */
 final class DiskCheck {

@@ -3,7 +3,7 @@ package io.oncefs.ops.daemon;
 import io.oncefs.chunk.ChunkConfig;
 import io.oncefs.chunk.ChunkServer;
 import io.oncefs.chunk.store.StoreException;
-import io.oncefs.ops.http.ReadinessCheck;
+import io.oncefs.ops.http.view.ReadinessCheck;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.real.DirectoryInUse;
 import java.io.IOException;

@@ -129,7 +129,7 @@ public final class AdminClient {
   /**
    * Gets one page from several servers at once, and leaves out those that do not answer in time.
    */
-  Map<String, Reply> getAll(Collection<String> servers, String path, Duration timeout) {
+  public Map<String, Reply> getAll(Collection<String> servers, String path, Duration timeout) {
     Map<String, Asked> requests = new LinkedHashMap<>();
     for (String each : servers) {
       try {
@@ -153,7 +153,7 @@ public final class AdminClient {
   }
 
   /** Asks for one page and does not wait. */
-  Asked ask(String server, String path, Duration patience) {
+  public Asked ask(String server, String path, Duration patience) {
     return new Asked(server, send(server, path, null), patience);
   }
 
@@ -191,7 +191,7 @@ public final class AdminClient {
   }
 
   /** A request under way. Its own timeout would end with the headers, and spare the body. */
-  final class Asked {
+  public final class Asked {
     private final String server;
     private final long deadlineNanos;
     private final CompletableFuture<HttpResponse<String>> exchange;
@@ -208,7 +208,7 @@ public final class AdminClient {
      *
      * @throws IOException if nobody answers in time
      */
-    Reply reply() throws IOException, InterruptedException {
+    public Reply reply() throws IOException, InterruptedException {
       try {
         HttpResponse<String> response =
             exchange.get(deadlineNanos - clock.nanos(), TimeUnit.NANOSECONDS);

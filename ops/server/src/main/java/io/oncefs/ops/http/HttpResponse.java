@@ -22,11 +22,11 @@ public record HttpResponse(int status, String contentType, String body) {
     return new HttpResponse(status, "text/plain; charset=utf-8", text);
   }
 
-  static HttpResponse html(String page) {
+  public static HttpResponse html(String page) {
     return new HttpResponse(200, "text/html; charset=utf-8", page);
   }
 
-  static HttpResponse failure(int status, String code, String message) {
+  public static HttpResponse failure(int status, String code, String message) {
     return json(status, Map.of("error", Map.of("code", code, "message", message)));
   }
 }

@@ -25,7 +25,7 @@ public final class LogLevels {
   }
 
   /** Lists the loggers that have a level of their own. */
-  static HttpResponse list() {
+  public static HttpResponse list() {
     Map<String, String> levels = new TreeMap<>();
     for (Logger each : context().getLoggerList()) {
       if (each.getLevel() != null) {
@@ -36,7 +36,7 @@ public final class LogLevels {
   }
 
   /** Sets the level of the logger, and lists the levels. */
-  static HttpResponse set(Map<String, String> query) {
+  public static HttpResponse set(Map<String, String> query) {
     String name = query.getOrDefault("logger", "");
     String level = query.getOrDefault("level", "").toLowerCase(Locale.ROOT);
     boolean root = name.equalsIgnoreCase(Logger.ROOT_LOGGER_NAME);

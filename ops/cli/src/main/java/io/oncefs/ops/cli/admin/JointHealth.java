@@ -2,7 +2,7 @@ package io.oncefs.ops.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.oncefs.ops.http.Problem;
+import io.oncefs.ops.http.health.Problem;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -13,7 +13,7 @@ import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.http.MasterPorts;
-import io.oncefs.ops.http.SecurityStatus;
+import io.oncefs.ops.http.health.SecurityStatus;
 import io.oncefs.wire.security.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;

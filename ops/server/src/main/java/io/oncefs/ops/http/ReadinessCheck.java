@@ -1,4 +1,0 @@
-package io.oncefs.ops.http;
-
-/** Holds the result of one check behind {@code /readyz}. */
-public record ReadinessCheck(String name, boolean holds, String detail) {}

@@ -1,0 +1,102 @@
+package io.oncefs.ops.http.health;
+
+import io.oncefs.common.ShellWord;
+import io.oncefs.ops.http.MasterPorts;
+import io.oncefs.ops.http.view.ChunksSummary;
+import io.oncefs.ops.text.Counted;
+import io.oncefs.protocol.ServerInfo;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What is wrong with the chunks, as the leader sees them. */
+final class ChunkProblems {
+  private static final String NOT_COUNTED = "CHUNKS_NOT_COUNTED";
+
+  private ChunkProblems() {}
+
+  /**
+   * What a master says that does not lead: it cannot know of any.
+   *
+   * @param leader whom to ask instead; null if it knows none
+   */
+  static Problem notLeading(RaftStatus.@Nullable Leader leader) {
+    return new Problem(
+        NOT_COUNTED,
+        1,
+        Problem.DEGRADED,
+        "this master is not the leader, and only the leader knows the health of the chunks",
+        leader == null
+            ? "try again when there is a leader; see oncefs raft status"
+            : "oncefs cluster health -m " + ShellWord.of(MasterPorts.grpcOfRaft(leader.address())));
+  }
+
+  static List<Problem> of(
+      ChunksSummary chunks, List<ServerInfo> servers, ServerCapacity room, Fixes fixes) {
+    List<Problem> problems = new ArrayList<>();
+    if (!chunks.counted()) {
+      problems.add(
+          new Problem(
+              NOT_COUNTED,
+              1,
+              Problem.DEGRADED,
+              "the new leader has not finished its pass over all chunks, so their health is"
+                  + " unknown",
+              "this finishes automatically; try again"));
+    }
+    add(
+        problems,
+        "CHUNKS_UNAVAILABLE",
+        chunks.unavailable(),
+        Problem.UNHEALTHY,
+        "whose replicas are all on servers that do not answer",
+        fixes.startChunkservers());
+    add(
+        problems,
+        "CHUNKS_DAMAGED",
+        chunks.damaged(),
+        Problem.UNHEALTHY,
+        "with a bad replica and no other that is known to be intact",
+        "start the servers that hold other replicas; to list the damaged chunks: oncefs fsck /");
+    add(
+        problems,
+        "CHUNKS_WITH_ONE_REPLICA",
+        chunks.oneReplica(),
+        Problem.DEGRADED,
+        "with only one good replica; such chunks are re-replicated first",
+        ServerProblems.startOrAdd(servers, fixes));
+    add(
+        problems,
+        "CHUNKS_UNDER_REPLICATED",
+        chunks.underGoal(),
+        Problem.DEGRADED,
+        "with too few good replicas; "
+            + Counted.of(chunks.copiesUnderWay(), "copy is", "copies are")
+            + " under way"
+            + ServerProblems.shortOfRoom(servers, room),
+        "re-replication is automatic; if too few servers have room, " + fixes.addChunkserver());
+    add(
+        problems,
+        "CHUNKS_SHARING_RACK",
+        chunks.sharingRack(),
+        Problem.DEGRADED,
+        "with two replicas in one rack and none in another; "
+            + (chunks.balancing()
+                ? "a replica moves there unless that rack's servers are much fuller than average"
+                : "no replica moves while balancing is stopped"),
+        chunks.balancing()
+            ? "replicas move automatically; if there is no room, in the rack with the fullest"
+                + " servers "
+                + fixes.addChunkserver()
+            : "oncefs balance start");
+    return problems;
+  }
+
+  private static void add(
+      List<Problem> problems, String code, long count, String severity, String what, String fix) {
+    if (count > 0) {
+      problems.add(
+          new Problem(code, count, severity, Counted.of(count, "chunk") + " " + what, fix));
+    }
+  }
+}

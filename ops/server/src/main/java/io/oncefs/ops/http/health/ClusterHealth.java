@@ -1,0 +1,48 @@
+package io.oncefs.ops.http.health;
+
+import io.oncefs.master.log.LogStatus;
+import io.oncefs.ops.http.view.DiskRow;
+import io.oncefs.ops.http.view.MasterView;
+import io.oncefs.protocol.ServerInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The document behind {@code /v1/cluster/health}: what one master thinks of the whole cluster. */
+public record ClusterHealth(
+    int schema, String clusterId, String node, String role, String health, List<Problem> problems) {
+  private static final int SCHEMA = 1;
+
+  /**
+   * Collects the problems.
+   *
+   * @param lookup returns the disks of the chunkservers that have the given stores
+   */
+  public static ClusterHealth of(
+      MasterView master, Function<List<ServerInfo>, List<DiskRow>> lookup) {
+    LogStatus log = master.log();
+    Fixes fixes = new Fixes(master);
+    List<Problem> problems = new ArrayList<>(RaftProblems.of(log, fixes));
+    if (log.voters() < master.mastersConfigured()) {
+      problems.add(RaftProblems.tooFewVoters(log, master.mastersConfigured(), fixes));
+    }
+    problems.addAll(SecurityStatus.problems(master));
+    ServerCapacity room = new ServerCapacity(master.chunkBytes());
+    List<ServerInfo> servers = master.servers();
+    DiskProblems disks = new DiskProblems(servers, room, lookup);
+    problems.addAll(ServerProblems.of(servers, master.minimumReplicas(), room, disks, fixes));
+    if (log.role() == LogStatus.Role.LEADER) {
+      problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room, fixes));
+      problems.addAll(TransactionProblems.of(master.transactions()));
+    } else {
+      problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));
+    }
+    return new ClusterHealth(
+        SCHEMA,
+        master.clusterId(),
+        master.id(),
+        log.role().name(),
+        Problem.worst(problems),
+        fixes.complete(problems));
+  }
+}

@@ -1,0 +1,92 @@
+package io.oncefs.ops.http.health;
+
+import io.oncefs.master.log.LogStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What is wrong with the quorum, as far as one master can tell. */
+final class RaftProblems {
+  /** More than this many unapplied entries is not a hiccup any more. */
+  private static final long APPLY_LAG_MAX = 10_000;
+
+  private RaftProblems() {}
+
+  static List<Problem> of(LogStatus status, Fixes fixes) {
+    List<Problem> problems = new ArrayList<>();
+    if (status.lifecycle() != LogStatus.Lifecycle.RUNNING) {
+      problems.add(
+          new Problem(
+              "LOG_NOT_RUNNING",
+              1,
+              Problem.UNHEALTHY,
+              "the log of this master is " + status.lifecycle(),
+              "restart this master and read its log"));
+    }
+    if (!status.hasRoom()) {
+      problems.add(diskFull(status));
+    }
+    if (status.leader() == null) {
+      problems.add(
+          new Problem(
+              "NO_LEADER",
+              1,
+              Problem.UNHEALTHY,
+              "this master knows no leader; appends to open chunks continue, but metadata"
+                  + " operations wait",
+              status.votersRequired() + " masters must reach each other; " + fixes.startMasters()));
+    }
+    List<String> silent =
+        status.peers().stream()
+            .filter(peer -> Boolean.FALSE.equals(peer.healthy()))
+            .map(peer -> peer.id() + " (" + peer.address() + ")")
+            .toList();
+    if (!silent.isEmpty()) {
+      problems.add(
+          new Problem(
+              "MASTER_SILENT",
+              silent.size(),
+              Problem.DEGRADED,
+              "no answer from " + String.join(", ", silent),
+              fixes.startMasters()));
+    }
+    if (status.log().applyLag() > APPLY_LAG_MAX) {
+      problems.add(
+          new Problem(
+              "APPLY_LAG",
+              status.log().applyLag(),
+              Problem.DEGRADED,
+              "committed entries are waiting to be applied",
+              "check this master's disk and CPU"));
+    }
+    return problems;
+  }
+
+  /** As after a restore, which begins with one. */
+  static Problem tooFewVoters(LogStatus log, int configured, Fixes fixes) {
+    int voters = log.voters();
+    return new Problem(
+        "MASTERS_MISSING",
+        configured - voters,
+        Problem.DEGRADED,
+        "the quorum has only " + voters + " of the " + configured + " masters in oncefs.masters",
+        fixes.replaceMasters(log));
+  }
+
+  private static Problem diskFull(LogStatus status) {
+    boolean leads = status.role() == LogStatus.Role.LEADER;
+    return new Problem(
+        Problem.MASTER_DISK_FULL,
+        1,
+        leads ? Problem.UNHEALTHY : Problem.DEGRADED,
+        "the disk of "
+            + status.node()
+            + " ("
+            + status.address()
+            + ") is full: "
+            + (leads
+                ? "it is the leader, and refuses all changes to files and chunks"
+                : "it should not become the leader, and exits if it cannot write its log"),
+        "free disk space there; the master resumes automatically, or start it again if it has"
+            + " exited");
+  }
+}

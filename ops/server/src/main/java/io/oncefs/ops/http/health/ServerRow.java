@@ -1,0 +1,43 @@
+package io.oncefs.ops.http.health;
+
+import io.oncefs.protocol.ServerInfo;
+
+/**
+ * One chunkserver in {@code /v1/servers}; field names are a published interface.
+ *
+ * @param shortage what it does not take for want of space, in words; empty if nothing
+ */
+public record ServerRow(
+    String store,
+    long generation,
+    String address,
+    String http,
+    String rack,
+    boolean live,
+    long heartbeatAgeMs,
+    long capacityBytes,
+    long freeBytes,
+    long chunks,
+    String duty,
+    long dutyLeftMs,
+    long depending,
+    String shortage) {
+
+  public static ServerRow of(ServerInfo server, ServerCapacity room) {
+    return new ServerRow(
+        server.store().toString(),
+        server.generation().value(),
+        server.address(),
+        server.httpAddress(),
+        server.rack(),
+        server.live(),
+        server.heartbeatAgeMillis(),
+        server.capacityBytes(),
+        server.freeBytes(),
+        server.chunks(),
+        server.duty().name(),
+        server.dutyLeftMillis(),
+        server.depending(),
+        room.shortage(server));
+  }
+}

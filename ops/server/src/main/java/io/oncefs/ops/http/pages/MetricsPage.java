@@ -1,0 +1,113 @@
+package io.oncefs.ops.http.pages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Metric;
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.jvm.BufferPoolMetricSet;
+import com.codahale.metrics.jvm.GarbageCollectorMetricSet;
+import com.codahale.metrics.jvm.MemoryUsageGaugeSet;
+import com.codahale.metrics.jvm.ThreadStatesGaugeSet;
+import io.oncefs.master.ratis.RatisMetrics;
+import io.oncefs.ops.http.HttpResponse;
+import io.oncefs.ops.http.Page;
+import io.oncefs.ops.http.health.ClusterHealth;
+import io.oncefs.ops.http.health.Problem;
+import io.oncefs.ops.http.metrics.PrometheusFamilies;
+import io.oncefs.ops.http.metrics.RaftMetrics;
+import io.oncefs.ops.http.view.ChunkserverView;
+import io.oncefs.ops.http.view.MasterView;
+import io.oncefs.ops.http.view.NodeView;
+import io.prometheus.metrics.config.EscapingScheme;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The server's metrics and those of its JVM, in Prometheus' text format. */
+final class MetricsPage implements Page {
+  private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
+  private final NodeView node;
+
+  /** Registered once in a process, at the first scrape. */
+  private static final class Jvm {
+    static final PrometheusRegistry STANDARD = new PrometheusRegistry();
+    static final MetricRegistry DEPRECATED = new MetricRegistry();
+
+    static {
+      JvmMetrics.builder().register(STANDARD);
+      DEPRECATED.register("jvm.memory", new MemoryUsageGaugeSet());
+      DEPRECATED.register("jvm.gc", new GarbageCollectorMetricSet());
+      DEPRECATED.register("jvm.threads", new ThreadStatesGaugeSet());
+      DEPRECATED.register(
+          "jvm.buffers", new BufferPoolMetricSet(ManagementFactory.getPlatformMBeanServer()));
+    }
+
+    private Jvm() {}
+  }
+
+  MetricsPage(NodeView node) {
+    this.node = node;
+  }
+
+  @Override
+  public HttpResponse get(Map<String, String> query) {
+    String deprecated = query.getOrDefault("deprecated", "true");
+    if (!deprecated.equals("true") && !deprecated.equals("false")) {
+      return HttpResponse.failure(400, "INVALID", "deprecated must be true or false");
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      writer.write(out, collect(deprecated.equals("true")), EscapingScheme.UNDERSCORE_ESCAPING);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new HttpResponse(200, PrometheusTextFormatWriter.CONTENT_TYPE, out.toString(UTF_8));
+  }
+
+  private MetricSnapshots collect(boolean deprecated) {
+    PrometheusFamilies families = new PrometheusFamilies(deprecated);
+    if (node instanceof ChunkserverView chunkserver) {
+      chunkserver
+          .metricsByDisk()
+          .forEach(
+              (disk, registries) -> {
+                Labels labels = disk.isEmpty() ? Labels.EMPTY : Labels.of("disk", disk);
+                registries.forEach(each -> families.add(each.getMetrics(), labels));
+              });
+    } else {
+      families.add(node.metrics().getMetrics(), Labels.EMPTY);
+    }
+    if (node instanceof MasterView master) {
+      families.add(RaftMetrics.of(RatisMetrics.registry(), master.id()), Labels.EMPTY);
+      families.add(problems(master), Labels.EMPTY);
+    }
+    if (deprecated) {
+      families.add(Jvm.DEPRECATED.getMetrics(), Labels.EMPTY);
+    }
+    List<MetricSnapshot> all = families.snapshots();
+    Jvm.STANDARD.scrape().forEach(all::add);
+    return new MetricSnapshots(all);
+  }
+
+  private static Map<String, Metric> problems(MasterView master) {
+    Map<String, Long> counts = new HashMap<>();
+    if (master.log().leaderReady()) {
+      for (Problem each : ClusterHealth.of(master, stores -> List.of()).problems()) {
+        String labels = "{code=" + each.code() + ",severity=" + each.severity() + "}";
+        counts.merge("problems" + labels, each.count(), Long::sum);
+      }
+    }
+    return Map.of("master", (Gauge<Map<String, Long>>) () -> counts);
+  }
+}

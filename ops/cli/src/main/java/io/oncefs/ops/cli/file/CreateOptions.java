@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The storage settings and attributes of the files that a command creates. */
-final class CreateOptions {
+public final class CreateOptions {
   @Option(
       names = "--replication",
       paramLabel = "N",
@@ -33,7 +33,7 @@ final class CreateOptions {
   private Map<String, String> attributes = new HashMap<>();
 
   /** Validates the options. */
-  NewFile newFile() throws CommandFailure {
+  public NewFile newFile() throws CommandFailure {
     if (replication != null) {
       RangeCheck.check("--replication", replication, 1, Limits.REPLICATION_MAX);
     }
@@ -47,7 +47,7 @@ final class CreateOptions {
   }
 
   /** Creates a missing file before an appender would create it with the default settings. */
-  void prepare(OnceFs fs, String path) throws OnceFsException, CommandFailure {
+  public void prepare(OnceFs fs, String path) throws OnceFsException, CommandFailure {
     NewFile file = newFile();
     if (!file.equals(NewFile.DEFAULT)) {
       try {

@@ -77,7 +77,7 @@ public final class Globs {
   }
 
   /** Expands the pattern of a command that takes one path. */
-  static String one(OnceFs fs, String pattern) throws OnceFsException, CommandFailure {
+  public static String one(OnceFs fs, String pattern) throws OnceFsException, CommandFailure {
     List<String> paths = expand(fs, List.of(pattern));
     if (paths.size() > 1) {
       throw new CommandFailure(
@@ -93,7 +93,7 @@ public final class Globs {
    *
    * @throws PatternSyntaxException if the pattern is malformed
    */
-  static Predicate<String> matcher(String pattern) {
+  public static Predicate<String> matcher(String pattern) {
     PathMatcher matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
     return name -> matcher.matches(Path.of(name));
   }

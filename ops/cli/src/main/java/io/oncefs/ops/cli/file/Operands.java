@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The operands {@code SOURCE... TARGET} of a command that copies or moves. */
-record Operands(List<String> sources, String target) {
+public record Operands(List<String> sources, String target) {
   /**
    * Splits the operands. Picocli cannot express a list that is followed by one more operand.
    *
    * @param rest at least the target
    */
-  static Operands of(String first, List<String> rest) {
+  public static Operands of(String first, List<String> rest) {
     int last = rest.size() - 1;
     return new Operands(
         Stream.concat(Stream.of(first), rest.stream().limit(last)).toList(), rest.get(last));
   }
 
   /** Returns the cluster paths that the sources match. */
-  List<String> expand(OnceFs fs) throws OnceFsException {
+  public List<String> expand(OnceFs fs) throws OnceFsException {
     return Globs.expand(fs, sources.stream().map(ClusterPath::normalize).toList());
   }
 
   /** The same, but it keeps a final {@code /.}, which stands for the contents of a directory. */
-  List<String> expandForCopy(OnceFs fs) throws OnceFsException {
+  public List<String> expandForCopy(OnceFs fs) throws OnceFsException {
     List<String> paths = new ArrayList<>();
     for (String typed : sources) {
       for (String match : Globs.expand(fs, List.of(ClusterPath.normalize(typed)))) {

@@ -1,4 +1,4 @@
-/** Commands for files and directories, such as {@code ls}, {@code cat} and {@code put}. */
+/** The options and path operands that the file commands in the subpackages share. */
 @NullMarked
 package io.oncefs.ops.cli.file;
 

@@ -1,0 +1,267 @@
+package io.oncefs.ops.cli.file.copy;
+
+import io.oncefs.client.AppendCondition;
+import io.oncefs.client.Appender;
+import io.oncefs.client.AppenderBuilder;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.common.Limits;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.RangeCheck;
+import io.oncefs.ops.cli.command.RowPrinter;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.CreateOptions;
+import io.oncefs.ops.cli.file.follow.CopyMode;
+import io.oncefs.ops.cli.file.follow.LogDirectory;
+import io.oncefs.ops.cli.file.follow.LogShipper;
+import io.oncefs.ops.cli.file.transfer.AppendFeed;
+import io.oncefs.ops.cli.file.transfer.AppendReport;
+import io.oncefs.ops.cli.file.transfer.LineRecords;
+import io.oncefs.ops.cli.file.transfer.SequencedSender;
+import io.oncefs.ops.cli.file.transfer.Streams;
+import io.oncefs.ops.text.Counted;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code append}. */
+@Command(
+    name = "append",
+    mixinStandardHelpOptions = true,
+    description =
+        "Appends a local file or standard input exactly once. It prints the offset of each record."
+            + " With --writer and --sequence, repeating the command adds nothing and prints the"
+            + " same offsets, marked as duplicates.",
+    footer = {
+      "date | oncefs append /log",
+      "oncefs append /log events.txt --lines --writer me --sequence 1",
+      "oncefs append /logs/app --follow /var/log/app.log"
+    })
+public final class AppendCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private CreateOptions creation = new CreateOptions();
+
+  @Option(
+      names = {"-l", "--lines"},
+      description =
+          "Append each line, including its newline, as a separate record. With --sequence, an"
+              + " unterminated last line is rejected, because it may be incomplete.")
+  private boolean lines;
+
+  @Option(
+      names = "--writer",
+      paramLabel = "NAME",
+      description =
+          "The writer's name, which keeps its sequence number across restarts. Add --sequence to"
+              + " make the command safe to repeat.")
+  private @Nullable String writer;
+
+  @Option(
+      names = "--sequence",
+      paramLabel = "N",
+      description =
+          "Sequence number of the first record; later records count up from it. Requires --writer.")
+  private @Nullable Long sequence;
+
+  @Option(names = "--no-create", description = "Exit with 3 if PATH does not exist.")
+  private boolean noCreate;
+
+  @Option(
+      names = "--if-length",
+      paramLabel = "BYTES",
+      description =
+          "Append one record only if the file has this length, and otherwise exit with 5.")
+  private @Nullable Long ifLength;
+
+  @Option(
+      names = "--follow",
+      paramLabel = "LOG",
+      description =
+          "Keep appending the complete lines of this local log as it grows, also after it is"
+              + " rotated or truncated. A restart continues where the last run ended. The default"
+              + " writer is named after this host and the log's path.")
+  private @Nullable Path log;
+
+  @Option(
+      names = "--once",
+      description = "With --follow, exit at the end of the log; with 1 if lines may be missing.")
+  private boolean once;
+
+  @Option(
+      names = "--rotated-dir",
+      paramLabel = "DIR",
+      description = "With --follow, also look for rotated copies here, as for logrotate's olddir.")
+  private List<Path> rotatedDirectories = new ArrayList<>();
+
+  @Option(
+      names = "--copies",
+      paramLabel = "KIND",
+      description =
+          "With --follow, how to read a log that begins with the content of its last copy:"
+              + " distinct if every rotation empties the log, cumulative for logrotate's copy."
+              + " Default: auto.")
+  private @Nullable CopyMode copies;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      description = "The file to append to. It is created if it does not exist.")
+  private String path = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The local file to append. Default: - (standard input).")
+  private String local = Streams.STANDARD;
+
+  @Override
+  public Integer call() throws Exception {
+    var unused = creation.newFile();
+    if (ifLength != null) {
+      RangeCheck.check("--if-length", ifLength, 0, Long.MAX_VALUE);
+      if (lines || log != null) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--if-length cannot be combined with --lines or --follow");
+      }
+    }
+    if (log != null) {
+      follow(log);
+      return 0;
+    }
+    if (once) {
+      throw new CommandFailure(ExitCode.USAGE, "--once requires --follow");
+    }
+    if (copies != null || !rotatedDirectories.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--copies and --rotated-dir require --follow");
+    }
+    if (sequence != null && writer == null) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "--sequence requires --writer",
+          "oncefs append " + ShellQuote.of(path) + " --writer NAME --sequence " + sequence);
+    }
+    if (sequence != null) {
+      // Before the writer is opened: that ends the incarnation of it that may be at work.
+      RangeCheck.check("--sequence", sequence, 1, Appender.SEQUENCE_MAX);
+    }
+    try (InputStream in = Streams.source(local)) {
+      LineRecords records = lines ? new LineRecords(in, sequence != null) : null;
+      // Before the file is made: what one append cannot hold shall not leave an empty one.
+      byte[] first = records == null ? whole(in) : records.next();
+      try (OnceFs fs = cluster.connectToCreate();
+          Appender appender = open(fs);
+          RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
+        printAll(AppendFeed.start(after(first, records), sending(appender)), rows);
+      }
+    }
+    return 0;
+  }
+
+  private void follow(Path file) throws IOException, CommandFailure, InterruptedException {
+    if (sequence != null || !local.equals(Streams.STANDARD)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--follow cannot be combined with --sequence or FILE");
+    }
+    for (Path each : rotatedDirectories) {
+      if (Files.exists(each) && !Files.isDirectory(each)) {
+        throw new CommandFailure(ExitCode.USAGE, "local " + each + " is not a directory");
+      }
+    }
+    LogDirectory directory = new LogDirectory(file, rotatedDirectories);
+    // After logrotate's nocreate, there is no log until the program writes again.
+    boolean rotatedAway = Files.notExists(file) && directory.hasCopies();
+    if (!rotatedAway && !Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+      throw new CommandFailure(ExitCode.USAGE, "local " + file + " is not a regular file");
+    }
+    try (OnceFs fs = cluster.connectToCreate();
+        RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
+      prepare(fs);
+      CopyMode mode = copies == null ? CopyMode.AUTO : copies;
+      new LogShipper(fs, path, writer, directory, mode, options::say).run(once, rows);
+    }
+  }
+
+  private static AppendFeed.Records after(byte @Nullable [] first, @Nullable LineRecords more) {
+    Iterator<byte[]> begun =
+        first == null ? Collections.emptyIterator() : List.of(first).iterator();
+    return () -> begun.hasNext() ? begun.next() : more == null ? null : more.next();
+  }
+
+  private void printAll(AppendFeed feed, RowPrinter rows) throws IOException, CommandFailure {
+    AppendReport report = new AppendReport(rows);
+    try {
+      report.printAll(feed);
+    } catch (IOException | CommandFailure cut) {
+      if (sequence == null) {
+        throw report.notRepeatable(cut, path);
+      }
+      throw cut;
+    }
+    if (report.truncated() > 0) {
+      options.say(
+          Counted.of(report.truncated(), "duplicate was", "duplicates were")
+              + " cut off by a truncate, and not appended again");
+    }
+  }
+
+  private void prepare(OnceFs fs) throws OnceFsException, CommandFailure {
+    if (noCreate) {
+      var unused = fs.stat(path);
+    } else {
+      creation.prepare(fs, path);
+    }
+  }
+
+  private Appender open(OnceFs fs) throws IOException, CommandFailure {
+    prepare(fs);
+    AppenderBuilder builder = fs.appender(path).create(!noCreate);
+    return (writer == null ? builder : builder.writer(writer)).open();
+  }
+
+  private AppendFeed.Sending sending(Appender appender) {
+    if (ifLength != null) {
+      AppendCondition condition = AppendCondition.ifLength(ifLength);
+      long number = sequence == null ? appender.lastSequence() + 1 : sequence;
+      return bytes -> appender.appendAsync(number, bytes, condition);
+    }
+    return sequence == null ? appender::appendAsync : new SequencedSender(appender, sequence);
+  }
+
+  private byte[] whole(InputStream in) throws IOException, CommandFailure {
+    byte[] bytes = in.readNBytes(Limits.RECORD_BYTES_MAX + 1);
+    if (bytes.length > Limits.RECORD_BYTES_MAX) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "one append holds at most " + Limits.RECORD_BYTES_MAX + " bytes",
+          "add --lines to append each line separately; to copy a whole file, see oncefs put"
+              + " --help");
+    }
+    if (bytes.length == 0 && sequence != null) {
+      // Who was to write them may have failed: an empty record would keep their sequence for good.
+      throw new CommandFailure(
+          ExitCode.EXISTS,
+          "the input is empty: nothing was appended, and sequence " + sequence + " is still unused",
+          "repeat this command when there is input");
+    }
+    return bytes;
+  }
+}

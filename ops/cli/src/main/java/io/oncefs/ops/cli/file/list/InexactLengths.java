@@ -1,0 +1,32 @@
+package io.oncefs.ops.cli.file.list;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.ops.cli.command.OutputOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the files whose exact length is unknown because too few of their chunkservers answer.
+ */
+final class InexactLengths {
+  private @Nullable String first;
+  private int count;
+
+  /** Remembers the file if it is one of them. */
+  void look(FileInfo file) {
+    if (!file.lengthExact()) {
+      first = first == null ? file.path() : first;
+      count++;
+    }
+  }
+
+  /** Names them, unless there are none. */
+  void say(OutputOptions options) {
+    if (first != null) {
+      options.say(
+          "the length of "
+              + first
+              + (count > 1 ? " and " + (count - 1) + " more" : "")
+              + " is not known: too few of its chunkservers answer; next: oncefs server ls");
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.oncefs.ops.cli.file.list;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.FilePermissions;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.SizeOptions;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.Globs;
+import io.oncefs.wire.security.Credentials;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code stat}. */
+@Command(
+    name = "stat",
+    mixinStandardHelpOptions = true,
+    description = "Shows the metadata of files and directories.")
+public final class StatCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private SizeOptions sizes = new SizeOptions();
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "Show the file with this id, wherever it is.")
+  private @Nullable Long id;
+
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "0..*",
+      description = "Files, directories or globs.")
+  private List<String> paths = List.of();
+
+  @Override
+  public Integer call() throws Exception {
+    if ((id == null) == paths.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "give either paths or --id", "oncefs stat --help");
+    }
+    try (OnceFs fs = cluster.connect()) {
+      if (id != null) {
+        print(fs, fs.stat(id));
+      }
+      PathFailures.forEach(Globs.expand(fs, paths), path -> print(fs, fs.stat(path)));
+    }
+    return 0;
+  }
+
+  private void print(OnceFs fs, FileInfo info) throws OnceFsException {
+    Map<String, @Nullable Object> parts = new LinkedHashMap<>();
+    parts.put("path", info.path());
+    parts.put("type", info.directory() ? "dir" : "file");
+    if (!info.directory()) {
+      parts.put("length", sizes.cell(info.length(), options));
+      parts.put("chunks", info.chunks());
+      parts.put("replication", info.replication());
+    }
+    parts.put("created", Instant.ofEpochMilli(info.createdMillis()).toString());
+    parts.put("modified", Instant.ofEpochMilli(info.modifiedMillis()).toString());
+    parts.put("id", info.id());
+    if (!info.directory()) {
+      parts.put("chunkBytes", sizes.cell(info.chunkBytes(), options));
+      parts.put("firstOffset", sizes.cell(info.firstOffset(), options));
+      parts.put("finished", info.finished());
+    }
+    parts.put("inSnapshot", info.inSnapshot());
+    if (Credentials.processDefault().connectsWithTls()) {
+      FilePermissions permissions = fs.permissions(info.path());
+      parts.put("owner", permissions.owner().isEmpty() ? null : permissions.owner());
+      parts.put("group", permissions.group().isEmpty() ? null : permissions.group());
+      parts.put("mode", String.format(Locale.ROOT, "%04o", permissions.mode()));
+    }
+    options.output().print(parts);
+  }
+}

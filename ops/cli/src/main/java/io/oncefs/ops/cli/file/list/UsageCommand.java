@@ -1,0 +1,100 @@
+package io.oncefs.ops.cli.file.list;
+
+import io.oncefs.client.FileInfo;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.QuotaInfo;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.Grid;
+import io.oncefs.ops.cli.command.OutputOptions;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.command.SizeOptions;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.Globs;
+import io.oncefs.ops.cli.file.transfer.AbandonedUploads;
+import io.oncefs.ops.cli.file.transfer.OptionalRequest;
+import io.oncefs.ops.text.Counted;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code du}. */
+@Command(
+    name = "du",
+    mixinStandardHelpOptions = true,
+    description =
+        "Counts the files, directories, bytes and chunks of a tree. Bytes are counted once, not per"
+            + " replica. For a directory with a quota, it shows the bytes that the quota counts,"
+            + " without walking the tree.")
+public final class UsageCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Mixin private OutputOptions options = new OutputOptions();
+  @Mixin private SizeOptions sizes = new SizeOptions();
+
+  @Option(
+      names = {"-s", "--summarize"},
+      description = "Accepted for compatibility. There is always one row for each path.")
+  @SuppressWarnings("UnusedVariable")
+  private boolean summarize;
+
+  @Option(names = "--walk", description = "Walk a directory even if it has a quota.")
+  private boolean walk;
+
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "0..*",
+      description = "Files, directories or globs. Default: /.")
+  private List<String> paths = List.of("/");
+
+  @Override
+  public Integer call() throws Exception {
+    try (OnceFs fs = cluster.connect()) {
+      Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
+      AbandonedUploads left = AbandonedUploads.byThisClock();
+      InexactLengths unknown = new InexactLengths();
+      for (String path : Globs.expand(fs, paths)) {
+        FileInfo top = fs.stat(path);
+        QuotaInfo quota =
+            walk || !top.directory()
+                ? null
+                : OptionalRequest.attempt(() -> fs.quota(path))
+                    .flatMap(found -> found)
+                    .orElse(null);
+        if (quota != null) {
+          grid.row(sizes.cell(quota.bytes(), options), null, null, null, path);
+          options.say(
+              path
+                  + " has a quota, which counts "
+                  + Counted.of(quota.names(), "name")
+                  + " and each open chunk at its capacity; for exact figures: oncefs du --walk "
+                  + ShellQuote.of(path));
+          continue;
+        }
+        Usage usage =
+            Usage.of(
+                fs,
+                top,
+                file -> {
+                  left.look(file);
+                  unknown.look(file);
+                });
+        if (usage.tooDeep() > 0) {
+          options.say(path + ": " + usage.remark());
+        }
+        grid.row(
+            sizes.cell(usage.bytes(), options),
+            usage.files(),
+            usage.directories(),
+            usage.chunks(),
+            path);
+      }
+      options.output().print(grid);
+      unknown.say(options);
+      left.say(options);
+    }
+    return 0;
+  }
+}

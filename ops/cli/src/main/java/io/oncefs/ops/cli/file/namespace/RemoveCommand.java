@@ -1,0 +1,125 @@
+package io.oncefs.ops.cli.file.namespace;
+
+import io.oncefs.client.NotADirectory;
+import io.oncefs.client.NotFound;
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.PathFailures;
+import io.oncefs.ops.cli.command.ShellQuote;
+import io.oncefs.ops.cli.command.UriMasters;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.Globs;
+import io.oncefs.ops.cli.file.list.Usage;
+import io.oncefs.ops.text.Counted;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code rm}. */
+@Command(
+    name = "rm",
+    mixinStandardHelpOptions = true,
+    description =
+        "Moves files and directories to the trash. A non-empty directory requires -r. Deleted files"
+            + " can be restored, and use disk space, until they expire or you run `oncefs trash"
+            + " empty`.",
+    footer = {"oncefs rm /log", "oncefs rm -f '/tmp/*.part'", "oncefs rm -r --yes /logs"})
+public final class RemoveCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+  @Spec private CommandSpec command = CommandSpec.create();
+  @Mixin private ConditionOptions condition = new ConditionOptions();
+
+  @Option(
+      names = {"-r", "-R", "--recursive"},
+      description = "Remove a directory and its contents. Requires --yes or -f.")
+  private boolean recursive;
+
+  @Option(
+      names = {"-f", "--force"},
+      description = "Ignore paths that do not exist, and do not require --yes.")
+  private boolean force;
+
+  @Option(
+      names = "--yes",
+      description = "Confirm. Without this, the command only shows what it would remove.")
+  private boolean yes;
+
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "1..*",
+      description = "The files, directories or globs to remove.")
+  private List<String> paths = List.of();
+
+  @Override
+  public Integer call() throws Exception {
+    for (String typed : UriMasters.typedPaths(command)) {
+      if (typed.matches("(?s).*/\\./*")) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "refusing to remove " + typed + ", which ends with '.'; name the directory itself");
+      }
+    }
+    try (OnceFs fs = cluster.connect()) {
+      List<String> all = Globs.expand(fs, paths).stream().distinct().toList();
+      condition.requireOne(all);
+      if (recursive && !yes && !force) {
+        requireNoDirectory(fs, all);
+      }
+      PathFailures.forEach(all, path -> remove(fs, path));
+    }
+    return 0;
+  }
+
+  private void remove(OnceFs fs, String path) throws OnceFsException {
+    try {
+      // If no master answers this lookup, it is certain that nothing was removed.
+      var unused = fs.exists(path);
+      if (condition.isGiven()) {
+        fs.delete(path, recursive, condition.on(fs, path));
+      } else {
+        fs.delete(path, recursive);
+      }
+    } catch (NotFound | NotADirectory absent) {
+      if (!force) {
+        throw absent;
+      }
+    }
+  }
+
+  private void requireNoDirectory(OnceFs fs, List<String> all)
+      throws OnceFsException, CommandFailure {
+    Usage usage = new Usage(file -> {});
+    for (String path : all) {
+      if (fs.exists(path)) {
+        usage.add(fs, fs.stat(path));
+      }
+    }
+    if (usage.directories() > 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "this would remove "
+              + (usage.tooDeep() > 0 ? "at least " : "")
+              + Counted.of(usage.files(), "file")
+              + " ("
+              + Counted.of(usage.bytes(), "byte")
+              + ") and "
+              + Counted.of(usage.directories(), "directory", "directories")
+              + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
+              + "; nothing was removed (a removed tree stays in the trash for a while)",
+          condition.isGiven()
+              ? "add --yes"
+              : "oncefs rm -r --yes "
+                  + paths.stream().map(ShellQuote::of).collect(Collectors.joining(" ")));
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.oncefs.ops.cli.file.read;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.StandardOutput;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.Globs;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code cat}. */
+@Command(
+    name = "cat",
+    mixinStandardHelpOptions = true,
+    description = "Writes files to standard output.",
+    footer = "oncefs cat /log")
+public final class CatCommand implements Callable<Integer> {
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(
+      paramLabel = "PATH",
+      converter = ClusterPath.class,
+      arity = "1..*",
+      description = "The files to read.")
+  private List<String> paths = List.of();
+
+  @Override
+  public Integer call() throws Exception {
+    try (OnceFs fs = cluster.connect()) {
+      OutputStream out = new StandardOutput();
+      for (String path : Globs.expand(fs, paths)) {
+        try (InputStream in = fs.open(path)) {
+          in.transferTo(out);
+        }
+      }
+      out.flush();
+    }
+    return 0;
+  }
+}

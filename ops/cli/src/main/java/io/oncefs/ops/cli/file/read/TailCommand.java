@@ -1,0 +1,139 @@
+package io.oncefs.ops.cli.file.read;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.client.OnceFsException;
+import io.oncefs.client.ReadChannel;
+import io.oncefs.ops.cli.command.ClusterPath;
+import io.oncefs.ops.cli.command.CommandFailure;
+import io.oncefs.ops.cli.command.ExitCode;
+import io.oncefs.ops.cli.command.StandardOutput;
+import io.oncefs.ops.cli.file.ClusterOptions;
+import io.oncefs.ops.cli.file.Globs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tail}. */
+@Command(
+    name = "tail",
+    mixinStandardHelpOptions = true,
+    description =
+        "Writes the end of a file to standard output. With -f, it then prints appended data, each"
+            + " byte once and in order, until it is interrupted or the file is finished or deleted."
+            + " It keeps waiting while the cluster is unavailable.",
+    footer = "oncefs tail -n 100 -f /log")
+public final class TailCommand implements Callable<Integer> {
+  private static final int BUFFER_BYTES = 1 << 20;
+
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+
+  @Option(
+      names = {"-n", "--lines"},
+      paramLabel = "N",
+      converter = TailRange.Converter.class,
+      description =
+          "Print the last N lines, or with +N start at line N (counted from 1). Default:"
+              + " ${DEFAULT-VALUE}.")
+  private TailRange lines = TailRange.last(10);
+
+  @Option(
+      names = {"-c", "--bytes"},
+      paramLabel = "N",
+      converter = TailRange.Converter.class,
+      description = "Print the last N bytes, or with +N start at byte N (counted from 1).")
+  private @Nullable TailRange bytes;
+
+  @Option(
+      names = {"-f", "--follow"},
+      description = "Keep printing data as it is appended.")
+  private boolean follow;
+
+  @Parameters(paramLabel = "PATH", converter = ClusterPath.class, description = "The file.")
+  private String path = "";
+
+  @Override
+  public Integer call() throws Exception {
+    TailRange wanted = bytes == null ? lines : bytes;
+    if (wanted.number() < 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "tail takes a number of 0 or more, not " + wanted.number());
+    }
+    try (OnceFs fs = cluster.connect();
+        ReadChannel channel = fs.channel(Globs.one(fs, path))) {
+      long length = channel.size();
+      // A new channel is at the first byte that was not trimmed.
+      long first = channel.position();
+      long from = begin(wanted, channel, first, length);
+      OutputStream out = output(wanted, from - first);
+      if (!follow) {
+        copy(channel, from, length, out);
+        return 0;
+      }
+      try (InputStream in = channel.tail(from)) {
+        pass(in, out);
+      }
+    }
+    return 0;
+  }
+
+  /** Where reading begins. */
+  private long begin(TailRange wanted, SeekableByteChannel channel, long first, long length)
+      throws IOException {
+    if (bytes == null) {
+      return wanted.fromStart() ? first : LastLines.begin(channel, first, length, wanted.number());
+    }
+    return wanted.fromStart()
+        ? first + Math.min(length - first, wanted.before())
+        : Math.max(first, length - wanted.number());
+  }
+
+  /** What is wanted may begin behind where reading does, and even where the file does not reach. */
+  private OutputStream output(TailRange wanted, long skipped) {
+    OutputStream out = new StandardOutput();
+    if (!wanted.fromStart()) {
+      return out;
+    }
+    return bytes == null
+        ? new SkippingOutput(out, 0, wanted.before())
+        : new SkippingOutput(out, wanted.before() - skipped, 0);
+  }
+
+  private static void copy(SeekableByteChannel channel, long from, long end, OutputStream out)
+      throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+    channel.position(from);
+    for (long left = end - from; left > 0; left -= buffer.position()) {
+      int count = channel.read(buffer.clear().limit((int) Math.min(BUFFER_BYTES, left)));
+      if (count < 0) {
+        return;
+      }
+      out.write(buffer.array(), 0, count);
+    }
+  }
+
+  /** Copies until the file is finished, however long that takes: the client says why it waits. */
+  private static void pass(InputStream in, OutputStream out) throws IOException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    while (true) {
+      try {
+        int count = in.read(buffer);
+        if (count < 0) {
+          return;
+        }
+        out.write(buffer, 0, count);
+      } catch (OnceFsException failed) {
+        if (!failed.isRetriable()) {
+          throw failed;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.oncefs.ops.cli.file.list;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.oncefs.client.OnceFs;
+import io.oncefs.ops.cli.SharedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+class UsageTest {
+  @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
+
+  /** Else the paths of a whole level would wait, and there may be millions. */
+  @Test
+  void oneTreeIsGoneThroughToItsBottomBeforeTheNext() throws Exception {
+    OnceFs fs = cluster.fs();
+    for (String each : List.of("/t/a/1", "/t/b/x/2", "/t/c/x/3")) {
+      fs.create(each);
+    }
+    List<String> seen = new ArrayList<>();
+    Usage usage = Usage.of(fs, fs.stat("/t"), file -> seen.add(file.path()));
+    assertEquals(List.of("/t/c/x/3", "/t/b/x/2", "/t/a/1"), seen);
+    assertEquals(3, usage.files());
+    assertEquals(6, usage.directories());
+  }
+}

@@ -6,7 +6,10 @@ import io.oncefs.client.OnceFsException;
 import io.oncefs.common.Printable;
 import io.oncefs.ops.gateway.store.S3Error;
 import io.oncefs.ops.gateway.store.S3Error.Code;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.EOFException;
+import java.io.IOException;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.util.StringUtil;
@@ -43,6 +46,24 @@ record ErrorResponse(int status, String code, String message) {
 
   static ErrorResponse of(Code code, String message) {
     return new ErrorResponse(code.status(), code.name(), message);
+  }
+
+  /** Sends this error, or closes the connection if the response has already begun. */
+  void send(HttpServletRequest http, HttpServletResponse response) throws IOException {
+    if (status >= 500 && status != HttpServletResponse.SC_NOT_IMPLEMENTED) {
+      LOG.warn("{} {}: {}", http.getMethod(), http.getRequestURI(), message);
+    }
+    if (response.isCommitted()) {
+      // Closing the connection tells the client that the body is incomplete.
+      response.sendError(-1);
+    } else if (status == HttpServletResponse.SC_NOT_MODIFIED) {
+      response.setStatus(status);
+    } else {
+      response.reset();
+      response.setStatus(status);
+      response.setContentType("application/xml");
+      response.getOutputStream().write(document());
+    }
   }
 
   byte[] document() {

@@ -10,7 +10,7 @@ import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.cluster.Await.TookTooLong;
 import io.oncefs.ops.cluster.MasterProbe;
-import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.protocol.MasterReply;
 import io.oncefs.protocol.MasterRequest;
 import io.oncefs.runtime.Clock;

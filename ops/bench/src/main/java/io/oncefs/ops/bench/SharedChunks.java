@@ -9,7 +9,7 @@ import io.oncefs.ops.bench.measure.Footprint;
 import io.oncefs.ops.bench.measure.Parallel;
 import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.measure.Sample;
-import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.bench.ExactlyOnceTrial;
 import io.oncefs.ops.bench.ExactlyOnceTrial.Round;
 import io.oncefs.ops.bench.ExactlyOnceTrial.Victim;
-import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;
 import java.nio.file.Path;

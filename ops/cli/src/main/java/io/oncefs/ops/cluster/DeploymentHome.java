@@ -88,7 +88,7 @@ public final class DeploymentHome {
   }
 
   /** Of the master whose gRPC service is there. */
-  Path master(String address) {
+  public Path master(String address) {
     return data("master-" + Quorum.port(address));
   }
 

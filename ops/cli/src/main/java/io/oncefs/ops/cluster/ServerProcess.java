@@ -94,7 +94,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Makes it end at once, whatever state it is in. */
-  void end() {
+  public void end() {
     Process ending = process;
     if (ending != null && ending.isAlive()) {
       ending.destroyForcibly();

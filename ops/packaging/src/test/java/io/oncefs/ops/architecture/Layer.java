@@ -110,6 +110,7 @@ enum Layer {
   OPS_EXPLORE("*"),
   OPS_MUTANTS("*"),
   OPS_CLUSTER("*"),
+  OPS_TESTCLUSTER("*"),
   OPS_BENCH("*"),
   OPS_CHAOS("*"),
   OPS_HTTP("*"),

@@ -2,8 +2,8 @@ package io.oncefs.ops.chaos;
 
 import io.oncefs.ops.chaos.fault.StoreReplacement;
 import io.oncefs.ops.cluster.Await.TookTooLong;
-import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.IOException;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,7 +1,7 @@
 package io.oncefs.ops.bench.measure;
 
-import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;

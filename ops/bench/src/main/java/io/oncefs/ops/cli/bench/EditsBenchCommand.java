@@ -4,7 +4,7 @@ import io.oncefs.ops.bench.RetainedLog;
 import io.oncefs.ops.bench.SharedChunks;
 import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.cli.command.RangeCheck;
-import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -10,7 +10,7 @@ import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cli.file.ClusterOptions;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.Loopback;
-import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.HaltOnFault;
 import io.oncefs.runtime.real.RealHost;

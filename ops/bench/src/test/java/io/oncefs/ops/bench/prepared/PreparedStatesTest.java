@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.OnceFs;
 import io.oncefs.master.tables.TableStore;
 import io.oncefs.ops.cluster.Loopback;
-import io.oncefs.ops.cluster.ProcessCluster;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.oncefs.ops.chaos.fault;
 
-import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
+import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

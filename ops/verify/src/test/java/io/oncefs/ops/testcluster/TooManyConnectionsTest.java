@@ -1,4 +1,4 @@
-package io.oncefs.ops.system;
+package io.oncefs.ops.testcluster;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.OnceFs;
 import io.oncefs.common.HostPort;
 import io.oncefs.ops.cluster.Loopback;
-import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerEnvironment;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;

@@ -1,8 +1,18 @@
-package io.oncefs.ops.cluster;
+package io.oncefs.ops.testcluster;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
+import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.ChunkserverPorts;
+import io.oncefs.ops.cluster.DeploymentHome;
+import io.oncefs.ops.cluster.DeploymentTls;
+import io.oncefs.ops.cluster.JavaCommand;
+import io.oncefs.ops.cluster.Loopback;
+import io.oncefs.ops.cluster.MasterProbe;
+import io.oncefs.ops.cluster.Readiness;
+import io.oncefs.ops.cluster.ServerEnvironment;
+import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.daemon.ChunkStores;

@@ -1,4 +1,4 @@
-package io.oncefs.ops.system;
+package io.oncefs.ops.testcluster;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,7 +7,6 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.common.FileId;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.JavaCommand;
-import io.oncefs.ops.cluster.ProcessCluster;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.protocol.ChunkInfo;
 import java.io.IOException;

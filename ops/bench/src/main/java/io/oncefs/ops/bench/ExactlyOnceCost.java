@@ -5,7 +5,7 @@ import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.measure.Ratios;
 import io.oncefs.ops.bench.measure.Sample;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.Loopback;
 import io.oncefs.ops.mutants.MutantBroken;
 import io.oncefs.ops.mutants.MutantBuild;
@@ -64,7 +64,7 @@ public final class ExactlyOnceCost implements AutoCloseable {
    * @param sources the root of the sources
    */
   public static ExactlyOnceCost start(Path directory, Path sources, Clock clock)
-      throws IOException, InterruptedException, TookTooLong, MutantBroken {
+      throws IOException, InterruptedException, TimedOut, MutantBroken {
     Path classes = directory.resolve("mutant").resolve("classes");
     Path file = sources.resolve("ops").resolve("mutants").resolve(MUTANT + MutantFile.SUFFIX);
     new MutantBuild(sources, System.getProperty("java.class.path"))
@@ -79,7 +79,7 @@ public final class ExactlyOnceCost implements AutoCloseable {
           ProcessCluster.start(
               directory.resolve("without"), new PatchedEnvironment(Loopback.of(3, 3), classes));
       return new ExactlyOnceCost(Side.of(asItIs, clock), Side.of(patched, clock));
-    } catch (IOException | InterruptedException | TookTooLong | RuntimeException failed) {
+    } catch (IOException | InterruptedException | TimedOut | RuntimeException failed) {
       asItIs.close();
       throw failed;
     }

@@ -2,7 +2,7 @@ package io.oncefs.ops.bench;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.Attempt;
@@ -75,7 +75,7 @@ public final class ExactlyOnceTrial {
    * @param progress hears one line for each thing that happens
    */
   public List<Round> run(Plan plan, Consumer<String> progress)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     List<Round> rounds = new ArrayList<>();
     long first = 1;
     for (Victim each : plan.victims()) {
@@ -86,7 +86,7 @@ public final class ExactlyOnceTrial {
   }
 
   private Round round(Plan plan, Victim victim, long first, Consumer<String> progress)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     long start = clock.nanos();
     NumberedAppends appends =
         new NumberedAppends(
@@ -121,8 +121,7 @@ public final class ExactlyOnceTrial {
         victim, killed.name(), appends.acknowledged(), seconds, appends.longestPause(), anomalies);
   }
 
-  private ServerProcess victim(Victim victim)
-      throws IOException, InterruptedException, TookTooLong {
+  private ServerProcess victim(Victim victim) throws IOException, InterruptedException, TimedOut {
     if (victim == Victim.LEADING_MASTER) {
       return cluster.master(cluster.leader());
     }

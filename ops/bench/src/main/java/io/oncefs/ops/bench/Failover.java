@@ -6,7 +6,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.measure.Sample;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.Attempt;
@@ -142,7 +142,7 @@ public final class Failover {
       }
       metadata.count();
       strike.harm().to(found);
-    } catch (IOException | TookTooLong failure) {
+    } catch (IOException | TimedOut failure) {
       failed.set(failure);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();

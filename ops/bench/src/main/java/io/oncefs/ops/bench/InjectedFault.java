@@ -1,6 +1,6 @@
 package io.oncefs.ops.bench;
 
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import java.io.IOException;
 
@@ -12,7 +12,7 @@ import java.io.IOException;
 public record InjectedFault(String what, Victim victim, Harm harm) {
   /** Chooses whom it hits, at that moment. */
   public interface Victim {
-    ServerProcess find() throws IOException, InterruptedException, TookTooLong;
+    ServerProcess find() throws IOException, InterruptedException, TimedOut;
   }
 
   /** Does it, and leaves it at that: whoever strikes mends it. */

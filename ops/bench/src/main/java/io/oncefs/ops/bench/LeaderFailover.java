@@ -4,7 +4,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.measure.Sample;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
@@ -21,7 +21,7 @@ final class LeaderFailover {
 
   /** The longest that a change takes; the master is started again. */
   static Figures strike(String key, ProcessCluster cluster, OnceFs fs, Processes processes)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     Clock clock = processes.clock();
     ServerProcess leader = cluster.master(cluster.leader());
     MetadataProbe probe = new MetadataProbe(fs, clock, "/failover-" + clock.wallMillis()).start();

@@ -17,7 +17,7 @@ import io.oncefs.ops.bench.measure.Sample;
 import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Content;
 import io.oncefs.ops.bench.prepared.Population;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.ServerProcess;
@@ -80,7 +80,7 @@ public final class ManyChunks {
   }
 
   /** From its start after a {@code kill -9} until it is registered and ready. */
-  public Figures start() throws IOException, InterruptedException, TookTooLong {
+  public Figures start() throws IOException, InterruptedException, TimedOut {
     server.kill();
     Sample before = processes.sample();
     server.start();
@@ -144,7 +144,7 @@ public final class ManyChunks {
     while (!complete) {
       long asked = processes.clock().nanos();
       ChunkReply reply =
-          inquiry.ask(location, new ChunkRequest.ListReplicas(from, Limits.PAGE_MAX));
+          inquiry.call(location, new ChunkRequest.ListReplicas(from, Limits.PAGE_MAX));
       latencies.add(processes.clock().nanos() - asked);
       if (!(reply instanceof ChunkReply.Replicas page)) {
         throw new IOException("the replicas are not listed: " + reply);
@@ -165,7 +165,7 @@ public final class ManyChunks {
   private void verify(ChunkInspector inquiry, ChunkId chunk) throws IOException {
     try {
       ChunkReply reply =
-          inquiry.ask(location, new ChunkRequest.Verify(chunk, content.sealedAt(chunk)));
+          inquiry.call(location, new ChunkRequest.Verify(chunk, content.sealedAt(chunk)));
       if (!(reply instanceof ChunkReply.Done)) {
         throw new IOException(chunk + " is not whole: " + reply);
       }

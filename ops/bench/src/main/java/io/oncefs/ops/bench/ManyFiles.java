@@ -11,7 +11,7 @@ import io.oncefs.ops.bench.measure.Sample;
 import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Population;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
@@ -102,7 +102,7 @@ public final class ManyFiles {
   }
 
   /** What the masters take of the machine: memory, and processor time while nobody asks. */
-  public List<Figures> rest() throws IOException, InterruptedException, TookTooLong {
+  public List<Figures> rest() throws IOException, InterruptedException, TimedOut {
     int leader = cluster.leader();
     Sample before = processes.sample();
     Threads.pause(AT_REST);
@@ -129,7 +129,7 @@ public final class ManyFiles {
   }
 
   /** A snapshot of the leader, and the longest that a change took meanwhile. */
-  public Figures snapshot() throws IOException, InterruptedException, TookTooLong {
+  public Figures snapshot() throws IOException, InterruptedException, TimedOut {
     String http = MasterPorts.http(cluster.masterAddresses().get(cluster.leader()));
     MetadataProbe probe = new MetadataProbe(fs, clock, "/during-snapshot").start();
     Sample before = processes.sample();
@@ -149,7 +149,7 @@ public final class ManyFiles {
   }
 
   /** {@code kill -9} of the leader: the longest that a change of the namespace takes. */
-  public Figures failover() throws IOException, InterruptedException, TookTooLong {
+  public Figures failover() throws IOException, InterruptedException, TimedOut {
     return LeaderFailover.strike(key("failover"), cluster, fs, processes);
   }
 
@@ -158,7 +158,7 @@ public final class ManyFiles {
    *
    * @param fromSnapshot whether they have lost their tables, and begin with their last snapshot
    */
-  public Figures start(boolean fromSnapshot) throws IOException, InterruptedException, TookTooLong {
+  public Figures start(boolean fromSnapshot) throws IOException, InterruptedException, TimedOut {
     for (int i = 0; i < cluster.masterAddresses().size(); i++) {
       cluster.master(i).kill();
       if (fromSnapshot) {

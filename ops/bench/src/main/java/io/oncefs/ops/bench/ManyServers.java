@@ -8,7 +8,7 @@ import io.oncefs.ops.bench.measure.Processes;
 import io.oncefs.ops.bench.measure.Sample;
 import io.oncefs.ops.bench.measure.Schedule;
 import io.oncefs.ops.bench.prepared.Population;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.MasterProbe;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.protocol.MasterReply;
@@ -64,7 +64,7 @@ public final class ManyServers {
    * says that it has with its tables. If that is not over in time, as long as it would take at that
    * pace.
    */
-  public Figures census(Duration limit) throws IOException, InterruptedException, TookTooLong {
+  public Figures census(Duration limit) throws IOException, InterruptedException, TimedOut {
     try (MasterProbe ask = new MasterProbe()) {
       String leader = cluster.masterAddresses().get(cluster.leader());
       MasterReply.Identity identity =
@@ -90,7 +90,7 @@ public final class ManyServers {
 
   /** Reports alone, and beside work of clients. */
   public List<Figures> work(Duration warmup, Schedule times)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     if (!warmup.isZero()) {
       Metadata.warmUp(fs, "/warm", warmup.dividedBy(2), processes);
     }
@@ -108,7 +108,7 @@ public final class ManyServers {
     return all;
   }
 
-  private Figures reports(Duration time) throws IOException, InterruptedException, TookTooLong {
+  private Figures reports(Duration time) throws IOException, InterruptedException, TimedOut {
     String leader = cluster.master(cluster.leader()).name();
     crowd.count();
     Sample before = processes.sample();
@@ -129,7 +129,7 @@ public final class ManyServers {
   }
 
   /** A tail for each of the files that were just made: servers are chosen for each. */
-  private Figures openTails(Schedule times) throws IOException, InterruptedException, TookTooLong {
+  private Figures openTails(Schedule times) throws IOException, InterruptedException, TimedOut {
     AtomicLong opened = new AtomicLong();
     String leader = cluster.masterAddresses().get(cluster.leader());
     try (MasterProbe ask = new MasterProbe()) {
@@ -166,7 +166,7 @@ public final class ManyServers {
   }
 
   /** {@code kill -9} of the leader: the longest that a change of the namespace takes. */
-  public Figures failover() throws IOException, InterruptedException, TookTooLong {
+  public Figures failover() throws IOException, InterruptedException, TimedOut {
     return LeaderFailover.strike(key("failover"), cluster, fs, processes);
   }
 }

@@ -21,8 +21,8 @@ record PatchedEnvironment(ServerEnvironment premises, Path classes) implements S
   }
 
   @Override
-  public void furnish(String server, Path data) throws IOException, InterruptedException {
-    premises.furnish(server, data);
+  public void prepareDirectory(String server, Path data) throws IOException, InterruptedException {
+    premises.prepareDirectory(server, data);
   }
 
   @Override

@@ -67,7 +67,7 @@ class SuggestedCommandsTest {
             .skip(1)
             .map(word -> word.matches("[A-Z]+") ? VALUE : word)
             .toArray(String[]::new);
-    CommandLine line = Main.commandLine(Commands.in(words));
+    CommandLine line = Main.commandLine(Commands.neededFor(words));
     try {
       line.parseArgs(words);
     } catch (MissingParameterException incomplete) {

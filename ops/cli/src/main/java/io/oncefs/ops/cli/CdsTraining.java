@@ -78,7 +78,7 @@ final class CdsTraining implements Callable<Integer> {
     String[] line =
         Stream.concat(Stream.of(command), Stream.of("--masters", cluster.masters()))
             .toArray(String[]::new);
-    CommandLine commands = Main.commandLine(Commands.in(line));
+    CommandLine commands = Main.commandLine(Commands.neededFor(line));
     int exit = commands.setOut(new PrintWriter(Writer.nullWriter())).execute(line);
     if (exit != 0) {
       throw new IllegalStateException(List.of(line) + " exited with " + exit);

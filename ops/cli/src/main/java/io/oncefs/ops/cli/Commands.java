@@ -159,16 +159,16 @@ final class Commands {
           .flatMap(List::stream)
           .toList();
 
-  /** These tell about the others. */
+  /** These commands describe the other commands, so they need all of them to be registered. */
   private static final Set<Class<?>> NEED_ALL = Set.of(Completion.class, HelpCommand.class);
 
   private Commands() {}
 
   /**
-   * Those that a line of arguments needs to be understood: the one it names, else all. To read the
-   * options of all takes picocli longer than most commands take for their work.
+   * Returns the commands that are needed to parse these arguments: the one that they name, or else
+   * all. Registering every command takes picocli longer than most commands take to run.
    */
-  static List<Class<?>> in(String... arguments) {
+  static List<Class<?>> neededFor(String... arguments) {
     return named(BUILT_IN, arguments)
         .orElseGet(
             () -> {
@@ -185,12 +185,12 @@ final class Commands {
         .map(List::of);
   }
 
-  /** The built-in commands and those of every {@link CommandProvider} on the class path. */
+  /** Returns the built-in commands and those of every {@link CommandProvider} on the class path. */
   static List<Class<?>> all() {
     return byHeading().values().stream().flatMap(List::stream).toList();
   }
 
-  /** All commands under their headings in the top-level help. */
+  /** Returns all commands, grouped by their headings in the top-level help. */
   static Map<String, List<Class<?>>> byHeading() {
     Map<String, List<Class<?>>> groups = new LinkedHashMap<>();
     groups.put("Files", FILES);

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
     description = "Prints a shell completion script.",
     footer = "source <(oncefs completion bash)")
 final class Completion implements Callable<Integer> {
-  /** The shells there is a script for; zsh reads bash's. */
+  /** The supported shells. The zsh script wraps the one for bash. */
   enum Shell {
     bash,
     zsh

@@ -26,7 +26,7 @@ public final class Main {
 
   /** Runs the command that the arguments name. */
   public static void main(String[] args) {
-    // What gRPC has to say goes past our logging; a command speaks for itself.
+    // gRPC logs through java.util.logging. Silence it, because commands report their own errors.
     Logger.getLogger("").setLevel(Level.SEVERE);
     Thread.currentThread().setUncaughtExceptionHandler(Main::exitAfterCrash);
     System.exit(run(new StandardOutput(), args));
@@ -41,22 +41,22 @@ public final class Main {
     }
   }
 
-  /** A command whose result did not get out has failed, whatever it came to. */
+  /** Runs a command and returns its exit code. It fails if its output could not be written. */
   static int run(StandardOutput out, String... args) {
-    CommandLine line = commandLine(Commands.in(args)).setOut(out.printer());
+    CommandLine line = commandLine(Commands.neededFor(args)).setOut(out.printer());
     int exit = line.execute(args);
     line.getOut().flush();
     return out.failure()
-        .filter(lost -> exit == ExitCode.OK.number())
-        .map(lost -> new ErrorReport().report(lost, line))
+        .filter(writeFailure -> exit == ExitCode.OK.number())
+        .map(writeFailure -> new ErrorReport().report(writeFailure, line))
         .orElse(exit);
   }
 
   /**
-   * Java reads bytes that are no UTF-8 as U+FFFD, all as the same one: two names of files would
-   * become one.
+   * Rejects arguments that are not valid UTF-8. Java decodes every invalid byte as U+FFFD, so two
+   * different file names could become the same.
    */
-  private static int runUnlessGarbled(ParseResult parsed) {
+  private static int runIfValidUtf8(ParseResult parsed) {
     for (String each : parsed.originalArgs()) {
       if (each.indexOf(REPLACEMENT) >= 0) {
         throw new ParameterException(
@@ -67,7 +67,7 @@ public final class Main {
     return new RunLast().execute(parsed);
   }
 
-  /** Understands these commands; tests run it with their own streams. */
+  /** Builds a parser for these commands. Tests run it with their own streams. */
   static CommandLine commandLine(List<Class<?>> commands) {
     ErrorReport errors = new ErrorReport();
     CommandLine line = new CommandLine(new Main());
@@ -76,8 +76,8 @@ public final class Main {
     HelpLayout.apply(line);
     return line.setExecutionExceptionHandler(errors)
         .setParameterExceptionHandler(errors)
-        .setExecutionStrategy(Main::runUnlessGarbled)
-        // A file or a writer may be called @name.
+        .setExecutionStrategy(Main::runIfValidUtf8)
+        // The name of a file or a writer may start with @.
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true);
   }

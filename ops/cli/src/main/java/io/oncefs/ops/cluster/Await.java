@@ -7,62 +7,63 @@ import io.oncefs.runtime.real.Threads;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for what other processes do. */
+/** Polls a condition that another process makes true. */
 public final class Await {
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Clock CLOCK = new RealHost(new HaltOnFault()).clock();
 
   private Await() {}
 
-  /** Something that becomes true by itself, or never. */
+  /** A condition to poll. An exception counts as false. */
   @FunctionalInterface
   public interface Condition {
     boolean holds() throws Exception;
   }
 
   /**
-   * Asks again and again until the condition holds.
+   * Polls until the condition holds.
    *
    * @param what completes the sentence "waited 10 s for ..."
-   * @throws TookTooLong if it does not within the limit
+   * @throws TimedOut if it does not hold in time
    */
-  public static void until(String what, Duration limit, Condition condition)
-      throws TookTooLong, InterruptedException {
+  public static void until(String what, Duration timeout, Condition condition)
+      throws TimedOut, InterruptedException {
     long start = CLOCK.nanos();
-    Exception last = null;
+    Exception lastFailure = null;
     while (true) {
       try {
         if (condition.holds()) {
           return;
         }
-        last = null;
-      } catch (InterruptedException stop) {
-        throw stop;
+        lastFailure = null;
+      } catch (InterruptedException interrupted) {
+        throw interrupted;
       } catch (Exception notYet) {
-        last = notYet;
+        lastFailure = notYet;
       }
-      if (CLOCK.nanos() - start > limit.toNanos()) {
-        String why = last == null ? "" : ", last: " + said(last);
-        throw new TookTooLong("waited " + limit.toSeconds() + " s for " + what + why);
+      if (CLOCK.nanos() - start > timeout.toNanos()) {
+        String reason = lastFailure == null ? "" : ", last: " + describe(lastFailure);
+        throw new TimedOut("waited " + timeout.toSeconds() + " s for " + what + reason);
       }
-      Threads.pause(PAUSE);
+      Threads.pause(POLL_INTERVAL);
     }
   }
 
   /**
-   * Asks again and again until the condition has held each time for so long: for what is told some
-   * seconds late.
+   * Polls until the condition has held continuously for {@code steady}. Use it for a status that
+   * lags by a few seconds.
    */
-  public static void untilSteady(String what, Duration limit, Duration steady, Condition condition)
-      throws TookTooLong, InterruptedException {
-    until(what, limit, new Steady(steady, condition));
+  public static void untilSteady(
+      String what, Duration timeout, Duration steady, Condition condition)
+      throws TimedOut, InterruptedException {
+    until(what, timeout, new Steady(steady, condition));
   }
 
   private static final class Steady implements Condition {
     private final Duration steady;
     private final Condition condition;
 
-    /** Null while it does not hold. */
+    /** When the condition began to hold; null while it does not. */
     private @Nullable Long sinceNanos;
 
     Steady(Duration steady, Condition condition) {
@@ -84,24 +85,26 @@ public final class Await {
     }
   }
 
-  private static String said(Exception last) {
-    return last instanceof NotYet ? String.valueOf(last.getMessage()) : last.toString();
+  private static String describe(Exception lastFailure) {
+    return lastFailure instanceof NotYet
+        ? String.valueOf(lastFailure.getMessage())
+        : lastFailure.toString();
   }
 
-  /** A condition does not hold, and this is what is missing. */
+  /** Thrown by a condition that does not hold yet, to give the reason. */
   public static final class NotYet extends Exception {
     private static final long serialVersionUID = 1L;
 
-    public NotYet(String why) {
-      super(why);
+    public NotYet(String reason) {
+      super(reason);
     }
   }
 
-  /** The time was up. */
-  public static final class TookTooLong extends Exception {
+  /** The condition did not hold in time. */
+  public static final class TimedOut extends Exception {
     private static final long serialVersionUID = 1L;
 
-    TookTooLong(String message) {
+    TimedOut(String message) {
       super(message);
     }
   }

@@ -14,21 +14,21 @@ final class ChildProcesses {
   static final ChildProcesses OF_THIS_PROCESS = new ChildProcesses();
 
   static {
-    Threads.atExit("end-children", OF_THIS_PROCESS::end);
+    Threads.atExit("end-children", OF_THIS_PROCESS::killAll);
   }
 
   private final List<Process> started = new ArrayList<>();
-  private boolean ended;
+  private boolean exiting;
 
   private ChildProcesses() {}
 
   /**
-   * Starts one.
+   * Starts a child process.
    *
-   * @throws IOException also if this process is ending
+   * @throws IOException if it cannot be started, or this process is exiting
    */
   synchronized Process start(ProcessBuilder builder) throws IOException {
-    if (ended) {
+    if (exiting) {
       throw new IOException("cannot start a server: this process is exiting");
     }
     started.removeIf(each -> !each.isAlive());
@@ -37,8 +37,8 @@ final class ChildProcesses {
     return child;
   }
 
-  private synchronized void end() {
-    ended = true;
+  private synchronized void killAll() {
+    exiting = true;
     started.forEach(Process::destroyForcibly);
     started.forEach(each -> each.onExit().join());
   }

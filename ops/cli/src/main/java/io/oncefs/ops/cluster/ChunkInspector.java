@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * block.
  */
 public final class ChunkInspector implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration REPLICA_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Comparator<ChunkInfo> FILE_ORDER =
       Comparator.comparingLong(ChunkInfo::start).thenComparing(each -> each.description().chunk());
@@ -51,9 +51,9 @@ public final class ChunkInspector implements AutoCloseable {
   private final Runnable disconnect;
 
   /**
-   * Asks through what is there.
+   * Uses an existing session.
    *
-   * @param disconnect run once the session is closed
+   * @param disconnect runs after the session is closed
    */
   public ChunkInspector(ClusterSession session, ChunkCalls chunkCalls, Runnable disconnect) {
     this.session = session;
@@ -62,18 +62,18 @@ public final class ChunkInspector implements AutoCloseable {
   }
 
   /**
-   * Connects.
+   * Connects to a cluster.
    *
-   * @param masters host:port of each
+   * @param masters the masters' addresses, as host:port
    */
   public static ChunkInspector connect(List<String> masters) {
     return connect(masters, problem -> {});
   }
 
   /**
-   * The same.
+   * Connects to a cluster.
    *
-   * @param stalled hears why answers of the masters take long; must not block
+   * @param stalled receives the reason when the masters are slow to answer; must not block
    */
   public static ChunkInspector connect(List<String> masters, Consumer<String> stalled) {
     RealHost host = new RealHost(new HaltOnFault());
@@ -99,7 +99,7 @@ public final class ChunkInspector implements AutoCloseable {
         });
   }
 
-  /** An answer that is a failure. */
+  /** A request to the masters failed. */
   public static final class Failed extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -116,17 +116,17 @@ public final class ChunkInspector implements AutoCloseable {
   }
 
   public FileStatus stat(String path) throws Failed, InterruptedException {
-    return ask(new MasterRequest.Stat(path), MasterReply.Status.class).status();
+    return call(new MasterRequest.Stat(path), MasterReply.Status.class).status();
   }
 
-  /** All that lies in a directory. */
+  /** Visits every entry of a directory. */
   public void forEachEntry(String path, Visitor<FileStatus> visitor)
       throws Failed, InterruptedException {
     String after = "";
     boolean complete = false;
     while (!complete) {
       MasterReply.Page page =
-          ask(
+          call(
               new MasterRequest.ListDirectory(path, after, Limits.PAGE_MAX),
               MasterReply.Page.class);
       for (FileStatus each : page.entries()) {
@@ -137,7 +137,7 @@ public final class ChunkInspector implements AutoCloseable {
     }
   }
 
-  /** Hears of one after the other: there may be more than should be kept. */
+  /** Receives items one at a time, because there may be too many to hold in memory. */
   public interface Visitor<T> {
     void visit(T each) throws Failed, InterruptedException;
   }
@@ -153,18 +153,21 @@ public final class ChunkInspector implements AutoCloseable {
     forEachExtent(from -> chunks(file, from, Limits.PAGE_MAX), visitor);
   }
 
-  /** The same without the layout. A chunk appears once for each extent that refers to it. */
+  /**
+   * Like {@link #forEachExtent}, without the layout. A chunk appears once for each extent that
+   * refers to it.
+   */
   public void forEachChunk(FileId file, Visitor<ChunkInfo> visitor)
       throws Failed, InterruptedException {
     forEachExtent(file, (extent, layout) -> visitor.visit(extent));
   }
 
-  /** Gives chunks of a file from the one that covers an offset on. */
+  /** Fetches a page of a file's chunks, starting with the one that covers an offset. */
   interface ChunkPages {
     MasterReply.Chunks from(long offset) throws Failed, InterruptedException;
   }
 
-  /** Each page begins with the extent that the one before ended with. */
+  /** Visits the extents of all pages. Each page repeats the last extent of the previous one. */
   static void forEachExtent(ChunkPages pages, ExtentVisitor visitor)
       throws Failed, InterruptedException {
     ChunkInfo last = null;
@@ -201,7 +204,9 @@ public final class ChunkInspector implements AutoCloseable {
                 firstOffset, extent.offsetInChunk() + trimmed, extent.end() - firstOffset));
   }
 
-  /** The extent that covers the offset, or else the nearest one; empty if the file has none. */
+  /**
+   * Returns the extent that covers the offset, or else the nearest one; empty if the file has none.
+   */
   public Optional<ChunkInfo> chunkAt(FileId file, long offset) throws Failed, InterruptedException {
     MasterReply.Chunks page = chunks(file, offset, 1);
     return page.chunks().stream()
@@ -211,35 +216,35 @@ public final class ChunkInspector implements AutoCloseable {
 
   private MasterReply.Chunks chunks(FileId file, long from, int max)
       throws Failed, InterruptedException {
-    return ask(new MasterRequest.ListChunks(file, from, max, true), MasterReply.Chunks.class);
+    return call(new MasterRequest.ListChunks(file, from, max, true), MasterReply.Chunks.class);
   }
 
   public ChunkInfo describe(ChunkId chunk) throws Failed, InterruptedException {
-    return ask(new MasterRequest.DescribeChunk(chunk), MasterReply.Chunk.class).chunk();
+    return call(new MasterRequest.DescribeChunk(chunk), MasterReply.Chunk.class).chunk();
   }
 
-  /** Has the leading master look into a replica. */
+  /** Reports a damaged replica to the leader. */
   public void report(ChunkId chunk, StoreId store) throws Failed, InterruptedException {
-    ask(new MasterRequest.ReportDamage(chunk, store), MasterReply.Noted.class);
+    call(new MasterRequest.ReportDamage(chunk, store), MasterReply.Noted.class);
   }
 
-  /** Says what a server is to do. */
-  public void assign(StoreId store, AdminState duty, Duration length)
+  /** Sets the admin state of a chunkserver. */
+  public void setAdminState(StoreId store, AdminState duty, Duration duration)
       throws Failed, InterruptedException {
-    ask(new MasterRequest.AssignDuty(store, duty, length.toMillis()), MasterReply.Noted.class);
+    call(new MasterRequest.AssignDuty(store, duty, duration.toMillis()), MasterReply.Noted.class);
   }
 
-  /** Whether replicas are moved to other racks and emptier servers. */
-  public void switchBalancing(boolean on) throws Failed, InterruptedException {
-    ask(new MasterRequest.SwitchBalancing(on), MasterReply.Noted.class);
+  /** Enables or disables the moving of replicas to other racks and emptier servers. */
+  public void setBalancing(boolean enabled) throws Failed, InterruptedException {
+    call(new MasterRequest.SwitchBalancing(enabled), MasterReply.Noted.class);
   }
 
   /** Raises the cluster to at least this level. */
   public void raiseFeatureLevel(FeatureLevel level) throws Failed, InterruptedException {
-    ask(new MasterRequest.RaiseFeatureLevel(level), MasterReply.Noted.class);
+    call(new MasterRequest.RaiseFeatureLevel(level), MasterReply.Noted.class);
   }
 
-  private <R extends MasterReply> R ask(MasterRequest request, Class<R> expected)
+  private <R extends MasterReply> R call(MasterRequest request, Class<R> expected)
       throws Failed, InterruptedException {
     try {
       return session.ask(request, expected).get();
@@ -248,27 +253,30 @@ public final class ChunkInspector implements AutoCloseable {
     }
   }
 
-  /** What a server says of its replica; UNAVAILABLE if it does not answer. */
-  public ChunkReply ask(ReplicaLocation replica, ChunkRequest request) throws InterruptedException {
+  /**
+   * Sends a request to a replica's server. The reply is UNAVAILABLE if the server does not answer.
+   */
+  public ChunkReply call(ReplicaLocation replica, ChunkRequest request)
+      throws InterruptedException {
     try {
-      return begin(replica, request).get();
+      return callAsync(replica, request).get();
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     }
   }
 
-  /** The same, but does not wait for it. */
-  public CompletableFuture<ChunkReply> begin(ReplicaLocation replica, ChunkRequest request) {
-    CompletableFuture<ChunkReply> answer = new CompletableFuture<>();
+  /** Sends a request to a replica's server without waiting. The future never fails. */
+  public CompletableFuture<ChunkReply> callAsync(ReplicaLocation replica, ChunkRequest request) {
+    CompletableFuture<ChunkReply> reply = new CompletableFuture<>();
     chunkCalls.call(
         replica.destination(),
         request,
-        PATIENCE.toNanos(),
+        REPLICA_TIMEOUT.toNanos(),
         CallListener.of(
-            answer::complete,
+            reply::complete,
             (failure, detail) ->
-                answer.complete(new Refused(Refused.Code.UNAVAILABLE, 0, failure + " " + detail))));
-    return answer;
+                reply.complete(new Refused(Refused.Code.UNAVAILABLE, 0, failure + " " + detail))));
+    return reply;
   }
 
   @Override

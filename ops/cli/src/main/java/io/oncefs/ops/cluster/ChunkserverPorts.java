@@ -3,10 +3,7 @@ package io.oncefs.ops.cluster;
 import io.oncefs.common.HostPort;
 import java.io.IOException;
 
-/**
- * A chunkserver takes three ports in a row: gRPC, large reads, and its admin HTTP unless that is
- * set otherwise.
- */
+/** A chunkserver uses three consecutive ports: gRPC, large reads and, by default, admin HTTP. */
 public final class ChunkserverPorts {
   private static final int LARGE_READS = 1;
   private static final int HTTP = 2;
@@ -14,18 +11,18 @@ public final class ChunkserverPorts {
 
   private ChunkserverPorts() {}
 
-  /** Of the chunkserver whose gRPC service is there. */
+  /** Returns the admin HTTP address for a chunkserver's gRPC address. */
   public static String http(String grpc) {
     return HostPort.parse(grpc).requireRoomFor(COUNT).above(HTTP).toString();
   }
 
-  /** The port for large reads of the chunkserver whose gRPC service has this one. */
+  /** Returns the port for large reads for a chunkserver's gRPC port. */
   public static int largeReads(int grpc) {
     return grpc + LARGE_READS;
   }
 
-  /** host:port for another chunkserver on loopback. */
+  /** Returns a free loopback address for a chunkserver, as host:port. */
   static String free(Ports ports) throws IOException {
-    return "127.0.0.1:" + ports.freeRow(COUNT);
+    return "127.0.0.1:" + ports.freeRange(COUNT);
   }
 }

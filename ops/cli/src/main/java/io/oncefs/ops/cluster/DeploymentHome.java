@@ -16,17 +16,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where the servers of one cluster live on this machine.
+ * The deployment directory, which holds the servers of one cluster on this machine.
  *
  * <pre>
  * oncefs.conf            cluster id and masters, for every command and daemon
  * master-PORT/           a master's data
  * chunkserver-PORT/      a chunkserver's data
- * NAME.unfinished/       what an interruption left of a directory that was being made
+ * NAME.unfinished/       left over from an interrupted format
  * run/NAME.pid           process and start time of a daemon
- * run/NAME.address       what a chunkserver or gateway was last started to be known by
- * log/NAME.log           what it logged; older parts are NAME.log.1 to NAME.log.3
- * log/NAME.out           what it printed: why it ended, if it did
+ * run/NAME.address       the last address of a chunkserver or gateway
+ * log/NAME.log           a daemon's log; older parts are NAME.log.1 to NAME.log.3
+ * log/NAME.out           its standard output and error, which say why it exited
  * </pre>
  */
 public final class DeploymentHome {
@@ -34,7 +34,7 @@ public final class DeploymentHome {
   private static final String PID = ".pid";
   private static final String ADDRESS = ".address";
 
-  /** Whatever else a name ends in was set aside. */
+  /** A server's name ends with its port. A directory with any other suffix has been set aside. */
   private static final String PORT = "\\d{1,5}";
 
   private static final String SERVER = "(master|chunkserver|gateway)-" + PORT;
@@ -44,9 +44,9 @@ public final class DeploymentHome {
   private final Path directory;
 
   /**
-   * There.
+   * Refers to a directory, which need not exist.
    *
-   * @throws IllegalArgumentException for the empty path, which would be wherever the caller stands
+   * @throws IllegalArgumentException for the empty path, which would mean the working directory
    */
   public DeploymentHome(Path directory) {
     if (directory.toString().isEmpty()) {
@@ -56,11 +56,11 @@ public final class DeploymentHome {
   }
 
   /**
-   * In the place where a user's data belongs; never a directory that the machine cleans.
+   * Returns the default location in the user's data directory, which the system never cleans.
    *
-   * @throws IllegalArgumentException if the cluster's name would lead elsewhere
+   * @throws IllegalArgumentException if the cluster's name is not a safe directory name
    */
-  public static DeploymentHome usual(String cluster, Map<String, String> environment) {
+  public static DeploymentHome inDefaultLocation(String cluster, Map<String, String> environment) {
     if (!NAME.matcher(cluster).matches()) {
       throw new IllegalArgumentException(
           "a cluster name may contain only letters, digits, '.', '_' and '-', not '"
@@ -87,17 +87,17 @@ public final class DeploymentHome {
     return directory.resolve(name);
   }
 
-  /** Of the master whose gRPC service is there. */
+  /** Returns the directory of the master with this gRPC address. */
   public Path master(String address) {
     return data("master-" + Quorum.port(address));
   }
 
-  /** Of the chunkserver whose gRPC service is there. */
+  /** Returns the directory of the chunkserver with this gRPC address. */
   public Path chunkserver(String address) {
     return data("chunkserver-" + Quorum.port(address));
   }
 
-  /** Where the server listens whose directory has this name, in a cluster on loopback. */
+  /** Returns the address of the server with this directory name, in a cluster on loopback. */
   static String loopbackAddress(String name) {
     return "127.0.0.1:" + name.substring(name.lastIndexOf('-') + 1);
   }
@@ -111,15 +111,15 @@ public final class DeploymentHome {
   }
 
   public PidFile pid(String name) {
-    return new PidFile(run().resolve(name + PID), data(name));
+    return new PidFile(runDirectory().resolve(name + PID), data(name));
   }
 
-  /** Held by who starts or ends servers here. */
+  /** Returns the file that a command locks while it starts or stops servers. */
   public Path lock() {
-    return run().resolve("lock");
+    return runDirectory().resolve("lock");
   }
 
-  /** host:port that the chunkserver is known by; empty if none was noted. */
+  /** Returns the recorded host:port of a chunkserver or gateway, if any. */
   public Optional<String> address(String name) throws IOException {
     Path file = addressFile(name);
     return Files.exists(file)
@@ -128,26 +128,29 @@ public final class DeploymentHome {
   }
 
   /**
-   * Notes what a chunkserver is known by, for when it is started again. A full disk does not matter
-   * if that has not changed.
+   * Records a server's address for its next start. An unchanged address is not rewritten, so this
+   * works on a full disk.
    */
-  public void noteAddress(String name, String address) throws IOException {
+  public void recordAddress(String name, String address) throws IOException {
     if (!address(name).equals(Optional.of(address))) {
       DurableFiles.write(addressFile(name), (address + "\n").getBytes(UTF_8));
     }
   }
 
   public Path addressFile(String name) {
-    return run().resolve(name + ADDRESS);
+    return runDirectory().resolve(name + ADDRESS);
   }
 
-  /** Makes the directories that hold no data. */
+  /** Creates the {@code runDirectory} and {@code log} directories. */
   public void prepare() throws IOException {
-    Files.createDirectories(run());
+    Files.createDirectories(runDirectory());
     DataDirectory.create(directory.resolve("log"));
   }
 
-  /** Whether servers live here, or did: {@code run} and {@code log} are anybody's names. */
+  /**
+   * Returns whether this is a deployment directory. The common names {@code runDirectory} and
+   * {@code log} alone do not prove that.
+   */
   public boolean exists() throws IOException {
     return Files.exists(configuration())
         || !names(directory, SERVER).isEmpty()
@@ -155,13 +158,13 @@ public final class DeploymentHome {
   }
 
   /**
-   * The daemons that were started here and not ended by {@code stop}; chunkservers first. A master
-   * may have a directory of any name: then it is told from other programs only while it runs.
+   * Returns the daemons that were started here and not stopped by {@code stop}, sorted by name. A
+   * master whose directory has an unusual name is recognized only while it runs.
    */
   public List<String> started() throws IOException {
     List<String> started = new ArrayList<>();
-    for (String each : noted(".*", PID)) {
-      Path file = run().resolve(each + PID);
+    for (String each : serversWithRunFile(".*", PID)) {
+      Path file = runDirectory().resolve(each + PID);
       if (each.matches(SERVER)
           || (Files.isRegularFile(file)
               && Files.isReadable(file)
@@ -172,33 +175,33 @@ public final class DeploymentHome {
     return started;
   }
 
-  /** Those that have a file of this kind in {@code run}. */
-  private List<String> noted(String pattern, String suffix) throws IOException {
-    return names(run(), pattern + Pattern.quote(suffix)).stream()
+  /** Returns the names of the servers that have a file with this suffix in {@code runDirectory}. */
+  private List<String> serversWithRunFile(String pattern, String suffix) throws IOException {
+    return names(runDirectory(), pattern + Pattern.quote(suffix)).stream()
         .map(each -> each.substring(0, each.length() - suffix.length()))
         .toList();
   }
 
-  /** The masters that have a directory here. */
+  /** Returns the masters that have a directory here. */
   public List<String> masters() throws IOException {
     return names(directory, "master-" + PORT);
   }
 
-  /** The chunkservers that have a directory here. */
+  /** Returns the chunkservers that have a directory here. */
   public List<String> chunkservers() throws IOException {
     return names(directory, "chunkserver-" + PORT);
   }
 
-  /** The gateways that were started here. They have no directory. */
+  /** Returns the gateways that were started here. They have no directory. */
   public List<String> gateways() throws IOException {
-    return noted("gateway-" + PORT, ADDRESS);
+    return serversWithRunFile("gateway-" + PORT, ADDRESS);
   }
 
-  /** The chunkservers that were started here once, and have no directory now. */
+  /** Returns the chunkservers that were started here, but whose directory is missing. */
   public List<String> missingChunkservers() throws IOException {
-    List<String> there = chunkservers();
-    return noted("chunkserver-" + PORT, ADDRESS).stream()
-        .filter(each -> !there.contains(each))
+    List<String> present = chunkservers();
+    return serversWithRunFile("chunkserver-" + PORT, ADDRESS).stream()
+        .filter(each -> !present.contains(each))
         .toList();
   }
 
@@ -215,7 +218,7 @@ public final class DeploymentHome {
     }
   }
 
-  private Path run() {
+  private Path runDirectory() {
     return directory.resolve("run");
   }
 }

@@ -7,20 +7,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How a server is started as a process of its own: by the launcher, or by the Java of this one. */
+/**
+ * Builds the command that starts a server process, with the launcher or with this process's JVM.
+ */
 public final class JavaCommand {
-  /** The launcher that has started this process names itself there. */
+  /** The launcher that started this process puts its own path in this variable. */
   private static final String LAUNCHER = "ONCEFS_LAUNCHER";
 
-  /** Flags for the Java VM besides those chosen here, as the launcher takes them too. */
-  private static final String MORE = "ONCEFS_JAVA_OPTS";
+  /** The variable for additional JVM flags, which the launcher reads too. */
+  private static final String JAVA_OPTS = "ONCEFS_JAVA_OPTS";
 
   /**
-   * What tells a command which cluster it is for. A server has that from the file of its own
-   * cluster, over which the environment would win: its masters would count other voters than those
-   * they were made with, and two of them could lead.
+   * The variables that select a command's cluster. In a server they would override its
+   * configuration file. Its masters could then disagree about the voters, and elect two leaders.
    */
-  private static final Set<String> CLUSTER = Set.of("ONCEFS_CLUSTER", "ONCEFS_MASTERS");
+  private static final Set<String> CLUSTER_VARIABLES = Set.of("ONCEFS_CLUSTER", "ONCEFS_MASTERS");
 
   private static final String POOL = "-Djava.util.concurrent.ForkJoinPool.common.parallelism=";
 
@@ -35,30 +36,33 @@ public final class JavaCommand {
   private JavaCommand() {}
 
   /**
-   * By the launcher that started this process; if none did, as {@link #sameClassPath}.
+   * Uses the launcher that started this process, or else {@link #sameClassPath}.
    *
-   * @param flags for the Java VM; {@code ONCEFS_JAVA_OPTS} wins over them
+   * @param flags JVM flags; {@code ONCEFS_JAVA_OPTS} overrides them
    */
   public static List<String> installed(String flags, List<String> arguments) {
-    String all = together(flags, System.getenv(MORE));
+    String all = mergeFlags(flags, System.getenv(JAVA_OPTS));
     if (!isInstalled()) {
       return sameClassPath("320m", all, arguments);
     }
     List<String> command =
-        new ArrayList<>(List.of("env", MORE + "=" + all, System.getenv(LAUNCHER)));
+        new ArrayList<>(List.of("env", JAVA_OPTS + "=" + all, System.getenv(LAUNCHER)));
     command.addAll(arguments);
     return command;
   }
 
-  /** Whether a launcher has started this process; none has in tests. */
+  /** Returns whether a launcher started this process, which is false in tests. */
   public static boolean isInstalled() {
     return !System.getenv().getOrDefault(LAUNCHER, "").isEmpty();
   }
 
-  /** The winners come last. Two collectors would be an error to the VM: only theirs is left. */
-  static String together(String flags, @Nullable String winners) {
-    List<String> all = new ArrayList<>(parts(flags));
-    List<String> last = parts(winners);
+  /**
+   * Appends the overrides to the flags. If both select a garbage collector, only the override
+   * stays, because the JVM rejects two.
+   */
+  static String mergeFlags(String flags, @Nullable String overrides) {
+    List<String> all = new ArrayList<>(splitFlags(flags));
+    List<String> last = splitFlags(overrides);
     if (last.stream().anyMatch(JavaCommand::isCollector)) {
       all.removeIf(JavaCommand::isCollector);
     }
@@ -66,12 +70,12 @@ public final class JavaCommand {
     return String.join(" ", all);
   }
 
-  /** Leaves in a server's environment nothing that would make it one of another cluster. */
-  public static void clear(Map<String, String> environment) {
-    environment.keySet().removeAll(CLUSTER);
+  /** Removes the variables that would make a server join another cluster. */
+  public static void removeClusterVariables(Map<String, String> environment) {
+    environment.keySet().removeAll(CLUSTER_VARIABLES);
   }
 
-  private static List<String> parts(@Nullable String flags) {
+  private static List<String> splitFlags(@Nullable String flags) {
     return flags == null || flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
   }
 
@@ -80,12 +84,12 @@ public final class JavaCommand {
   }
 
   /**
-   * With the classes of this very process; {@code ONCEFS_JAVA_OPTS} wins over what is chosen here.
+   * Uses the JVM and class path of this process. {@code ONCEFS_JAVA_OPTS} overrides the flags.
    *
-   * @param heap as {@code -Xmx} takes it
+   * @param heap the value of {@code -Xmx}
    */
   public static List<String> sameClassPath(String heap, List<String> arguments) {
-    return sameClassPath(heap, System.getenv(MORE), arguments);
+    return sameClassPath(heap, System.getenv(JAVA_OPTS), arguments);
   }
 
   private static List<String> sameClassPath(
@@ -94,20 +98,20 @@ public final class JavaCommand {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx" + heap);
     command.add("-XX:MaxDirectMemorySize=256m");
-    List<String> more = parts(flags);
-    if (more.stream().noneMatch(JavaCommand::isCollector)) {
+    List<String> extra = splitFlags(flags);
+    if (extra.stream().noneMatch(JavaCommand::isCollector)) {
       command.add("-XX:+UseSerialGC");
     }
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
-    // On two processors every task of a future without an executor would be a thread of its own.
+    // With two processors, CompletableFuture would otherwise start a thread for every async task.
     command.add(POOL + Math.max(2, Runtime.getRuntime().availableProcessors() - 1));
     command.addAll(NO_LEAK_DETECTION);
     command.add("-Dfile.encoding=UTF-8");
     command.add("-Djava.library.path=" + System.getProperty("java.library.path"));
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
-    command.addAll(more);
+    command.addAll(extra);
     command.add(MAIN);
     command.addAll(arguments);
     return command;

@@ -4,7 +4,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.ratis.storage.MasterStorage;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import io.oncefs.ops.config.ServerSettings;
@@ -31,12 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Masters and chunkservers in this JVM: real disks, real sockets on loopback. A directory that a
- * cluster was started on before is started on again, on the same ports.
+ * Runs masters and chunkservers in this JVM, with real disks and loopback sockets. Starting on an
+ * existing directory restarts that cluster on the same ports.
  */
 public final class LocalCluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   private final DeploymentHome home;
   private final Quorum quorum;
@@ -44,36 +44,36 @@ public final class LocalCluster implements AutoCloseable {
   private final List<@Nullable RunningMaster> masters = new ArrayList<>();
   private final List<RunningChunkserver> chunkservers = new ArrayList<>();
 
-  private LocalCluster(DeploymentHome home, Quorum quorum, Map<String, String> changed) {
+  private LocalCluster(DeploymentHome home, Quorum quorum, Map<String, String> overrides) {
     this.home = home;
     this.quorum = quorum;
-    Map<String, String> all = new HashMap<>(changed);
+    Map<String, String> all = new HashMap<>(overrides);
     if (DeploymentTls.exists(home)) {
       all.putIfAbsent(TlsSettings.DIRECTORY, DeploymentTls.directory(home).toString());
     }
     this.settings = new ServerSettings(quorum, all);
   }
 
-  /** A server and where it is reached. */
+  /** A server's name, addresses and data directory. */
   public record Endpoint(String name, String grpc, String http, String data) {}
 
-  /** Formats what is not there, starts everything, and waits until it is ready. */
+  /** Formats a new cluster if necessary, starts all servers, and waits until they are ready. */
   public static LocalCluster start(DeploymentHome home, int masters, int chunkservers)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     return start(home, masters, chunkservers, Map.of());
   }
 
-  /** The same with settings other than the defaults. */
+  /** Starts a cluster with settings that override the defaults. */
   public static LocalCluster start(
-      DeploymentHome home, int masters, int chunkservers, Map<String, String> changed)
-      throws IOException, InterruptedException, TookTooLong {
-    return start(home, Loopback.of(masters, chunkservers), changed);
+      DeploymentHome home, int masters, int chunkservers, Map<String, String> overrides)
+      throws IOException, InterruptedException, TimedOut {
+    return start(home, Loopback.of(masters, chunkservers), overrides);
   }
 
-  /** The same with chosen ports, which only a new cluster uses. */
+  /** Starts a cluster on the given ports. An existing cluster keeps its own. */
   public static LocalCluster start(
-      DeploymentHome home, Loopback loopback, Map<String, String> changed)
-      throws IOException, InterruptedException, TookTooLong {
+      DeploymentHome home, Loopback loopback, Map<String, String> overrides)
+      throws IOException, InterruptedException, TimedOut {
     home.prepare();
     RealHost host = new RealHost(new HaltOnFault());
     boolean existing = Files.exists(home.configuration());
@@ -91,17 +91,17 @@ public final class LocalCluster implements AutoCloseable {
       }
       ClusterFile.write(home.configuration(), quorum);
     }
-    LocalCluster cluster = new LocalCluster(home, quorum, changed);
+    LocalCluster cluster = new LocalCluster(home, quorum, overrides);
     try {
       cluster.startAll();
       return cluster;
-    } catch (IOException | InterruptedException | TookTooLong | RuntimeException failed) {
+    } catch (IOException | InterruptedException | TimedOut | RuntimeException failed) {
       cluster.close();
       throw failed;
     }
   }
 
-  private void startAll() throws IOException, InterruptedException, TookTooLong {
+  private void startAll() throws IOException, InterruptedException, TimedOut {
     for (int i = 0; i < quorum.masters().size(); i++) {
       masters.add(null);
       startMaster(i);
@@ -113,7 +113,7 @@ public final class LocalCluster implements AutoCloseable {
               settings.chunkserver(address, home.data(each)),
               "the defaults\n",
               new ReportedFault(each),
-              why -> LOG.error("{} is refused: {}", each, why)));
+              reason -> LOG.error("{} is refused: {}", each, reason)));
     }
     awaitReady();
   }
@@ -131,7 +131,7 @@ public final class LocalCluster implements AutoCloseable {
             new ReportedFault(data.getFileName().toString())));
   }
 
-  /** Ends a master at once: no goodbye to the others, nothing flushed. */
+  /** Stops a master abruptly, without transferring leadership or flushing. */
   public void killMaster(int index) {
     RunningMaster master = masters.get(index);
     if (master != null) {
@@ -140,13 +140,13 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Ends the chunkserver that was started last, at once and for good. */
+  /** Stops the last chunkserver abruptly. It cannot be restarted. */
   public void killLastChunkserver() {
     chunkservers.remove(chunkservers.size() - 1).kill();
   }
 
   /** Waits until every server that was not killed is ready. */
-  public void awaitReady() throws InterruptedException, TookTooLong {
+  public void awaitReady() throws InterruptedException, TimedOut {
     List<NodeView> all = new ArrayList<>(chunkservers);
     for (RunningMaster each : masters) {
       if (each != null) {
@@ -156,17 +156,17 @@ public final class LocalCluster implements AutoCloseable {
     for (NodeView each : all) {
       Await.until(
           each.kind() + " " + each.address() + " to be ready",
-          START_LIMIT,
+          START_TIMEOUT,
           () -> Readiness.of(each));
     }
   }
 
-  /** Waits until some master leads and is ready, and says which. */
-  public int leader() throws InterruptedException, TookTooLong {
+  /** Waits until a master is the leader and ready, and returns its index. */
+  public int leader() throws InterruptedException, TimedOut {
     int[] found = {-1};
     Await.until(
         "a leader",
-        START_LIMIT,
+        START_TIMEOUT,
         () -> {
           for (int i = 0; i < masters.size(); i++) {
             RunningMaster each = masters.get(i);
@@ -189,7 +189,7 @@ public final class LocalCluster implements AutoCloseable {
     return all;
   }
 
-  /** host:port of the masters, as clients take it. */
+  /** Returns the masters' addresses in the form that clients accept. */
   public String masters() {
     return quorum.line();
   }
@@ -198,7 +198,7 @@ public final class LocalCluster implements AutoCloseable {
     return quorum.masters();
   }
 
-  /** Every server, masters first, also masters that were killed. */
+  /** Returns every server, masters first, including masters that were killed. */
   public List<Endpoint> endpoints() {
     List<Endpoint> all = new ArrayList<>();
     for (String each : quorum.masters()) {
@@ -229,7 +229,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** In a process of many servers a fault of one must not end the others. */
+  /** Only logs a fatal fault, because halting would stop the other servers in this process. */
   private record ReportedFault(String server) implements FaultHandler {
     @Override
     public void fatal(String what, Throwable cause) {

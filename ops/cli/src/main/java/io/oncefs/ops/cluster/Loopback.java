@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Free ports of this machine's loopback address, and nothing special about any server. */
+/** An environment of servers on loopback ports, all with the same settings. */
 public final class Loopback implements ServerEnvironment {
   private final List<String> masters;
   private final List<String> chunkservers;
@@ -18,37 +18,37 @@ public final class Loopback implements ServerEnvironment {
     this.settings = List.copyOf(settings);
   }
 
-  /** For so many servers. */
+  /** Finds free ports for these numbers of servers. */
   public static Loopback of(int masters, int chunkservers) throws IOException {
     Ports ports = new Ports();
-    List<String> ofMasters = new ArrayList<>();
+    List<String> masterAddresses = new ArrayList<>();
     for (int i = 0; i < masters; i++) {
-      ofMasters.add("127.0.0.1:" + ports.freeRow(MasterPorts.COUNT));
+      masterAddresses.add("127.0.0.1:" + ports.freeRange(MasterPorts.COUNT));
     }
-    List<String> ofChunkservers = new ArrayList<>();
+    List<String> chunkserverAddresses = new ArrayList<>();
     for (int i = 0; i < chunkservers; i++) {
-      ofChunkservers.add(ChunkserverPorts.free(ports));
+      chunkserverAddresses.add(ChunkserverPorts.free(ports));
     }
-    return new Loopback(ofMasters, ofChunkservers, List.of());
+    return new Loopback(masterAddresses, chunkserverAddresses, List.of());
   }
 
   /** Returns servers on fixed ports. Those of each kind follow each other from its first port. */
   public static Loopback at(int masterPort, int masters, int chunkserverPort, int chunkservers) {
     return new Loopback(
-        row(masterPort, masters, MasterPorts.COUNT),
-        row(chunkserverPort, chunkservers, ChunkserverPorts.COUNT),
+        consecutive(masterPort, masters, MasterPorts.COUNT),
+        consecutive(chunkserverPort, chunkservers, ChunkserverPorts.COUNT),
         List.of());
   }
 
-  private static List<String> row(int firstPort, int servers, int portsEach) {
+  private static List<String> consecutive(int firstPort, int servers, int portsEach) {
     return IntStream.range(0, servers)
         .mapToObj(i -> "127.0.0.1:" + (firstPort + i * portsEach))
         .toList();
   }
 
-  /** The same with settings for every server, each as {@code -Dkey=value}. */
-  public Loopback with(List<String> chosen) {
-    return new Loopback(masters, chunkservers, chosen);
+  /** Returns a copy that passes these settings to every server, each as {@code -Dkey=value}. */
+  public Loopback with(List<String> newSettings) {
+    return new Loopback(masters, chunkservers, newSettings);
   }
 
   @Override

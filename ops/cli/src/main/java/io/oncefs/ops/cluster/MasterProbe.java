@@ -24,17 +24,17 @@ import java.util.function.Consumer;
 
 /** Sends blocking requests to individual masters, without the client's retries. */
 public final class MasterProbe implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
-  private static final Duration MOMENT = Duration.ofMillis(200);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
 
   private final RealHost host = new RealHost(new HaltOnFault());
   private final Network network = Network.open(host);
   private final GrpcMasterCalls calls = new GrpcMasterCalls(network);
 
   /**
-   * What that very master answers.
+   * Sends a request to exactly this master.
    *
-   * @param master host:port of its gRPC service
+   * @param master its gRPC address, as host:port
    * @return empty if it does not answer
    */
   public Optional<MasterReply> ask(String master, MasterRequest request)
@@ -47,48 +47,49 @@ public final class MasterProbe implements AutoCloseable {
   }
 
   private CompletableFuture<Optional<MasterReply>> call(String master, MasterRequest request) {
-    CompletableFuture<Optional<MasterReply>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<MasterReply>> result = new CompletableFuture<>();
     calls.call(
         master,
         request,
-        PATIENCE.toNanos(),
+        CALL_TIMEOUT.toNanos(),
         CallListener.of(
-            reply -> answer.complete(Optional.of(reply)),
-            (failure, detail) -> answer.complete(Optional.empty())));
-    return answer;
+            reply -> result.complete(Optional.of(reply)),
+            (failure, detail) -> result.complete(Optional.empty())));
+    return result;
   }
 
-  /** Who answers there; empty if nobody does. */
+  /** Returns the identity of the master at this address, or empty if none answers. */
   public Optional<MasterReply.Identity> identify(String master) throws InterruptedException {
     return ask(master, new MasterRequest.Identify()).flatMap(MasterProbe::identity);
   }
 
   /**
-   * The clusters of those that answer, by address. All are asked at once, and once one has answered
-   * the others have a moment more: a silent one holds up nobody.
+   * Returns the cluster id of each master that answers, by address. All are asked concurrently.
+   * After the first reply the others get only a short grace period, so a hung master causes no long
+   * delay.
    */
   public Map<String, ClusterId> clusters(List<String> masters) {
-    Map<String, ClusterId> heard = new ConcurrentHashMap<>();
+    Map<String, ClusterId> clusterIds = new ConcurrentHashMap<>();
     CompletableFuture<Boolean> first = new CompletableFuture<>();
-    List<CompletableFuture<?>> asked = new ArrayList<>();
+    List<CompletableFuture<?>> futures = new ArrayList<>();
     for (String each : masters) {
-      Consumer<MasterReply.Identity> note =
+      Consumer<MasterReply.Identity> onIdentity =
           identity -> {
-            heard.put(each, identity.cluster());
+            clusterIds.put(each, identity.cluster());
             first.complete(true);
           };
-      asked.add(
+      futures.add(
           call(each, new MasterRequest.Identify())
-              .thenAccept(reply -> reply.flatMap(MasterProbe::identity).ifPresent(note)));
+              .thenAccept(reply -> reply.flatMap(MasterProbe::identity).ifPresent(onIdentity)));
     }
     CompletableFuture<Void> all =
-        CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
+        CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new));
     CompletableFuture.anyOf(first, all).join();
     try (EventLoop timers = host.newLoop("master-ask")) {
-      timers.after(MOMENT.toNanos(), () -> all.complete(null));
+      timers.after(GRACE_PERIOD.toNanos(), () -> all.complete(null));
       all.join();
     }
-    return new TreeMap<>(heard);
+    return new TreeMap<>(clusterIds);
   }
 
   private static Optional<MasterReply.Identity> identity(MasterReply reply) {
@@ -96,10 +97,10 @@ public final class MasterProbe implements AutoCloseable {
   }
 
   /**
-   * The last chunk of a file.
+   * Returns the last chunk of a file.
    *
-   * @param leader host:port of the leading master
-   * @throws IOException if it does not say, or there is none
+   * @param leader the leader's address, as host:port
+   * @throws IOException if the leader does not answer, or the file has no chunk
    */
   public ChunkDescription lastChunk(String leader, String path)
       throws IOException, InterruptedException {

@@ -15,11 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Remembers a process across runs of the command line: its id and when it started, because an id
- * alone may be another process by now.
+ * Records a process across runs of the command line. It stores the id and the start time, because
+ * ids are reused.
  *
- * <p>On Linux the start is {@code TICKS@BOOT}, as the kernel counts: a time of the day would be
- * another one after each step of the clock. Elsewhere, and in older files, it is milliseconds.
+ * <p>On Linux the start time is {@code TICKS@BOOT}, as the kernel counts it, which a step of the
+ * wall clock does not change. On other systems and in older files, it is in epoch milliseconds.
  */
 public final class PidFile {
   private static final Pattern LINE = Pattern.compile("(\\d{1,18}) (\\S+)\\s*");
@@ -29,10 +29,13 @@ public final class PidFile {
   private static final Path PROCESSES = Path.of("/proc");
   private static final Path BOOT = PROCESSES.resolve("sys/kernel/random/boot_id");
 
-  /** Where {@code /proc/PID/stat} has the start, counted from the state on; see proc(5). */
-  private static final int START = 19;
+  /**
+   * The index of the start time in {@code /proc/PID/stat}, counted from the state field; see
+   * proc(5).
+   */
+  private static final int START_TIME_FIELD = 19;
 
-  /** How a server is told on the command line where its data is. */
+  /** Matches the argument that gives a server its data directory. */
   private static final Pattern DATA = Pattern.compile("-Doncefs\\.[a-z]+\\.dir=(.+)");
 
   /** A gateway has no data, so its log tells which deployment it belongs to. */
@@ -43,43 +46,47 @@ public final class PidFile {
   private final Path data;
 
   /**
-   * Nothing is read yet.
+   * Refers to a pid file, which need not exist.
    *
-   * @param data the directory of the server that it is about
+   * @param data the server's data directory
    */
   public PidFile(Path file, Path data) {
     this.file = file;
     this.data = data;
   }
 
-  /** Notes the process; replaces what was noted before. */
+  /** Records the process, replacing any earlier one. */
   public void write(ProcessHandle process) throws IOException {
     String line = process.pid() + " " + ticks(process).orElseGet(() -> millis(process)) + "\n";
     DurableFiles.write(file, line.getBytes(US_ASCII));
   }
 
-  /** The process that was noted, if it still runs, is the same one, and works on these data. */
+  /**
+   * Returns the recorded process if it is still running, has the recorded start time, and uses this
+   * data directory.
+   */
   public Optional<ProcessHandle> running() throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    Matcher noted = LINE.matcher(Files.readString(file, ISO_8859_1));
-    if (!noted.matches()) {
-      // A crash may have left it so. Whoever still runs keeps its ports and its directory.
+    Matcher recorded = LINE.matcher(Files.readString(file, ISO_8859_1));
+    if (!recorded.matches()) {
+      // A crash may have truncated the file. A server that still runs holds its ports and its
+      // directory.
       return Optional.empty();
     }
-    return ProcessHandle.of(Long.parseLong(noted.group(1)))
+    return ProcessHandle.of(Long.parseLong(recorded.group(1)))
         .filter(ProcessHandle::isAlive)
         .filter(process -> !isZombie(process))
-        .filter(process -> hasStarted(process, noted.group(2)))
-        .filter(process -> !worksElsewhere(process));
+        .filter(process -> hasStartTime(process, recorded.group(2)))
+        .filter(process -> !usesOtherDirectory(process));
   }
 
   /**
-   * Whether its data are others: then these are a copy of them, and so is the file. Data that were
-   * moved, or lost, are no longer where it was told.
+   * Returns whether the process uses another existing directory, which means that this one, with
+   * its pid file, is a copy. A directory that was moved or lost does not count.
    */
-  private boolean worksElsewhere(ProcessHandle process) {
+  private boolean usesOtherDirectory(ProcessHandle process) {
     return namesOther(process, DATA, data)
         || namesOther(process, GATEWAY_HOME, data.resolveSibling(""));
   }
@@ -88,7 +95,7 @@ public final class PidFile {
     return Arrays.stream(process.info().arguments().orElse(new String[0]))
         .map(argument::matcher)
         .filter(Matcher::matches)
-        .map(told -> Path.of(told.group(1)))
+        .map(match -> Path.of(match.group(1)))
         .anyMatch(each -> Files.exists(each) && !isSame(each, own));
   }
 
@@ -100,11 +107,11 @@ public final class PidFile {
     }
   }
 
-  private static boolean hasStarted(ProcessHandle process, String noted) {
-    if (!MILLIS.matcher(noted).matches()) {
-      return ticks(process).filter(noted::equals).isPresent();
+  private static boolean hasStartTime(ProcessHandle process, String recorded) {
+    if (!MILLIS.matcher(recorded).matches()) {
+      return ticks(process).filter(recorded::equals).isPresent();
     }
-    Instant started = Instant.ofEpochMilli(Long.parseLong(noted));
+    Instant started = Instant.ofEpochMilli(Long.parseLong(recorded));
     return process
         .info()
         .startInstant()
@@ -119,28 +126,31 @@ public final class PidFile {
   private static Optional<String> ticks(ProcessHandle process) {
     String[] fields = stat(process).split(" ", -1);
     try {
-      return fields.length <= START
+      return fields.length <= START_TIME_FIELD
           ? Optional.empty()
-          : Optional.of(fields[START] + "@" + Files.readString(BOOT, US_ASCII).strip());
-    } catch (IOException another) {
+          : Optional.of(fields[START_TIME_FIELD] + "@" + Files.readString(BOOT, US_ASCII).strip());
+    } catch (IOException unavailable) {
       return Optional.empty();
     }
   }
 
   /**
-   * Whether it has ended and its parent has not asked what became of it: Linux keeps its id until
-   * then, which is for ever in a container whose first process never asks.
+   * Returns whether the process has exited but was not reaped. It keeps its id until then, which is
+   * forever in a container whose init process does not reap.
    */
   private static boolean isZombie(ProcessHandle process) {
     return stat(process).startsWith("Z");
   }
 
-  /** What Linux says of it, from its state on; empty on another system, and if it has just gone. */
+  /**
+   * Returns {@code /proc/PID/stat} from the state field on, or an empty string if that is
+   * unavailable.
+   */
   private static String stat(ProcessHandle process) {
     try {
       Path stat = PROCESSES.resolve(String.valueOf(process.pid())).resolve("stat");
       String line = Files.readString(stat, ISO_8859_1);
-      // The name before it may hold anything.
+      // The process name before the parenthesis may contain any character.
       return line.substring(line.lastIndexOf(')') + 1).strip();
     } catch (IOException noSuchFile) {
       return "";

@@ -18,15 +18,15 @@ public final class PortOwner {
   private static final int INODE = 9;
 
   /**
-   * The end of a command line says what it does; that of a Java process begins with pages of flags.
+   * Only the end of a command line is shown, because that of a Java process begins with many flags.
    */
   private static final int COMMAND_MAX = 120;
 
   private PortOwner() {}
 
   /**
-   * Such as {@code process 4711 (java -Xmx512m ...)}; empty if nobody listens or it cannot be
-   * known.
+   * Describes the listener, such as {@code process 4711 (java -Xmx512m ...)}; empty if there is
+   * none or it is unknown.
    */
   public static Optional<String> of(int port) {
     Set<String> sockets = new HashSet<>();
@@ -60,7 +60,7 @@ public final class PortOwner {
           return true;
         }
       }
-    } catch (IOException notOurs) {
+    } catch (IOException unreadable) {
       return false;
     }
     return false;

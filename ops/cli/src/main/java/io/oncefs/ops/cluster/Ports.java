@@ -7,9 +7,9 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds free loopback ports below the range that the kernel gives to outgoing connections, so that
- * none is taken between the search and the use. Every process searches from another place, and each
- * search in it goes on where the last one ended: nothing is found twice before it is used.
+ * Finds free loopback ports below the kernel's ephemeral range, so that no outgoing connection
+ * takes one before it is used. Each process starts at a different port, and each search continues
+ * after the previous one, so a port is not handed out twice.
  */
 public final class Ports {
   private static final int LOWEST = 15_000;
@@ -18,13 +18,13 @@ public final class Ports {
   /** Keeps the starting points of processes with neighbouring ids far apart. */
   private static final int STRIDE = 9_271;
 
-  private static final AtomicInteger SEARCHES =
+  private static final AtomicInteger CURSOR =
       new AtomicInteger((int) (ProcessHandle.current().pid() * STRIDE % COUNT));
 
-  /** The first of so many free ports in a row. */
-  public int freeRow(int length) throws IOException {
+  /** Returns the first of {@code length} consecutive free ports. */
+  public int freeRange(int length) throws IOException {
     for (int tried = 0; tried < COUNT; tried += length) {
-      int first = LOWEST + Math.floorMod(SEARCHES.getAndAdd(length), COUNT - length);
+      int first = LOWEST + Math.floorMod(CURSOR.getAndAdd(length), COUNT - length);
       if (areFree(first, length)) {
         return first;
       }
@@ -41,13 +41,13 @@ public final class Ports {
     return true;
   }
 
-  /** Whether a server could listen there now. */
+  /** Returns whether a server could listen on the port now. */
   public static boolean isFree(String host, int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getByName(host), port));
       return true;
-    } catch (IOException taken) {
+    } catch (IOException inUse) {
       return false;
     }
   }

@@ -13,21 +13,22 @@ import java.util.List;
  * Supplies the addresses, directories and launch settings of the servers in a cluster of processes.
  */
 public interface ServerEnvironment {
-  /** host:port of the masters' gRPC services; no two with the same port. */
+  /** Returns the masters' gRPC addresses as host:port. The ports are distinct. */
   List<String> masters();
 
-  /** host:port of the chunkservers' gRPC services; no two with the same port. */
+  /** Returns the chunkservers' gRPC addresses as host:port. The ports are distinct. */
   List<String> chunkservers();
 
   /**
-   * Before the data of a server is made.
+   * Called before a server is formatted, for example to mount a disk.
    *
-   * @param data where it will be; empty or missing afterwards
+   * @param data the server's directory, which must be empty or absent afterwards
    */
-  default void furnish(String server, Path data) throws IOException, InterruptedException {}
+  default void prepareDirectory(String server, Path data)
+      throws IOException, InterruptedException {}
 
   /**
-   * Makes the directory of a master.
+   * Formats the directory of a master.
    *
    * @param storage a random id
    */
@@ -36,22 +37,22 @@ public interface ServerEnvironment {
     MasterStorage.format(data, quorum.members(), quorum.member(address), storage);
   }
 
-  /** Makes the store of a chunkserver. */
+  /** Formats the store of a chunkserver. */
   default void formatChunkserver(String address, Path data, ClusterId cluster) throws IOException {
     ChunkStores.format(data, cluster);
   }
 
-  /** Flags for its Java VM beyond the launcher's, separated by spaces. */
+  /** Returns the server's JVM flags in addition to the launcher's, separated by spaces. */
   default String flags(String server) {
     return "";
   }
 
-  /** What starts a server: the line that would, within whatever surrounds it here. */
+  /** Returns the command that starts a server, which may wrap the standard one. */
   default List<String> command(String server, List<String> start) {
     return start;
   }
 
-  /** Settings beyond the usual ones, each as {@code -Dkey=value}. */
+  /** Returns the server's additional settings, each as {@code -Dkey=value}. */
   default List<String> settings(String server) {
     return List.of();
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server as a child process, with the signals that tests and operators send. Ends with this
- * process at the latest.
+ * A server as a child process, with the signals that tests and operators send. It is killed when
+ * this process exits.
  */
 public final class ServerProcess implements AutoCloseable {
   private static final int GRACE_SECONDS = 10;
@@ -20,9 +20,9 @@ public final class ServerProcess implements AutoCloseable {
   private @Nullable Process process;
 
   /**
-   * Nothing is started yet.
+   * Describes the process without starting it.
    *
-   * @param log what it prints is added to this file
+   * @param log the file to which its output is appended
    */
   public ServerProcess(String name, List<String> command, Path log) {
     this.name = name;
@@ -38,7 +38,7 @@ public final class ServerProcess implements AutoCloseable {
     return log;
   }
 
-  /** Starts it, again if it ran before. */
+  /** Starts or restarts the process. */
   public void start() throws IOException {
     Path directory = log.getParent();
     if (directory != null) {
@@ -47,7 +47,7 @@ public final class ServerProcess implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    JavaCommand.clear(builder.environment());
+    JavaCommand.removeClusterVariables(builder.environment());
     process = ChildProcesses.OF_THIS_PROCESS.start(builder);
   }
 
@@ -55,50 +55,52 @@ public final class ServerProcess implements AutoCloseable {
     return process != null && process.isAlive();
   }
 
-  /** Its process id; it must have been started. */
+  /** Returns the process id. The process must have been started. */
   public long pid() {
     return running().pid();
   }
 
-  /** {@code kill -9}: no goodbye, no flush. Returns when it is gone. */
+  /** Sends {@code kill -9}, and waits until the process has exited. */
   public void kill() throws InterruptedException {
     running().destroyForcibly().waitFor();
   }
 
-  /** {@code kill -STOP}: as a long pause of its garbage collector would. */
+  /** Sends {@code kill -STOP}, which acts like a long garbage collection pause. */
   public void pause() throws IOException, InterruptedException {
     signal("-STOP");
   }
 
-  /** {@code kill -CONT}. */
+  /** Sends {@code kill -CONT}. */
   public void resume() throws IOException, InterruptedException {
     signal("-CONT");
   }
 
-  /** Asks it to end, and makes it end if it does not. Does nothing if it does not run. */
+  /**
+   * Asks the process to stop, and kills it after a grace period. Does nothing if it is not running.
+   */
   @Override
   public void close() {
-    Process ending = process;
-    if (ending == null || !ending.isAlive()) {
+    Process current = process;
+    if (current == null || !current.isAlive()) {
       return;
     }
-    ending.destroy();
+    current.destroy();
     try {
-      if (!ending.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)) {
-        ending.destroyForcibly().waitFor();
+      if (!current.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)) {
+        current.destroyForcibly().waitFor();
       }
-    } catch (InterruptedException stop) {
-      ending.destroyForcibly();
+    } catch (InterruptedException interrupted) {
+      current.destroyForcibly();
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Makes it end at once, whatever state it is in. */
-  public void end() {
-    Process ending = process;
-    if (ending != null && ending.isAlive()) {
-      ending.destroyForcibly();
-      ending.onExit().join();
+  /** Kills the process if it is running, and waits uninterruptibly until it has exited. */
+  public void killIfRunning() {
+    Process current = process;
+    if (current != null && current.isAlive()) {
+      current.destroyForcibly();
+      current.onExit().join();
     }
   }
 

@@ -1,8 +1,8 @@
 package io.oncefs.ops.history;
 
-/** One way in which a history breaks the promise. */
+/** A violation of the exactly-once guarantee in a history. */
 public record Anomaly(Kind kind, String what) {
-  /** Which part of the promise. */
+  /** The kinds of violation. */
   public enum Kind {
     LOST,
     DUPLICATED,

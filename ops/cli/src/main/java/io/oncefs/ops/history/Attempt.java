@@ -3,9 +3,9 @@ package io.oncefs.ops.history;
 /**
  * One append as its caller saw it.
  *
- * @param invoked when it was asked, in any unit that all attempts and reads of a history share
- * @param completed when its outcome was known; {@link Long#MAX_VALUE} while it is not
- * @param offset where it was acknowledged; -1 otherwise
+ * @param invoked when it was submitted, on a clock that all attempts and reads of a history share
+ * @param completed when its outcome was known; {@link Long#MAX_VALUE} if it is not
+ * @param offset the acknowledged offset, or -1
  */
 public record Attempt(
     String file,
@@ -15,13 +15,13 @@ public record Attempt(
     Outcome outcome,
     long offset) {
 
-  /** What the caller was told. */
+  /** The outcome that the caller received. */
   public enum Outcome {
     /** It is in the file at {@code offset}. */
     ACKNOWLEDGED,
     /** It is not in the file and never will be. */
     REFUSED,
-    /** Not known: it may be there once, or not at all. */
+    /** It may be in the file once, or not at all. */
     UNKNOWN
   }
 }

@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds a history of appends and reads of one file against what the file holds in the end. Every
- * check is O(n log n) or better.
+ * Checks a history of appends and reads against the final content of their file. Every check is O(n
+ * log n) or better.
  */
 public final class HistoryChecker {
-  /** Enough to see a pattern; a broken run can have millions. */
+  /** Enough to show a pattern. A broken run can have millions. */
   private static final int ANOMALIES_MAX = 100;
 
   private final List<Anomaly> anomalies = new ArrayList<>();
-  private final Map<Key, Long> places = new HashMap<>();
+  private final Map<Key, Long> offsets = new HashMap<>();
 
   private HistoryChecker() {}
 
-  /** What is wrong with the history of a file that ends with this content; empty if nothing is. */
+  /** Returns the anomalies of a history, given the file's final content. */
   public static List<Anomaly> check(
       List<Attempt> attempts, List<Observation> reads, byte[] content) {
     try {
@@ -34,36 +34,36 @@ public final class HistoryChecker {
     }
   }
 
-  /** The same without reads. */
+  /** Checks a history that has no reads. */
   public static List<Anomaly> check(List<Attempt> attempts, InputStream content)
       throws IOException {
     return check(attempts, List.of(), content);
   }
 
-  /** The same for content too large for memory. */
+  /** Checks a history against content that may not fit in memory. */
   public static List<Anomaly> check(
       List<Attempt> attempts, List<Observation> reads, InputStream content) throws IOException {
     HistoryChecker checker = new HistoryChecker();
     PrefixSums sums = new PrefixSums(content, reads);
     try {
-      checker.place(sums);
+      checker.scan(sums);
     } catch (RecordScanner.WrongBytes wrong) {
       checker.report(Anomaly.Kind.WRONG_BYTES, String.valueOf(wrong.getMessage()));
     }
     sums.drain();
-    checker.outcomes(attempts);
-    checker.realTime(attempts);
-    checker.reads(attempts, reads);
-    checker.prefixes(reads, sums);
+    checker.checkOutcomes(attempts);
+    checker.checkRealTimeOrder(attempts);
+    checker.checkReads(attempts, reads);
+    checker.checkPrefixes(reads, sums);
     return checker.anomalies;
   }
 
-  private void place(InputStream content) throws IOException {
+  private void scan(InputStream content) throws IOException {
     Map<Integer, Long> newest = new HashMap<>();
     RecordScanner scanner = new RecordScanner(content);
     for (RecordScanner.Found each = scanner.next(); each != null; each = scanner.next()) {
       NumberedRecord record = each.record();
-      Long earlier = places.putIfAbsent(new Key(record), each.offset());
+      Long earlier = offsets.putIfAbsent(new Key(record), each.offset());
       if (earlier != null) {
         report(
             Anomaly.Kind.DUPLICATED,
@@ -78,10 +78,10 @@ public final class HistoryChecker {
     }
   }
 
-  private void outcomes(List<Attempt> attempts) {
-    Map<Key, Long> unexplained = new HashMap<>(places);
+  private void checkOutcomes(List<Attempt> attempts) {
+    Map<Key, Long> unexplained = new HashMap<>(offsets);
     for (Attempt each : attempts) {
-      Long place = places.get(new Key(each.record()));
+      Long place = offsets.get(new Key(each.record()));
       unexplained.remove(new Key(each.record()));
       switch (each.outcome()) {
         case ACKNOWLEDGED -> {
@@ -99,7 +99,7 @@ public final class HistoryChecker {
           }
         }
         case UNKNOWN -> {
-          // Both there and not there are right; twice was seen while placing.
+          // The record may be present or absent. The scan has already reported a duplicate.
         }
       }
     }
@@ -108,8 +108,10 @@ public final class HistoryChecker {
             report(Anomaly.Kind.PHANTOM, key + " at offset " + place + " was never appended"));
   }
 
-  /** An append that was acknowledged before another was asked for lies before it. */
-  private void realTime(List<Attempt> attempts) {
+  /**
+   * Checks that an append lies after every append that was acknowledged before it was submitted.
+   */
+  private void checkRealTimeOrder(List<Attempt> attempts) {
     List<Attempt> acknowledged =
         attempts.stream().filter(each -> each.outcome() == Outcome.ACKNOWLEDGED).toList();
     List<Attempt> byCompletion =
@@ -134,33 +136,35 @@ public final class HistoryChecker {
     }
   }
 
-  /**
-   * Every read saw a prefix of the final content, and all that was acknowledged before it began.
-   */
-  private void reads(List<Attempt> attempts, List<Observation> reads) {
+  /** Checks that every read saw all that was acknowledged, or read, before it began. */
+  private void checkReads(List<Attempt> attempts, List<Observation> reads) {
     List<Attempt> byCompletion =
         attempts.stream()
             .filter(each -> each.outcome() == Outcome.ACKNOWLEDGED)
             .sorted(Comparator.comparingLong(Attempt::completed))
             .toList();
-    long due = 0;
+    long acknowledgedEnd = 0;
     int done = 0;
     for (Observation each :
         reads.stream().sorted(Comparator.comparingLong(Observation::invoked)).toList()) {
       while (done < byCompletion.size() && byCompletion.get(done).completed() < each.invoked()) {
         Attempt ack = byCompletion.get(done++);
-        due = Math.max(due, ack.offset() + ack.record().size());
+        acknowledgedEnd = Math.max(acknowledgedEnd, ack.offset() + ack.record().size());
       }
-      if (each.length() < due) {
+      if (each.length() < acknowledgedEnd) {
         report(
             Anomaly.Kind.STALE_READ,
-            "a read saw " + each.length() + " bytes after " + due + " had been acknowledged");
+            "a read saw "
+                + each.length()
+                + " bytes after "
+                + acknowledgedEnd
+                + " had been acknowledged");
       }
     }
-    monotonic(reads);
+    checkMonotonicReads(reads);
   }
 
-  private void prefixes(List<Observation> reads, PrefixSums sums) {
+  private void checkPrefixes(List<Observation> reads, PrefixSums sums) {
     for (Observation each : reads) {
       if (each.length() > sums.length()) {
         report(
@@ -168,7 +172,7 @@ public final class HistoryChecker {
             "a read saw " + each.length() + " bytes; the file ends with " + sums.length());
         return;
       }
-      if (!sums.match(each)) {
+      if (!sums.matches(each)) {
         report(
             Anomaly.Kind.WRONG_BYTES,
             "a read of " + each.length() + " bytes differs from the final contents");
@@ -176,20 +180,20 @@ public final class HistoryChecker {
     }
   }
 
-  private void monotonic(List<Observation> reads) {
+  private void checkMonotonicReads(List<Observation> reads) {
     List<Observation> byCompletion =
         reads.stream().sorted(Comparator.comparingLong(Observation::completed)).toList();
-    long seen = 0;
+    long longestRead = 0;
     int done = 0;
     for (Observation each :
         reads.stream().sorted(Comparator.comparingLong(Observation::invoked)).toList()) {
       while (done < byCompletion.size() && byCompletion.get(done).completed() < each.invoked()) {
-        seen = Math.max(seen, byCompletion.get(done++).length());
+        longestRead = Math.max(longestRead, byCompletion.get(done++).length());
       }
-      if (each.length() < seen) {
+      if (each.length() < longestRead) {
         report(
             Anomaly.Kind.STALE_READ,
-            "a read saw " + each.length() + " bytes after another had seen " + seen);
+            "a read saw " + each.length() + " bytes after another had seen " + longestRead);
       }
     }
   }

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several named writers that append numbered records to one file as fast as their windows allow,
- * and a history of what each was told.
+ * Runs several named writers that append numbered records to one file as fast as their windows
+ * allow, and records the outcome of each append.
  */
 public final class NumberedAppends {
   private static final int WINDOW_BYTES = 256 << 10;
@@ -34,10 +34,11 @@ public final class NumberedAppends {
   private final List<Thread> threads = new ArrayList<>();
 
   /**
-   * What to append.
+   * Describes the workload.
    *
-   * @param records of all writers together
-   * @param first number of each writer's first record; later phases go on where earlier ones ended
+   * @param records the total of all writers
+   * @param first the number of each writer's first record, so that a later phase can continue an
+   *     earlier one
    */
   public record Plan(String path, int writers, long records, int size, long first) {
     long perWriter() {
@@ -51,7 +52,7 @@ public final class NumberedAppends {
     this.plan = plan;
   }
 
-  /** Starts the writers, each on a thread of its own. */
+  /** Starts each writer on its own thread. */
   public NumberedAppends start() {
     lastAcknowledgement.set(clock.nanos());
     for (int writer = 0; writer < plan.writers(); writer++) {
@@ -70,30 +71,30 @@ public final class NumberedAppends {
             .open()) {
       for (long i = 0; i < plan.perWriter() && failed.get() == null; i++) {
         NumberedRecord record = new NumberedRecord(writer, plan.first() + i, plan.size());
-        long asked = clock.nanos();
+        long invoked = clock.nanos();
         CompletableFuture<Void> unused =
             appender
                 .appendAsync(record.number(), record.bytes())
-                .handle((result, failure) -> note(record, asked, result, failure));
+                .handle((result, failure) -> recordOutcome(record, invoked, result, failure));
       }
       appender.flush();
-    } catch (IOException | RuntimeException ended) {
-      failed.compareAndSet(null, ended);
+    } catch (IOException | RuntimeException cause) {
+      failed.compareAndSet(null, cause);
     }
   }
 
-  private @Nullable Void note(
+  private @Nullable Void recordOutcome(
       NumberedRecord record,
-      long asked,
+      long invoked,
       @Nullable AppendResult result,
       @Nullable Throwable failure) {
     long now = clock.nanos();
     if (result == null) {
-      history.add(new Attempt(plan.path(), record, asked, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
+      history.add(new Attempt(plan.path(), record, invoked, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
       failed.compareAndSet(null, failure);
     } else {
       history.add(
-          new Attempt(plan.path(), record, asked, now, Outcome.ACKNOWLEDGED, result.offset()));
+          new Attempt(plan.path(), record, invoked, now, Outcome.ACKNOWLEDGED, result.offset()));
       acknowledged.incrementAndGet();
       long pause = now - lastAcknowledgement.getAndSet(now);
       longestPause.accumulateAndGet(pause, Math::max);
@@ -101,22 +102,22 @@ public final class NumberedAppends {
     return null;
   }
 
-  /** How many were acknowledged so far. */
+  /** Returns the number of appends acknowledged so far. */
   public long acknowledged() {
     return acknowledged.get();
   }
 
-  /** Whether a writer could not go on; {@link #join} says why. */
+  /** Returns whether a writer has failed. {@link #join} throws the cause. */
   public boolean hasFailed() {
     return failed.get() != null;
   }
 
-  /** The longest time so far in which nobody was acknowledged anything. */
+  /** Returns the longest interval so far between two acknowledgements. */
   public Duration longestPause() {
     return Duration.ofNanos(longestPause.get());
   }
 
-  /** Forgets the pauses so far; what follows is measured afresh. */
+  /** Restarts the measurement of the longest pause. */
   public void resetPause() {
     longestPause.set(0);
   }
@@ -124,8 +125,8 @@ public final class NumberedAppends {
   /**
    * Waits for all writers.
    *
-   * @return what each append was told
-   * @throws IOException if a writer could not go on
+   * @return the outcome of each append
+   * @throws IOException if a writer failed
    */
   public List<Attempt> join() throws IOException, InterruptedException {
     for (Thread each : threads) {

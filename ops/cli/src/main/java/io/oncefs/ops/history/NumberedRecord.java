@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A record that says who wrote it and as which of its appends, so that a file's bytes alone tell
- * what is there, what is there twice, and what is damaged.
+ * A record that carries its writer and number, so that a file's bytes alone show which records are
+ * present, duplicated or damaged.
  *
  * <pre>
  * record = magic:int size:int writer:int number:long filler{size - 24} crc32c:int
@@ -26,7 +26,7 @@ public record NumberedRecord(int writer, long number, int size) {
     Checks.argument(size >= SIZE_MIN, "a numbered record has at least %s bytes", SIZE_MIN);
   }
 
-  /** The record's bytes. */
+  /** Encodes the record. */
   public byte[] bytes() {
     ByteBuffer out = ByteBuffer.allocate(size);
     out.putInt(MAGIC).putInt(size).putInt(writer).putLong(number);

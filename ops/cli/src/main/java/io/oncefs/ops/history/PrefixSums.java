@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/** Passes a file on and takes the crc32c of the prefixes that somebody has read before. */
+/** Streams a file, and computes the CRC32C of each prefix that a read has observed. */
 final class PrefixSums extends FilterInputStream {
   private final List<Long> lengths;
   private final Map<Long, Integer> sums = new HashMap<>();
   private final CRC32C crc = new CRC32C();
-  private long passed;
+  private long position;
   private int next;
 
-  /** Of the prefixes that these reads saw. */
+  /** Prepares a checksum for the length of each read. */
   PrefixSums(InputStream content, List<Observation> reads) {
     super(content);
     this.lengths = reads.stream().map(Observation::length).distinct().sorted().toList();
-    take();
+    recordSumIfDue();
   }
 
   @Override
@@ -35,25 +35,25 @@ final class PrefixSums extends FilterInputStream {
     int at = offset;
     int left = count;
     while (left > 0) {
-      long due = next < lengths.size() ? lengths.get(next) - passed : left;
-      int step = (int) Math.min(left, due);
+      long untilNextPrefix = next < lengths.size() ? lengths.get(next) - position : left;
+      int step = (int) Math.min(left, untilNextPrefix);
       crc.update(bytes, at, step);
-      passed += step;
+      position += step;
       at += step;
       left -= step;
-      take();
+      recordSumIfDue();
     }
     return count;
   }
 
-  private void take() {
-    if (next < lengths.size() && lengths.get(next) == passed) {
-      sums.put(passed, (int) crc.getValue());
+  private void recordSumIfDue() {
+    if (next < lengths.size() && lengths.get(next) == position) {
+      sums.put(position, (int) crc.getValue());
       next++;
     }
   }
 
-  /** Passes what is left, so that every prefix that there is has its sum. */
+  /** Reads the rest of the file, so that every prefix has its checksum. */
   void drain() throws IOException {
     byte[] rest = new byte[1 << 16];
     int count = read(rest, 0, rest.length);
@@ -62,13 +62,13 @@ final class PrefixSums extends FilterInputStream {
     }
   }
 
-  /** How much there was. */
+  /** Returns the number of bytes read so far. */
   long length() {
-    return passed;
+    return position;
   }
 
-  /** Whether the file begins with what this read saw. */
-  boolean match(Observation read) {
+  /** Returns whether the file begins with what this read saw. */
+  boolean matches(Observation read) {
     Integer sum = sums.get(read.length());
     return sum != null && sum == read.crc32c();
   }

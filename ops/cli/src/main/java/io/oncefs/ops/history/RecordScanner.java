@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a file of {@link NumberedRecord}s apart again, checking every byte. */
+/** Parses a file of {@link NumberedRecord}s, and verifies the checksum of each. */
 public final class RecordScanner {
   private static final int SIZE_MAX = 16 << 20;
 
@@ -22,9 +22,9 @@ public final class RecordScanner {
   }
 
   /**
-   * The next record and where it starts, or null at the end.
+   * Returns the next record and its offset, or null at the end.
    *
-   * @throws WrongBytes if what stands there is no whole record
+   * @throws WrongBytes if there is no complete, intact record at the current offset
    */
   public @Nullable Found next() throws IOException {
     int first = in.read();
@@ -40,28 +40,28 @@ public final class RecordScanner {
       if (magic != NumberedRecord.MAGIC || size < NumberedRecord.SIZE_MIN || size > SIZE_MAX) {
         throw new WrongBytes("no record starts at offset " + offset);
       }
-      byte[] whole = Arrays.copyOf(head, size);
-      in.readFully(whole, 8, size - 8);
-      return found(whole);
+      byte[] bytes = Arrays.copyOf(head, size);
+      in.readFully(bytes, 8, size - 8);
+      return found(bytes);
     } catch (EOFException end) {
       throw new WrongBytes("the file ends inside the record at offset " + offset);
     }
   }
 
-  private Found found(byte[] whole) throws WrongBytes {
-    ByteBuffer buffer = ByteBuffer.wrap(whole);
+  private Found found(byte[] bytes) throws WrongBytes {
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
     CRC32C crc = new CRC32C();
-    crc.update(whole, 0, whole.length - 4);
-    if ((int) crc.getValue() != buffer.getInt(whole.length - 4)) {
+    crc.update(bytes, 0, bytes.length - 4);
+    if ((int) crc.getValue() != buffer.getInt(bytes.length - 4)) {
       throw new WrongBytes("the record at offset " + offset + " does not match its crc32c");
     }
-    NumberedRecord record = new NumberedRecord(buffer.getInt(8), buffer.getLong(12), whole.length);
+    NumberedRecord record = new NumberedRecord(buffer.getInt(8), buffer.getLong(12), bytes.length);
     Found found = new Found(record, offset);
-    offset += whole.length;
+    offset += bytes.length;
     return found;
   }
 
-  /** A record where it stands. */
+  /** A record and its offset. */
   public record Found(NumberedRecord record, long offset) {}
 
   /** The bytes are not what was appended. */

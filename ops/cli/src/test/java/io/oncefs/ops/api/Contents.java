@@ -107,7 +107,7 @@ final class Contents {
         ChunkRequest firstByte = new ChunkRequest.Read(chunk.description().chunk(), 0, 1, 1, 0);
         for (ReplicaLocation replica : chunk.description().replicas()) {
           // A server may keep a fence of a deleted replica, and then serves no bytes.
-          ChunkReply reply = inspector.ask(replica, firstByte);
+          ChunkReply reply = inspector.call(replica, firstByte);
           boolean gone =
               reply instanceof ChunkReply.ReadBytes read
                   ? read.bytes().length() == 0

@@ -20,19 +20,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What people type wrong, against a cluster with one chunkserver, which is one too few to append.
- */
+/** Tests invalid input, against a cluster with one chunkserver, which is too few to append. */
 class BadInputTest {
-  private static final String NOBODY = "127.0.0.1:9";
+  private static final String CLOSED_PORT = "127.0.0.1:9";
 
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
   @TempDir private Path directory;
 
-  private static void assertRefused(int exit, String says, Ran ran) {
+  private static void assertRefused(int exit, String message, Ran ran) {
     assertEquals(exit, ran.exit(), ran.err());
     assertTrue(ran.err().startsWith("oncefs: "), ran.err());
-    assertTrue(ran.err().contains(says), ran.err());
+    assertTrue(ran.err().contains(message), ran.err());
     assertEquals("", ran.out());
   }
 
@@ -41,7 +39,7 @@ class BadInputTest {
   }
 
   @Test
-  void pathsThatClimbAreRefused() {
+  void rejectsPathsWithDotDot() {
     assertRefused(2, "..", cluster.run("mkdir", "/a/../b"));
     assertRefused(2, "..", cluster.run("stat", "/.."));
   }
@@ -81,7 +79,7 @@ class BadInputTest {
   }
 
   @Test
-  void localDirectoriesAreNamed() {
+  void rejectsLocalDirectoriesByName() {
     String local = directory.toString();
     assertRefused(2, local, cluster.run("put", local, "/x"));
     assertRefused(2, local, cluster.run("append", "/x", local));
@@ -91,52 +89,54 @@ class BadInputTest {
   }
 
   @Test
-  void otherPortsOfAMasterAreToldApartAtOnce() {
+  void suggestsTheGrpcPortForOtherPortsOfAMaster() {
     String grpc = cluster.masters();
     int port = Integer.parseInt(grpc.substring(grpc.indexOf(':') + 1));
     for (int above = 1; above <= 2; above++) {
-      Ran wrong = Ran.command("ls", "/", "-m", "127.0.0.1:" + (port + above));
-      assertRefused(2, "try " + grpc, wrong);
-      assertTrue(wrong.err().contains("127.0.0.1:" + (port + above)), wrong.err());
+      Ran rejected = Ran.command("ls", "/", "-m", "127.0.0.1:" + (port + above));
+      assertRefused(2, "try " + grpc, rejected);
+      assertTrue(rejected.err().contains("127.0.0.1:" + (port + above)), rejected.err());
     }
   }
 
   @Test
   void aChunkserversPortIsNotTakenForAMastersRaftPort() {
     List<LocalCluster.Endpoint> servers = cluster.endpoints();
-    Ran wrong = Ran.command("ls", "/", "-m", servers.get(servers.size() - 1).grpc());
-    assertRefused(2, "it may be a chunkserver's, or a master's raft port", wrong);
+    Ran rejected = Ran.command("ls", "/", "-m", servers.get(servers.size() - 1).grpc());
+    assertRefused(2, "it may be a chunkserver's, or a master's raft port", rejected);
   }
 
-  /** The option for a file that says so. */
-  private String configured(ClusterId id, String... masters) throws IOException {
+  /** Writes a cluster file, and returns the option that selects it. */
+  private String configOption(ClusterId id, String... masters) throws IOException {
     Path file = directory.resolve("oncefs.conf");
     ClusterFile.write(file, new Quorum(id, List.of(masters)));
     return "--config=" + file;
   }
 
   @Test
-  void anotherClusterOnThePortsOfTheConfiguredOneIsLeftAlone() throws IOException {
+  void refusesMastersOfAnotherCluster() throws IOException {
     cluster.fs().mkdirs("/theirs");
-    String stale = configured(new ClusterId(new Id128(1, 2)), NOBODY, cluster.masters());
-    String says = cluster.masters() + " belongs to cluster " + cluster.id();
-    assertRefused(4, says, Ran.command("rm", "-r", "--yes", "/theirs", stale));
-    assertRefused(4, says, Ran.command("balance", "stop", stale));
-    assertRefused(4, says, Ran.command("raft", "snapshot", stale));
-    assertEquals(0, cluster.run("stat", "/theirs", stale).exit(), "--masters says which is meant");
+    String stale = configOption(new ClusterId(new Id128(1, 2)), CLOSED_PORT, cluster.masters());
+    String message = cluster.masters() + " belongs to cluster " + cluster.id();
+    assertRefused(4, message, Ran.command("rm", "-r", "--yes", "/theirs", stale));
+    assertRefused(4, message, Ran.command("balance", "stop", stale));
+    assertRefused(4, message, Ran.command("raft", "snapshot", stale));
+    assertEquals(0, cluster.run("stat", "/theirs", stale).exit(), "--masters overrides the file");
   }
 
   @Test
-  void mastersThatAreDownOrSilentNeedNotSayWhoseTheyAre() throws IOException {
+  void clusterIdCheckIgnoresUnreachableMasters() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String frozen = "127.0.0.1:" + silent.getLocalPort();
-      Ran ran = Ran.command("ls", "/", configured(cluster.id(), cluster.masters(), NOBODY, frozen));
+      Ran ran =
+          Ran.command(
+              "ls", "/", configOption(cluster.id(), cluster.masters(), CLOSED_PORT, frozen));
       assertEquals(0, ran.exit(), ran.err());
     }
   }
 
   @Test
-  void whatExistsIsNotOverwritten() throws IOException {
+  void doesNotOverwriteExistingFiles() throws IOException {
     assertEquals(0, cluster.run("touch", "/taken").exit());
     assertRefused(5, "/taken", cluster.run("put", local(new byte[10]), "/taken"));
     assertEquals(0, cluster.run("touch", "/other").exit());
@@ -149,7 +149,7 @@ class BadInputTest {
   }
 
   @Test
-  void treesAreRemovedOnlyOnWord() {
+  void removingATreeNeedsConfirmation() {
     assertEquals(0, cluster.run("mkdir", "/tree/below").exit());
     assertRefused(2, "--yes", cluster.run("rm", "-r", "/tree"));
     assertRefused(5, "/tree", cluster.run("rm", "/tree"));

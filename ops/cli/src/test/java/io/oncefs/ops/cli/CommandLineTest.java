@@ -15,7 +15,7 @@ import picocli.CommandLine;
 class CommandLineTest {
 
   @Test
-  void helpListsTheVerbs() {
+  void helpListsTheCommands() {
     Ran help = Ran.command("--help");
     assertEquals(0, help.exit());
     for (String verb : new String[] {"quickstart", "put", "append", "raft", "stop"}) {
@@ -24,41 +24,41 @@ class CommandLineTest {
   }
 
   @Test
-  void everyCommandExplainsItself() {
-    assertHelpIsTakenBelow(Main.commandLine(Commands.all()));
+  void everyCommandAcceptsHelp() {
+    assertSubcommandsAcceptHelp(Main.commandLine(Commands.all()));
   }
 
-  private static void assertHelpIsTakenBelow(CommandLine group) {
+  private static void assertSubcommandsAcceptHelp(CommandLine group) {
     for (CommandLine each : group.getSubcommands().values()) {
       assertTrue(
           each.getCommandSpec().findOption("--help") != null,
           () -> each.getCommandSpec().qualifiedName() + " takes no --help");
-      assertHelpIsTakenBelow(each);
+      assertSubcommandsAcceptHelp(each);
     }
   }
 
   @Test
-  void unknownVerbIsUsageAndNamesANearOne() {
-    Ran wrong = Ran.command("appned", "/a");
-    assertEquals(2, wrong.exit());
-    assertTrue(wrong.err().startsWith("oncefs: "), wrong.err());
-    assertTrue(wrong.err().contains("append"), wrong.err());
-    assertTrue(wrong.err().contains("next: oncefs --help"), wrong.err());
-    assertEquals("", wrong.out());
+  void unknownCommandSuggestsASimilarOne() {
+    Ran rejected = Ran.command("appned", "/a");
+    assertEquals(2, rejected.exit());
+    assertTrue(rejected.err().startsWith("oncefs: "), rejected.err());
+    assertTrue(rejected.err().contains("append"), rejected.err());
+    assertTrue(rejected.err().contains("next: oncefs --help"), rejected.err());
+    assertEquals("", rejected.out());
   }
 
   @Test
-  void sequenceWithoutAWriterIsUsage() {
-    Ran wrong = Ran.command("append", "/a", "--sequence", "1");
-    assertEquals(2, wrong.exit());
-    assertTrue(wrong.err().contains("--writer NAME --sequence 1"), wrong.err());
+  void rejectsASequenceWithoutAWriter() {
+    Ran rejected = Ran.command("append", "/a", "--sequence", "1");
+    assertEquals(2, rejected.exit());
+    assertTrue(rejected.err().contains("--writer NAME --sequence 1"), rejected.err());
   }
 
   @Test
-  void misspelledKeyIsUsageAndNamesTheNearestOne() {
-    Ran wrong = Ran.command("config", "print", "-Doncefs.mastres=a:1");
-    assertEquals(2, wrong.exit());
-    assertTrue(wrong.err().contains("oncefs.masters"), wrong.err());
+  void misspelledKeySuggestsTheNearestOne() {
+    Ran rejected = Ran.command("config", "print", "-Doncefs.mastres=a:1");
+    assertEquals(2, rejected.exit());
+    assertTrue(rejected.err().contains("oncefs.masters"), rejected.err());
   }
 
   @Test
@@ -69,7 +69,7 @@ class CommandLineTest {
   }
 
   @Test
-  void noMasterIsUnavailableAndNamesWhereItWasLookedFor() {
+  void unreachableMastersAreNamed() {
     Ran down = Ran.command("raft", "status", "--masters", "127.0.0.1:9");
     assertEquals(11, down.exit());
     assertTrue(down.err().contains("127.0.0.1:9"), down.err());
@@ -86,17 +86,17 @@ class CommandLineTest {
     assertFalse(down.err().contains("no configuration"), down.err());
   }
 
-  /** One that was asked to make a directory and says nothing may have made it. */
+  /** A master that received a mkdir and does not answer may have applied it. */
   @Test
-  void aChangeThatNobodyAnsweredForIsInDoubtAndALookIsNot() throws Exception {
+  void unansweredChangeHasAnUnknownOutcomeButAReadIsUnavailable() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String master = "127.0.0.1:" + silent.getLocalPort();
-      String impatient = "-Doncefs.client.request-timeout=1s";
-      Ran move = Ran.command("mkdir", "/log", "-m", master, impatient);
-      assertEquals(12, move.exit(), move.err());
-      assertTrue(move.err().contains("within the request timeout of 1 s"), move.err());
-      assertTrue(move.err().contains("next: check whether it happened"), move.err());
-      assertEquals(11, Ran.command("ls", "/", "-m", master, impatient).exit());
+      String shortTimeout = "-Doncefs.client.request-timeout=1s";
+      Ran mkdir = Ran.command("mkdir", "/log", "-m", master, shortTimeout);
+      assertEquals(12, mkdir.exit(), mkdir.err());
+      assertTrue(mkdir.err().contains("within the request timeout of 1 s"), mkdir.err());
+      assertTrue(mkdir.err().contains("next: check whether it happened"), mkdir.err());
+      assertEquals(11, Ran.command("ls", "/", "-m", master, shortTimeout).exit());
     }
   }
 
@@ -108,42 +108,43 @@ class CommandLineTest {
   }
 
   @Test
-  void masterThatIsNoAddressIsUsage() {
+  void rejectsAMalformedMasterAddress() {
     assertEquals(2, Ran.command("raft", "status", "--masters", "nowhere").exit());
   }
 
   @Test
-  void bootstrapWithoutAListIsUsage() {
+  void rejectsBootstrapWithoutValidMasters() {
     assertEquals(2, Ran.command("bootstrap-quorum").exit());
     assertEquals(2, Ran.command("bootstrap-quorum", "--local", "99").exit());
   }
 
   @Test
-  void portsThatCannotBeAreUsageAtOnce() {
-    Ran wrong = Ran.command("ls", "/", "--masters", "127.0.0.1:99999");
-    assertEquals(2, wrong.exit(), wrong.err());
-    assertTrue(wrong.err().contains("127.0.0.1:99999"), wrong.err());
+  void rejectsAPortOutOfRange() {
+    Ran rejected = Ran.command("ls", "/", "--masters", "127.0.0.1:99999");
+    assertEquals(2, rejected.exit(), rejected.err());
+    assertTrue(rejected.err().contains("127.0.0.1:99999"), rejected.err());
   }
 
   @Test
   void valuesThatCannotBeReadAreNamedWithTheirKeyAndOrigin() {
-    Ran wrong = Ran.command("ls", "/", "-Doncefs.client.request-timeout=banana");
-    assertEquals(2, wrong.exit(), wrong.err());
-    assertTrue(wrong.err().contains("oncefs.client.request-timeout = banana (-D)"), wrong.err());
+    Ran rejected = Ran.command("ls", "/", "-Doncefs.client.request-timeout=banana");
+    assertEquals(2, rejected.exit(), rejected.err());
+    assertTrue(
+        rejected.err().contains("oncefs.client.request-timeout = banana (-D)"), rejected.err());
     Ran inside = Ran.command("ls", "/", "-Doncefs.client.append.requests-in-flight=many");
     assertEquals(2, inside.exit(), inside.err());
     assertTrue(inside.err().contains("oncefs.client.append.requests-in-flight"), inside.err());
   }
 
   @Test
-  void valuesBeyondTheirLimitAreUsage() {
-    Ran wrong = Ran.command("ls", "/", "-Doncefs.client.request-timeout=2h");
-    assertEquals(2, wrong.exit(), wrong.err());
-    assertTrue(wrong.err().contains("the maximum is 10 minutes"), wrong.err());
+  void rejectsAValueAboveItsLimit() {
+    Ran rejected = Ran.command("ls", "/", "-Doncefs.client.request-timeout=2h");
+    assertEquals(2, rejected.exit(), rejected.err());
+    assertTrue(rejected.err().contains("the maximum is 10 minutes"), rejected.err());
   }
 
   @Test
-  void configExplainSaysWhatTheReferenceSays() {
+  void configExplainPrintsTheReferenceComment() {
     Ran explained = Ran.command("config", "explain", "oncefs.client.read-ahead", "-o", "json");
     assertEquals(0, explained.exit(), explained.err());
     assertTrue(explained.out().contains("sequential reader"), explained.out());
@@ -154,15 +155,14 @@ class CommandLineTest {
   }
 
   @Test
-  void argumentsThatAreNoTextAreRefusedBeforeTwoNamesBecomeOne() {
+  void rejectsArgumentsThatAreNotUtf8() {
     Ran garbled = Ran.command("touch", "/\uFFFD");
     assertEquals(2, garbled.exit());
     assertTrue(garbled.err().contains("UTF-8"), garbled.err());
   }
 
   @Test
-  void anArgumentThatBeginsWithAnAtSignIsNoFileOfArguments(@TempDir Path directory)
-      throws Exception {
+  void doesNotExpandArgumentsThatBeginWithAnAtSign(@TempDir Path directory) throws Exception {
     String name = "@" + Files.writeString(directory.resolve("batch"), "oncefs.masters");
     Ran ran = Ran.command("config", "explain", name);
     assertEquals(2, ran.exit(), ran.toString());
@@ -178,7 +178,7 @@ class CommandLineTest {
   }
 
   @Test
-  void completionCoversTheVerbs() {
+  void completionCoversTheCommands() {
     Ran script = Ran.command("completion", "bash");
     assertEquals(0, script.exit());
     assertTrue(script.out().contains("quickstart"), "no verb in the script");

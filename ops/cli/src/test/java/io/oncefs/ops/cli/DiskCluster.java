@@ -57,7 +57,7 @@ public final class DiskCluster implements AutoCloseable {
                       "oncefs.masters",
                       masters.masters(),
                       "oncefs.chunkserver.address",
-                      "127.0.0.1:" + new Ports().freeRow(9),
+                      "127.0.0.1:" + new Ports().freeRange(9),
                       "oncefs.chunkserver.dirs",
                       String.join(",", directories),
                       "oncefs.chunkserver.memory",
@@ -113,7 +113,7 @@ public final class DiskCluster implements AutoCloseable {
     return chunkservers;
   }
 
-  /** What would have ended a chunkserver's process. */
+  /** Returns the faults that would have stopped a chunkserver's process. */
   public List<String> faults() {
     return faults;
   }

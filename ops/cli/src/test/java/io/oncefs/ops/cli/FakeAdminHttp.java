@@ -13,37 +13,34 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * The admin HTTP of a master that is not there: it says what a test has it say, and is down until
- * then.
- */
+/** A fake of a master's admin HTTP server. It is down until a test gives it a page to serve. */
 public final class FakeAdminHttp implements AfterEachCallback {
   private final String address;
   private final HttpServer http;
   private boolean started;
 
-  /** Nobody answers there yet. */
+  /** Reserves an address without listening on it. */
   public FakeAdminHttp() {
     try {
-      this.address = "127.0.0.1:" + new Ports().freeRow(MasterPorts.COUNT);
+      this.address = "127.0.0.1:" + new Ports().freeRange(MasterPorts.COUNT);
       this.http = HttpServer.create();
     } catch (IOException noPort) {
       throw new UncheckedIOException(noPort);
     }
   }
 
-  /** host:port of the gRPC service the master would have. */
+  /** Returns the gRPC address that the master would have, as host:port. */
   public String address() {
     return address;
   }
 
-  /** Answers whoever asks for the page. */
-  public void says(String page, String json) throws IOException {
-    says(page, () -> 200, json);
+  /** Serves this JSON for the page, with status 200. */
+  public void serve(String page, String json) throws IOException {
+    serve(page, () -> 200, json);
   }
 
-  /** The same, each time with the next status. */
-  public void says(String page, IntSupplier status, String json) throws IOException {
+  /** Serves this JSON for the page, with a status from the supplier for each request. */
+  public void serve(String page, IntSupplier status, String json) throws IOException {
     byte[] body = json.getBytes(UTF_8);
     http.createContext(
         page,
@@ -57,8 +54,8 @@ public final class FakeAdminHttp implements AfterEachCallback {
 
   private void start() throws IOException {
     if (!started) {
-      String here = MasterPorts.http(address);
-      http.bind(new InetSocketAddress(Quorum.host(here), Quorum.port(here)), 1);
+      String httpAddress = MasterPorts.http(address);
+      http.bind(new InetSocketAddress(Quorum.host(httpAddress), Quorum.port(httpAddress)), 1);
       http.start();
       started = true;
     }

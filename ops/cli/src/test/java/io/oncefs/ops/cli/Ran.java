@@ -14,7 +14,7 @@ public record Ran(int exit, String out, String err) {
 
   /** The command line with all its commands. */
   public static CommandLine allCommands() {
-    return Main.commandLine(Commands.in());
+    return Main.commandLine(Commands.neededFor());
   }
 
   /** Parses the output. */
@@ -27,7 +27,7 @@ public record Ran(int exit, String out, String err) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine line =
-        Main.commandLine(Commands.in(arguments))
+        Main.commandLine(Commands.neededFor(arguments))
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err));
     int exit = line.execute(arguments);

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.oncefs.ops.cluster.Await.NotYet;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -32,8 +32,7 @@ class AwaitTest {
 
   private static String failure(Await.Condition condition) {
     return String.valueOf(
-        assertThrows(
-                TookTooLong.class, () -> Await.until("x to be ready", Duration.ZERO, condition))
+        assertThrows(TimedOut.class, () -> Await.until("x to be ready", Duration.ZERO, condition))
             .getMessage());
   }
 }

@@ -9,8 +9,8 @@ class JavaCommandTest {
   void ofTwoCollectorsTheOneThatWinsIsLeft() {
     assertEquals(
         "-Xmx1g -XX:+UseParallelGC -Xms8m",
-        JavaCommand.together("-XX:+UseG1GC -Xmx1g", " -XX:+UseParallelGC  -Xms8m"));
-    assertEquals("-XX:+UseG1GC -Xms8m", JavaCommand.together("-XX:+UseG1GC", "-Xms8m"));
-    assertEquals("-XX:+UseG1GC", JavaCommand.together("-XX:+UseG1GC", null));
+        JavaCommand.mergeFlags("-XX:+UseG1GC -Xmx1g", " -XX:+UseParallelGC  -Xms8m"));
+    assertEquals("-XX:+UseG1GC -Xms8m", JavaCommand.mergeFlags("-XX:+UseG1GC", "-Xms8m"));
+    assertEquals("-XX:+UseG1GC", JavaCommand.mergeFlags("-XX:+UseG1GC", null));
   }
 }

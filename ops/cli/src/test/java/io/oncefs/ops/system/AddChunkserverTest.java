@@ -64,8 +64,8 @@ class AddChunkserverTest {
 
   @Test
   void aDamagedOneKeepsNoOtherFromStartingAndIsMadeAnewAsItSays() throws Exception {
-    int master = new Ports().freeRow(PORTS);
-    int first = new Ports().freeRow(2 * PORTS);
+    int master = new Ports().freeRange(PORTS);
+    int first = new Ports().freeRange(2 * PORTS);
     ok("bootstrap-quorum", "--local", "1", "--port", String.valueOf(master));
     ok("add-chunkserver", "--count", "1", "--port", String.valueOf(first), "--host", ELSEWHERE);
     ok("add-chunkserver", "--count", "2", "--port", String.valueOf(first + PORTS));

@@ -131,7 +131,7 @@ class AdviceTest {
                 0,
                 launcher
                     + " bootstrap-quorum --local 3 --port "
-                    + new Ports().freeRow(9)
+                    + new Ports().freeRange(9)
                     + " --dir "
                     + ShellWord.of(home.directory().toString())));
     // An operator's edits must not keep a server from restarting.

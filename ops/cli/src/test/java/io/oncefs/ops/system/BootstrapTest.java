@@ -38,7 +38,7 @@ class BootstrapTest {
   void choosePorts() throws IOException {
     Ports ports = new Ports();
     for (int i = 0; i < 3; i++) {
-      masters.add("127.0.0.1:" + ports.freeRow(3));
+      masters.add("127.0.0.1:" + ports.freeRange(3));
     }
   }
 
@@ -98,7 +98,7 @@ class BootstrapTest {
         run(
             "chunkserver",
             "-Doncefs.masters=" + String.join(",", masters),
-            "-Doncefs.chunkserver.address=127.0.0.1:" + new Ports().freeRow(3),
+            "-Doncefs.chunkserver.address=127.0.0.1:" + new Ports().freeRange(3),
             "-Doncefs.chunkserver.dir=" + data());
     assertEquals(4, denied.exit(), denied.toString());
     assertTrue(denied.err().contains(OTHER_CLUSTER), denied.toString());
@@ -169,7 +169,7 @@ class BootstrapTest {
         run(
             "chunkserver",
             "-Doncefs.masters=" + String.join(",", masters),
-            "-Doncefs.chunkserver.address=127.0.0.1:" + new Ports().freeRow(3),
+            "-Doncefs.chunkserver.address=127.0.0.1:" + new Ports().freeRange(3),
             "-Doncefs.chunkserver.dir=" + data());
     assertEquals(4, denied.exit(), denied.toString());
     assertTrue(denied.err().contains(before.toString()), denied.toString());

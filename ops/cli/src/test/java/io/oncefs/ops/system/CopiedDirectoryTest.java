@@ -55,7 +55,7 @@ class CopiedDirectoryTest {
   }
 
   private static ChunkConfig config(DeploymentHome home, Path store) throws IOException {
-    String address = "127.0.0.1:" + new Ports().freeRow(PORTS);
+    String address = "127.0.0.1:" + new Ports().freeRange(PORTS);
     var quorum = ClusterFile.read(home.configuration());
     return ChunkConfig.of(
         ConfigFactory.parseMap(

@@ -45,11 +45,11 @@ class FullDiskTest {
     try (SmallDisk disk = SmallDisk.mount(directory, 320)) {
       Path home = Files.createDirectory(disk.path().resolve("home"));
       Path configuration = home.resolve("oncefs.conf");
-      String master = "127.0.0.1:" + new Ports().freeRow(PORTS);
+      String master = "127.0.0.1:" + new Ports().freeRange(PORTS);
       ClusterFile.write(configuration, new Quorum(new ClusterId(new Id128(1, 2)), List.of(master)));
       Files.writeString(
           configuration, "oncefs.chunkserver.reserve = 96 MiB\n", StandardOpenOption.APPEND);
-      int port = new Ports().freeRow(PORTS);
+      int port = new Ports().freeRange(PORTS);
       run(home, "add-chunkserver", "--count", "1", "--port", String.valueOf(port));
       run(home, "stop");
       String name = "chunkserver-" + port;

@@ -63,7 +63,7 @@ class LargeReadsTest {
 
   @Test
   void adminHttpKeepsThePortForLargeReadsIfItWasGivenThat() throws Exception {
-    int port = new Ports().freeRow(2);
+    int port = new Ports().freeRange(2);
     Path store = directory.resolve("alone");
     ClusterId cluster = new ClusterId(new Id128(0, 7));
     ChunkStores.format(store, cluster);

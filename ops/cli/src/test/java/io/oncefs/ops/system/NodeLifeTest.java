@@ -92,7 +92,7 @@ class NodeLifeTest {
       var endpoints = cluster.endpoints();
       old = endpoints.get(endpoints.size() - 1).grpc();
     }
-    String added = "127.0.0.1:" + new Ports().freeRow(PORTS);
+    String added = "127.0.0.1:" + new Ports().freeRange(PORTS);
     ChunkStores.format(home.chunkserver(added), ClusterFile.read(home.configuration()).cluster());
     try (LocalCluster cluster = LocalCluster.start(home, 3, 4, SMALL_DISKS);
         OnceFs fs = OnceFs.connect(cluster.masters())) {

@@ -44,7 +44,7 @@ class ReplaceMasterTest {
   void bootstrap() throws Exception {
     Ports ports = new Ports();
     for (int i = 0; i < 3; i++) {
-      masters.add("127.0.0.1:" + ports.freeRow(3));
+      masters.add("127.0.0.1:" + ports.freeRange(3));
     }
     assertEquals(0, start().exit());
   }

@@ -53,7 +53,7 @@ class GatewayPermissionsTest {
   static void start() throws Exception {
     TlsSettings tls = TlsSettings.PLAINTEXT.withDirectory(DeploymentTls.directory(CLUSTER.home));
     GatewaySettings settings =
-        GatewaySettings.onLoopback(CLUSTER.servers.masters(), tls, new Ports().freeRow(3));
+        GatewaySettings.onLoopback(CLUSTER.servers.masters(), tls, new Ports().freeRange(3));
     Gateway gateway =
         CLUSTER.keep(
             new GatewayProvider().start(settings, "", new AdminGuard("", caller -> false)));

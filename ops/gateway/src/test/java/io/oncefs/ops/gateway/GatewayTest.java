@@ -83,7 +83,7 @@ class GatewayTest {
     fs = CLUSTER.fs();
     GatewaySettings settings =
         GatewaySettings.onLoopback(
-            CLUSTER.masters(), TlsSettings.PLAINTEXT, new Ports().freeRow(3));
+            CLUSTER.masters(), TlsSettings.PLAINTEXT, new Ports().freeRange(3));
     gateway = Gateway.provider().orElseThrow().start(settings, "", GUARD);
     isOpenOnlyToThisMachineUntilThereIsAKey(settings);
     s3 =

@@ -93,7 +93,7 @@ class ServedInterfacesTest {
     succeed("cluster health");
     GatewaySettings settings =
         GatewaySettings.onLoopback(
-            cluster.masters(), TlsSettings.PLAINTEXT, new Ports().freeRow(3));
+            cluster.masters(), TlsSettings.PLAINTEXT, new Ports().freeRange(3));
     gateway =
         Gateway.provider().orElseThrow().start(settings, "", new AdminGuard("", any -> false));
     AdminClient client = new AdminClient();

@@ -36,7 +36,7 @@ final class Browser implements AutoCloseable {
   private final String session;
 
   Browser(Path directory) throws Exception {
-    int port = new Ports().freeRow(1);
+    int port = new Ports().freeRange(1);
     driver =
         new ServerProcess(
             "chromedriver",

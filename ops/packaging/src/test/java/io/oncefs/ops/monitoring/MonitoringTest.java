@@ -73,7 +73,7 @@ class MonitoringTest {
     }
     Files.writeString(directory.resolve("prometheus.yml"), config.replace("10s", "2s"));
     Files.copy(DEPLOY.resolve("prometheus/alerts.yml"), directory.resolve("alerts.yml"));
-    api = "127.0.0.1:" + new Ports().freeRow(1);
+    api = "127.0.0.1:" + new Ports().freeRange(1);
     prometheus =
         new ServerProcess(
             "prometheus",

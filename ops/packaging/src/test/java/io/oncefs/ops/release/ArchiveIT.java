@@ -36,7 +36,7 @@ class ArchiveIT {
 
   @Test
   void theQuickstartPasses() throws Exception {
-    int port = new Ports().freeRow(23);
+    int port = new Ports().freeRange(23);
     String out = installed.shell("oncefs quickstart --exit --port " + port).ok();
 
     for (int offset : List.of(0, 6, 10, 16, 20)) {

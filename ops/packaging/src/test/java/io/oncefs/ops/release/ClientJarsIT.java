@@ -64,11 +64,11 @@ class ClientJarsIT {
                 .toString());
     Path program = Path.of("src/test/java/io/oncefs/ops/release/GrpcApplication.java");
     Ports ports = new Ports();
-    int master = ports.freeRow(3);
+    int master = ports.freeRange(3);
 
     try (Installation installed = new Installation()) {
       installed.shell("bootstrap-quorum --local 1 --port " + master).ok();
-      installed.shell("add-chunkserver --count 2 --port " + ports.freeRow(6)).ok();
+      installed.shell("add-chunkserver --count 2 --port " + ports.freeRange(6)).ok();
       String out =
           installed
               .exec(

@@ -32,7 +32,7 @@ class ManualIT {
   @Test
   void theExamplesWorkAsShown() throws Exception {
     installed = new Installation();
-    firstPort = new Ports().freeRow(19);
+    firstPort = new Ports().freeRange(19);
     for (String page :
         List.of("README.md", "ops/docs/java.md", "ops/docs/files.md", "ops/docs/cli.md")) {
       Matcher block = BLOCK.matcher(Files.readString(installed.directory().resolve(page)));

@@ -201,7 +201,7 @@ class StoredDataIT {
       // Garbage collection has run once the chunk that only the original had is gone.
       ChunkRequest read = new ChunkRequest.Read(unshared.chunk(), 0, 1, 1, 0);
       for (ReplicaLocation replica : unshared.replicas()) {
-        await().atMost(PATIENCE).until(() -> isGone(inspector.ask(replica, read)));
+        await().atMost(PATIENCE).until(() -> isGone(inspector.call(replica, read)));
       }
       assertEquals(lines(1, 1_000), text(fs, "/clone"));
     }

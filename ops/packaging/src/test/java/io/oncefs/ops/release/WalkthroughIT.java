@@ -25,7 +25,7 @@ class WalkthroughIT {
   @Timeout(value = 12, unit = TimeUnit.MINUTES)
   void aSecureClusterIsMaintainedWithoutAFailedAppend() throws Exception {
     installed = new Installation();
-    int firstPort = new Ports().freeRow(22);
+    int firstPort = new Ports().freeRange(22);
     String script =
         BLOCK
             .matcher(Files.readString(installed.directory().resolve("ops/docs/walkthrough.md")))

@@ -10,7 +10,7 @@ import io.oncefs.ops.chaos.load.LongestWaits.Kind;
 import io.oncefs.ops.chaos.testbed.Requirement;
 import io.oncefs.ops.chaos.testbed.Testbed;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.history.HistoryChecker;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.Clock;
@@ -70,7 +70,7 @@ public final class ChaosRun {
   }
 
   /** All of it; the cluster is gone afterwards, the ground is the caller's. */
-  public ChaosResult run(Testbed ground) throws IOException, InterruptedException, TookTooLong {
+  public ChaosResult run(Testbed ground) throws IOException, InterruptedException, TimedOut {
     for (Requirement each : Requirement.values()) {
       ground.missing(each).ifPresent(why -> say.accept("without " + each + ": " + why));
     }
@@ -167,7 +167,7 @@ public final class ChaosRun {
     String failure = null;
     try {
       fault.action().strike(stage);
-    } catch (IOException | TookTooLong failed) {
+    } catch (IOException | TimedOut failed) {
       failure = "could not be done: " + failed.getMessage();
     }
     if (measured.size() < 2) {
@@ -204,13 +204,13 @@ public final class ChaosRun {
       String ended = new Recovery(cluster, damaged).await(step -> note(history, fault, step));
       load.awaitProgress(PROGRESS_LIMIT);
       return ended;
-    } catch (IOException | TookTooLong stuck) {
+    } catch (IOException | TimedOut stuck) {
       return String.valueOf(stuck.getMessage());
     }
   }
 
   private ChaosResult check(ProcessCluster cluster, History history)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     List<String> anomalies = new ArrayList<>();
     long reads = 0;
     String ended = new Recovery(cluster, damaged).await(say);
@@ -253,7 +253,7 @@ public final class ChaosRun {
     for (String file : FILES) {
       try {
         Await.until("all replicas of " + file, plan.repair(), () -> audit.isWhole(file));
-      } catch (TookTooLong notYet) {
+      } catch (TimedOut notYet) {
         say.accept(String.valueOf(notYet.getMessage()));
       }
     }

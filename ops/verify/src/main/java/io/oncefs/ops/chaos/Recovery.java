@@ -1,7 +1,7 @@
 package io.oncefs.ops.chaos;
 
 import io.oncefs.ops.chaos.fault.StoreReplacement;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import java.io.IOException;
@@ -34,8 +34,7 @@ final class Recovery {
    * @param note hears of each server that had ended
    * @return a server that had ended for no such reason; null if there was none
    */
-  @Nullable String await(Consumer<String> note)
-      throws IOException, InterruptedException, TookTooLong {
+  @Nullable String await(Consumer<String> note) throws IOException, InterruptedException, TimedOut {
     String unexplained = null;
     while (true) {
       for (ServerProcess each : cluster.all()) {

@@ -3,7 +3,7 @@ package io.oncefs.ops.testcluster;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ChunkserverPorts;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
@@ -54,13 +54,13 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** Formats everything below an empty directory, starts it, and waits until it is ready. */
   public static ProcessCluster start(Path directory, int masters, int chunkservers)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     return start(directory, Loopback.of(masters, chunkservers));
   }
 
   /** The same on other premises. */
   public static ProcessCluster start(Path directory, ServerEnvironment premises)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     RealHost host = new RealHost(new HaltOnFault());
     DeploymentHome home = new DeploymentHome(directory);
     home.prepare();
@@ -80,7 +80,7 @@ public final class ProcessCluster implements AutoCloseable {
       }
       cluster.awaitReady();
       return cluster;
-    } catch (IOException | InterruptedException | TookTooLong | RuntimeException failed) {
+    } catch (IOException | InterruptedException | TimedOut | RuntimeException failed) {
       cluster.close();
       throw failed;
     }
@@ -88,14 +88,14 @@ public final class ProcessCluster implements AutoCloseable {
 
   private void addMaster(String address, Id128 request) throws IOException, InterruptedException {
     Path data = home.master(address);
-    premises.furnish(name(data), data);
+    premises.prepareDirectory(name(data), data);
     premises.formatMaster(data, quorum, address, request);
     masters.add(server("master", address, data));
   }
 
   private void addChunkserver(String address) throws IOException, InterruptedException {
     Path data = home.chunkserver(address);
-    premises.furnish(name(data), data);
+    premises.prepareDirectory(name(data), data);
     premises.formatChunkserver(address, data, quorum.cluster());
     chunkservers.add(server("chunkserver", address, data));
   }
@@ -120,20 +120,19 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /** Waits until a master leads and every server is ready. */
-  public void awaitReady() throws IOException, InterruptedException, TookTooLong {
+  public void awaitReady() throws IOException, InterruptedException, TimedOut {
     for (ServerProcess each : all()) {
       awaitReady(each);
     }
   }
 
   /** Waits until this server is ready. */
-  public void awaitReady(ServerProcess server)
-      throws IOException, InterruptedException, TookTooLong {
+  public void awaitReady(ServerProcess server) throws IOException, InterruptedException, TimedOut {
     awaitReady(server, START_LIMIT);
   }
 
   private void awaitReady(ServerProcess server, Duration limit)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     String http = httpOf(server);
     Await.until(
         server.name() + " to be ready (see " + server.log() + ")",
@@ -149,8 +148,8 @@ public final class ProcessCluster implements AutoCloseable {
     try {
       awaitReady(server, limit);
       return true;
-    } catch (IOException | TookTooLong refused) {
-      server.end();
+    } catch (IOException | TimedOut refused) {
+      server.killIfRunning();
       return false;
     }
   }
@@ -220,7 +219,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /** Waits until some master leads, and says which. */
-  public int leader() throws InterruptedException, TookTooLong {
+  public int leader() throws InterruptedException, TimedOut {
     int[] found = {-1};
     Await.until(
         "a leader",
@@ -238,13 +237,12 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /** Which chunkserver is the primary of the file's last chunk. */
-  public int primaryOf(String path) throws IOException, InterruptedException, TookTooLong {
+  public int primaryOf(String path) throws IOException, InterruptedException, TimedOut {
     return replicasOf(path).get(0);
   }
 
   /** Which chunkservers hold replicas of the file's last chunk, the primary first. */
-  public List<Integer> replicasOf(String path)
-      throws IOException, InterruptedException, TookTooLong {
+  public List<Integer> replicasOf(String path) throws IOException, InterruptedException, TimedOut {
     String master = quorum.masters().get(leader());
     return ask.lastChunk(master, path).replicas().stream()
         .map(each -> premises.chunkservers().indexOf(each.address()))
@@ -255,7 +253,7 @@ public final class ProcessCluster implements AutoCloseable {
   @Override
   public void close() {
     for (ServerProcess each : all()) {
-      each.end();
+      each.killIfRunning();
     }
     ask.close();
   }

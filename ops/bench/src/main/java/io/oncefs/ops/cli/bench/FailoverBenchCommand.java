@@ -7,7 +7,7 @@ import io.oncefs.ops.bench.Failover;
 import io.oncefs.ops.bench.InjectedFault;
 import io.oncefs.ops.cli.command.RangeCheck;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.real.Threads;
@@ -152,7 +152,7 @@ final class FailoverBenchCommand implements Callable<Integer> {
    * run out: what is wanted is the pause of one failure, not of two.
    */
   private void awaitWholeTails(OnceFs fs, ProcessCluster cluster)
-      throws InterruptedException, TookTooLong {
+      throws InterruptedException, TimedOut {
     String probe = target.freshPath("failover-probe");
     int servers = cluster.chunkserverAddresses().size();
     Await.until(
@@ -178,7 +178,7 @@ final class FailoverBenchCommand implements Callable<Integer> {
   }
 
   private static ServerProcess victim(ProcessCluster cluster, Victim victim, String path)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     if (victim == Victim.LEADER) {
       return cluster.master(cluster.leader());
     }

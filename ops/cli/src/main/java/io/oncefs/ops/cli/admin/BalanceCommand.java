@@ -11,7 +11,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code balance}: moving replicas to other racks and emptier chunkservers. */
+/** {@code balance}: controls the moving of replicas to other racks and emptier chunkservers. */
 @Command(
     name = "balance",
     mixinStandardHelpOptions = true,
@@ -22,7 +22,7 @@ public final class BalanceCommand {
   @Command(name = "start", mixinStandardHelpOptions = true, description = "Enables balancing.")
   int start(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    return turn(cluster, options, true);
+    return setEnabled(cluster, options, true);
   }
 
   @Command(
@@ -31,18 +31,18 @@ public final class BalanceCommand {
       description = "Disables balancing. Moves in progress are completed.")
   int stop(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    return turn(cluster, options, false);
+    return setEnabled(cluster, options, false);
   }
 
-  private static int turn(ClusterOptions cluster, OutputOptions options, boolean on)
+  private static int setEnabled(ClusterOptions cluster, OutputOptions options, boolean enabled)
       throws CommandFailure, InterruptedException {
-    try (ChunkInspector inquiry = cluster.inquire()) {
-      inquiry.switchBalancing(on);
+    try (ChunkInspector inspector = cluster.inspector()) {
+      inspector.setBalancing(enabled);
     } catch (ChunkInspector.Failed failed) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE, String.valueOf(failed.getMessage()), "oncefs raft status", failed);
     }
-    options.say(on ? "balancing is enabled" : "balancing is disabled");
+    options.say(enabled ? "balancing is enabled" : "balancing is disabled");
     return ExitCode.OK.number();
   }
 
@@ -53,8 +53,8 @@ public final class BalanceCommand {
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
-    Map<String, JsonNode> summaries = masters.ask("/v1/chunks/summary");
-    Map.Entry<String, JsonNode> leading =
+    Map<String, JsonNode> summaries = masters.fetch("/v1/chunks/summary");
+    Map.Entry<String, JsonNode> leader =
         summaries.entrySet().stream()
             .filter(each -> each.getValue().path("leader").asBoolean())
             .findFirst()
@@ -62,17 +62,17 @@ public final class BalanceCommand {
                 () ->
                     new CommandFailure(
                         ExitCode.UNAVAILABLE, "the masters have no leader", "oncefs raft status"));
-    JsonNode summary = leading.getValue();
-    JsonNode servers = masters.ask("/v1/servers").get(leading.getKey());
-    double least = 1;
-    double most = 0;
+    JsonNode summary = leader.getValue();
+    JsonNode servers = masters.fetch("/v1/servers").get(leader.getKey());
+    double minUsage = 1;
+    double maxUsage = 0;
     if (servers != null) {
       for (JsonNode each : servers) {
         double capacity = each.path("capacityBytes").asDouble();
         if (each.path("live").asBoolean() && capacity > 0) {
           double full = 1 - each.path("freeBytes").asDouble() / capacity;
-          least = Math.min(least, full);
-          most = Math.max(most, full);
+          minUsage = Math.min(minUsage, full);
+          maxUsage = Math.max(maxUsage, full);
         }
       }
     }
@@ -89,8 +89,8 @@ public final class BalanceCommand {
         summary.path("moved").asLong(),
         summary.path("copiesUnderWay").asLong(),
         summary.path("sharingRack").asLong(),
-        Math.round(100 * Math.min(least, most)),
-        Math.round(100 * most));
+        Math.round(100 * Math.min(minUsage, maxUsage)),
+        Math.round(100 * maxUsage));
     options.output().print(grid);
     return ExitCode.OK.number();
   }

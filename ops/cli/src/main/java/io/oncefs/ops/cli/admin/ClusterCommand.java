@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code cluster}: the whole of it. */
+/** {@code cluster}: shows the status and health of the whole cluster. */
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
@@ -30,28 +30,28 @@ public final class ClusterCommand {
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
-    Map<String, JsonNode> answers = masters.ask("/raft/status");
-    JsonNode raft = Masters.preferLeader(answers);
-    JointHealth health = masters.health();
+    Map<String, JsonNode> replies = masters.fetch("/raft/status");
+    JsonNode raft = Masters.preferLeader(replies);
+    MergedHealth health = masters.health();
     int servers = 0;
     int live = 0;
     long free = 0;
-    for (JsonNode each : masters.ask("/v1/servers").values().iterator().next()) {
+    for (JsonNode each : masters.fetch("/v1/servers").values().iterator().next()) {
       servers++;
       live += each.path("live").asBoolean() ? 1 : 0;
       free += each.path("freeBytes").asLong();
     }
-    Map<String, Object> parts = new LinkedHashMap<>();
-    parts.put("clusterId", raft.path("clusterId").asText());
-    parts.put("health", health.inOneWord());
-    parts.put("leader", raft.at("/leader/id").asText("none"));
-    parts.put("masters", masters.addresses().size());
-    parts.put("mastersAnswering", answers.size());
-    parts.put("term", raft.path("term").asLong());
-    parts.put("chunkservers", servers);
-    parts.put("chunkserversLive", live);
-    parts.put("freeBytes", free);
-    options.output().print(parts);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("clusterId", raft.path("clusterId").asText());
+    fields.put("health", health.status());
+    fields.put("leader", raft.at("/leader/id").asText("none"));
+    fields.put("masters", masters.addresses().size());
+    fields.put("mastersAnswering", replies.size());
+    fields.put("term", raft.path("term").asLong());
+    fields.put("chunkservers", servers);
+    fields.put("chunkserversLive", live);
+    fields.put("freeBytes", free);
+    options.output().print(fields);
     return ExitCode.OK.number();
   }
 
@@ -83,21 +83,21 @@ public final class ClusterCommand {
             "the cluster to be healthy",
             Duration.ofSeconds(seconds),
             () -> masters.health().isHealthy());
-      } catch (Await.TookTooLong late) {
-        options.say(String.valueOf(late.getMessage()));
+      } catch (Await.TimedOut timeout) {
+        options.say(String.valueOf(timeout.getMessage()));
       }
     }
-    JointHealth health = masters.health();
+    MergedHealth health = masters.health();
     print(health, options);
     return health.isHealthy() ? ExitCode.OK.number() : ExitCode.UNHEALTHY.number();
   }
 
-  private static void print(JointHealth health, OutputOptions options) {
+  private static void print(MergedHealth health, OutputOptions options) {
     if (options.wantsJson()) {
       options.output().json(health.document());
       return;
     }
-    options.say("the cluster is " + health.inOneWord());
+    options.say("the cluster is " + health.status());
     Grid grid = Grid.of("severity", "code", "count", "message", "fix");
     for (JsonNode each : health.document().path("problems")) {
       grid.row(

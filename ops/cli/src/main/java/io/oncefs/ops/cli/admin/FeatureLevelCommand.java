@@ -28,7 +28,7 @@ public final class FeatureLevelCommand {
       description = "Shows the cluster's level, and the newest one of this version.")
   int show(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> replies = new Masters(cluster.masters()).ask(Route.VERSION.path());
+    Map<String, JsonNode> replies = new Masters(cluster.masters()).fetch(Route.VERSION.path());
     int level =
         replies.values().stream()
             .mapToInt(each -> each.path("featureLevel").asInt())
@@ -56,7 +56,7 @@ public final class FeatureLevelCommand {
               + " version.")
   int raise(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    try (ChunkInspector masters = cluster.inquire()) {
+    try (ChunkInspector masters = cluster.inspector()) {
       masters.raiseFeatureLevel(FeatureLevel.LATEST);
     } catch (ChunkInspector.Failed failed) {
       throw explain(failed.failure(), failed);

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code df}. */
+/** {@code df}: shows the capacity and free space of the cluster. */
 @Command(
     name = "df",
     mixinStandardHelpOptions = true,

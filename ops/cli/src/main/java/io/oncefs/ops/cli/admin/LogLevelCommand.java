@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code log-level}. */
+/** {@code log-level}: shows or changes the log levels of a running server. */
 @Command(
     name = "log-level",
     mixinStandardHelpOptions = true,
@@ -77,12 +77,12 @@ public final class LogLevelCommand implements Callable<Integer> {
       reply.json().properties().forEach(each -> grid.row(each.getKey(), each.getValue().asText()));
       options.output().print(grid);
       return ExitCode.OK.number();
-    } catch (IOException silent) {
+    } catch (IOException unreachable) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           "no admin HTTP answers at " + address + "; it is two ports above the gRPC port",
           "oncefs server ls",
-          silent);
+          unreachable);
     }
   }
 

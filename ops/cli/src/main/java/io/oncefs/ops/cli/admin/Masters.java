@@ -25,9 +25,9 @@ public final class Masters {
   private final List<String> addresses;
 
   /**
-   * Nobody is asked yet.
+   * Creates a client without connecting.
    *
-   * @param masters host:port of their gRPC services, comma separated
+   * @param masters the masters' gRPC addresses as host:port, separated by commas
    */
   public Masters(String masters) {
     this.addresses = MasterList.parse(masters);
@@ -38,13 +38,14 @@ public final class Masters {
   }
 
   /**
-   * What each said, by gRPC address in the order they were given; those that are down are left out.
+   * Fetches a page from every master. Returns the replies by gRPC address, in the configured order,
+   * without the masters that are down.
    *
-   * @throws CommandFailure if nobody answers
+   * @throws CommandFailure if no master answers
    */
-  public Map<String, JsonNode> ask(String path) throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> answers = new LinkedHashMap<>();
-    IOException last = null;
+  public Map<String, JsonNode> fetch(String path) throws CommandFailure, InterruptedException {
+    Map<String, JsonNode> replies = new LinkedHashMap<>();
+    IOException lastError = null;
     String denial = null;
     for (String each : addresses) {
       try {
@@ -52,46 +53,49 @@ public final class Masters {
         if (reply.status() == 401 || reply.status() == 403) {
           denial = each + ": " + reply.json().at("/error/message").asText();
         } else if (reply.body().startsWith("{") || reply.status() == OK) {
-          answers.put(each, reply.json());
+          replies.put(each, reply.json());
         }
       } catch (AdminClient.TlsRefused refused) {
         denial = refused.getMessage();
       } catch (IOException down) {
-        last = down;
+        lastError = down;
       }
     }
-    if (answers.isEmpty() && denial != null) {
+    if (replies.isEmpty() && denial != null) {
       throw new CommandFailure(ExitCode.DENIED, denial, "oncefs whoami");
     }
-    if (answers.isEmpty()) {
+    if (replies.isEmpty()) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          "no master answers at " + String.join(", ", addresses) + tlsHint(last),
-          FailureMapper.START_SOME,
-          last);
+          "no master answers at " + String.join(", ", addresses) + tlsHint(lastError),
+          FailureMapper.NO_MASTER_HINT,
+          lastError);
     }
-    return answers;
+    return replies;
   }
 
-  private static String tlsHint(@Nullable IOException last) {
-    String message = last == null ? "" : String.valueOf(last.getMessage());
+  private static String tlsHint(@Nullable IOException lastError) {
+    String message = lastError == null ? "" : String.valueOf(lastError.getMessage());
     return message.contains(TlsSettings.DIRECTORY) ? ": " + message : "";
   }
 
-  /** How the whole cluster is, as all that answer know it together. */
-  JointHealth health() throws CommandFailure, InterruptedException {
-    return JointHealth.of(ask("/v1/cluster/health"));
+  /** Returns the health of the cluster, merged from all masters that answer. */
+  MergedHealth health() throws CommandFailure, InterruptedException {
+    return MergedHealth.of(fetch("/v1/cluster/health"));
   }
 
-  /** The chunkservers as the leader sees them, or as another master does if there is no leader. */
+  /**
+   * Returns the chunkservers as the leader sees them, or as another master does if there is no
+   * leader.
+   */
   JsonNode servers() throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> roles = ask("/raft/status");
-    Map<String, JsonNode> answers = ask("/v1/servers");
-    return answers.entrySet().stream()
-        .filter(each -> isLeaders(roles.getOrDefault(each.getKey(), MissingNode.getInstance())))
+    Map<String, JsonNode> roles = fetch("/raft/status");
+    Map<String, JsonNode> replies = fetch("/v1/servers");
+    return replies.entrySet().stream()
+        .filter(each -> isFromLeader(roles.getOrDefault(each.getKey(), MissingNode.getInstance())))
         .map(Map.Entry::getValue)
         .findFirst()
-        .orElseGet(() -> answers.values().iterator().next());
+        .orElseGet(() -> replies.values().iterator().next());
   }
 
   /** Returns the version of every master, and of every chunkserver that has not left. */
@@ -106,16 +110,16 @@ public final class Masters {
     return ServerVersion.collect(client, ports);
   }
 
-  /** The answer of the leader, or of anybody if there is none. */
-  public static JsonNode preferLeader(Map<String, JsonNode> answers) {
-    return answers.values().stream()
-        .filter(Masters::isLeaders)
+  /** Returns the leader's reply, or any reply if there is no leader. */
+  public static JsonNode preferLeader(Map<String, JsonNode> replies) {
+    return replies.values().stream()
+        .filter(Masters::isFromLeader)
         .findFirst()
-        .orElseGet(() -> answers.values().iterator().next());
+        .orElseGet(() -> replies.values().iterator().next());
   }
 
-  /** Whether who gave this answer leads. */
-  static boolean isLeaders(JsonNode answer) {
-    return answer.path("role").asText().equals("LEADER");
+  /** Returns whether this reply came from the leader. */
+  static boolean isFromLeader(JsonNode reply) {
+    return reply.path("role").asText().equals("LEADER");
   }
 }

@@ -21,18 +21,21 @@ import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the quorum through its leader, and waits until the change can be seen. */
+/** Changes the quorum through its leader, and waits until the change is visible. */
 public final class QuorumChanges {
-  /** A new master may have the whole state to fetch. */
-  private static final Duration LIMIT = Duration.ofMinutes(10);
+  /** The timeout of a change. It is long because a new master may have to fetch the whole state. */
+  private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(10);
 
-  private static final Duration LEADER_LIMIT = Duration.ofSeconds(30);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Each time the master waits for five seconds before it says that it is under way. */
-  private static final int SNAPSHOT_ASKS_MAX = 24;
+  /**
+   * The master holds each request for five seconds before it reports that the snapshot is still in
+   * progress.
+   */
+  private static final int SNAPSHOT_ATTEMPTS_MAX = 24;
 
   private static final int OK = 200;
-  private static final int UNDER_WAY = 202;
+  private static final int ACCEPTED = 202;
   private static final int BAD_REQUEST = 400;
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
@@ -43,35 +46,35 @@ public final class QuorumChanges {
   private final AdminClient admin = new AdminClient();
 
   /**
-   * Nobody is asked yet.
+   * Creates a client without connecting.
    *
-   * @param token {@code oncefs.admin-token}
+   * @param token the value of {@code oncefs.admin-token}
    */
   public QuorumChanges(Masters masters, String token) {
     this.masters = masters;
     this.token = token;
   }
 
-  /** What the leader says of itself and the others; empty if none leads. */
-  public Optional<JsonNode> leaderNow() throws CommandFailure, InterruptedException {
-    return masters.ask("/raft/status").values().stream()
+  /** Returns the leader's status, or empty if there is no leader. */
+  public Optional<JsonNode> currentLeader() throws CommandFailure, InterruptedException {
+    return masters.fetch("/raft/status").values().stream()
         .filter(each -> each.path("role").asText().equals("LEADER"))
         .filter(each -> each.path("leaderReady").asBoolean())
         .findFirst();
   }
 
   /**
-   * The same, after an election if need be.
+   * Returns the leader's status, and waits for an election if necessary.
    *
-   * @throws CommandFailure if none leads for a while; a lost majority is mended by another command
+   * @throws CommandFailure if no leader is elected in time
    */
   public JsonNode leader() throws CommandFailure, InterruptedException {
     try {
-      Await.until("a leader", LEADER_LIMIT, () -> leaderNow().isPresent());
-    } catch (Await.TookTooLong none) {
-      throw noLeader(none);
+      Await.until("a leader", LEADER_TIMEOUT, () -> currentLeader().isPresent());
+    } catch (Await.TimedOut timeout) {
+      throw noLeader(timeout);
     }
-    return leaderNow().orElseThrow(() -> noLeader(null));
+    return currentLeader().orElseThrow(() -> noLeader(null));
   }
 
   private CommandFailure noLeader(@Nullable Throwable cause) {
@@ -83,24 +86,24 @@ public final class QuorumChanges {
         cause);
   }
 
-  /** The id of a voter that is given by id or by the host:port of its gRPC or Raft service. */
-  public String voter(String named) throws CommandFailure, InterruptedException {
+  /** Returns the id of a voter, given its id or the host:port of its gRPC or Raft service. */
+  public String voter(String idOrAddress) throws CommandFailure, InterruptedException {
     JsonNode leader = leader();
-    String raft = named.contains(":") ? MasterPorts.raft(named) : named;
+    String raft = idOrAddress.contains(":") ? MasterPorts.raft(idOrAddress) : idOrAddress;
     for (Map.Entry<String, String> each : voters(leader).entrySet()) {
-      if (each.getKey().equals(named)
+      if (each.getKey().equals(idOrAddress)
           || each.getValue().equals(raft)
-          || each.getValue().equals(named)) {
+          || each.getValue().equals(idOrAddress)) {
         return each.getKey();
       }
     }
     throw new CommandFailure(
         ExitCode.NOT_FOUND,
-        named + " is not a voter; the voters are " + voters(leader),
+        idOrAddress + " is not a voter; the voters are " + voters(leader),
         "oncefs raft status");
   }
 
-  /** Log addresses of the voters by id, as that status says. */
+  /** Returns the Raft addresses of the voters in this status, by id. */
   public static Map<String, String> voters(JsonNode status) {
     Map<String, String> voters = new TreeMap<>();
     voters.put(status.at("/node/id").asText(), status.at("/node/address").asText());
@@ -112,7 +115,7 @@ public final class QuorumChanges {
     return voters;
   }
 
-  /** The voter that lacks least of the log, among those that answer the leader of that status. */
+  /** Returns the healthy voter with the most complete log, according to the leader's status. */
   public static Optional<String> successor(JsonNode status) {
     return StreamSupport.stream(status.path("peers").spliterator(), false)
         .filter(each -> each.path("voter").asBoolean() && each.path("healthy").asBoolean())
@@ -125,18 +128,21 @@ public final class QuorumChanges {
     post(leader().at("/node/http").asText(), "/v1/raft/transfer?to=" + encoded(id));
     await(
         id + " to become the leader",
-        () -> leaderNow().filter(each -> each.at("/node/id").asText().equals(id)).isPresent());
+        () -> currentLeader().filter(each -> each.at("/node/id").asText().equals(id)).isPresent());
   }
 
-  /** Makes the leader give up, and says who leads then, which may be the same again. */
+  /**
+   * Makes the leader step down. Returns the status of the next leader, which may be the same
+   * master.
+   */
   public JsonNode stepDown() throws CommandFailure, InterruptedException {
     post(leader().at("/node/http").asText(), "/v1/raft/step-down");
     return leader();
   }
 
-  /** Takes a snapshot on one master and says at which index of the log; -1 if it took none. */
+  /** Takes a snapshot on one master. Returns its log index, or -1 if the master took none. */
   public long snapshot(String master) throws CommandFailure, InterruptedException {
-    for (int asked = 0; asked < SNAPSHOT_ASKS_MAX; asked++) {
+    for (int attempt = 0; attempt < SNAPSHOT_ATTEMPTS_MAX; attempt++) {
       AdminClient.Reply reply = post(MasterPorts.http(master), "/v1/raft/snapshot");
       if (reply.status() == OK) {
         return index(master, reply);
@@ -147,25 +153,25 @@ public final class QuorumChanges {
   }
 
   /** Whether a change failed because the master did not answer at all. */
-  public static boolean wasSilent(CommandFailure failure) {
+  public static boolean wasUnreachable(CommandFailure failure) {
     return failure.code() == ExitCode.UNAVAILABLE && failure.getCause() instanceof IOException;
   }
 
   private static long index(String master, AdminClient.Reply snapshot) throws CommandFailure {
     try {
       return snapshot.json().path("index").asLong();
-    } catch (IOException garbled) {
+    } catch (IOException malformed) {
       throw new CommandFailure(
-          ExitCode.FAILED, master + " sent an unexpected response", null, garbled);
+          ExitCode.FAILED, master + " sent an unexpected response", null, malformed);
     }
   }
 
   /**
-   * Takes one voter out and lets another one in, in one step; either may be missing. Asks until it
-   * is done or refused: a leader that is asked again waits for the outcome, and the next leader
-   * knows nothing of what the one before was asked.
+   * Removes one voter and adds another in one step; either may be null. Repeats the request until
+   * it succeeds or is refused. A repeated request waits for the outcome of the first, and a new
+   * leader does not know the requests of the previous one.
    *
-   * @param address host:port of the log of who joins
+   * @param address the Raft address of the joining master, as host:port
    */
   public void change(@Nullable String remove, @Nullable String add, @Nullable String address)
       throws CommandFailure, InterruptedException {
@@ -181,7 +187,7 @@ public final class QuorumChanges {
         "the voters to change",
         () -> {
           try {
-            return isDone(path.toString());
+            return tryChange(path.toString());
           } catch (CommandFailure refused) {
             return refusals.add(refused);
           }
@@ -191,12 +197,13 @@ public final class QuorumChanges {
     }
   }
 
-  /** Who led a moment ago may lead no more, or not run: that is no refusal. */
-  private boolean isDone(String change) throws CommandFailure, IOException, InterruptedException {
+  /** Sends the change, and returns whether it is complete. A leader change is not a refusal. */
+  private boolean tryChange(String change)
+      throws CommandFailure, IOException, InterruptedException {
     String http = leader().at("/node/http").asText();
     AdminClient.Reply reply = admin.post(http, change, token);
     if (reply.status() != NOT_LEADER) {
-      requireTaken(http, reply);
+      requireAccepted(http, reply);
     }
     return reply.status() == OK;
   }
@@ -204,10 +211,13 @@ public final class QuorumChanges {
   private static void await(String what, Await.Condition condition)
       throws CommandFailure, InterruptedException {
     try {
-      Await.until(what, LIMIT, condition);
-    } catch (Await.TookTooLong late) {
+      Await.until(what, CHANGE_TIMEOUT, condition);
+    } catch (Await.TimedOut timeout) {
       throw new CommandFailure(
-          ExitCode.UNAVAILABLE, String.valueOf(late.getMessage()), "oncefs raft status", late);
+          ExitCode.UNAVAILABLE,
+          String.valueOf(timeout.getMessage()),
+          "oncefs raft status",
+          timeout);
     }
   }
 
@@ -216,23 +226,23 @@ public final class QuorumChanges {
     AdminClient.Reply reply;
     try {
       reply = admin.post(http, path, token);
-    } catch (IOException silent) {
+    } catch (IOException unreachable) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
           "http://"
               + http
               + path
               + " does not answer: "
-              + Objects.requireNonNullElse(silent.getMessage(), "no connection"),
+              + Objects.requireNonNullElse(unreachable.getMessage(), "no connection"),
           "oncefs raft status",
-          silent);
+          unreachable);
     }
-    requireTaken(http, reply);
+    requireAccepted(http, reply);
     return reply;
   }
 
-  private static void requireTaken(String http, AdminClient.Reply reply) throws CommandFailure {
-    if (reply.status() != OK && reply.status() != UNDER_WAY) {
+  private static void requireAccepted(String http, AdminClient.Reply reply) throws CommandFailure {
+    if (reply.status() != OK && reply.status() != ACCEPTED) {
       throw new CommandFailure(code(reply.status()), message(http, reply), "oncefs raft status");
     }
   }
@@ -250,7 +260,7 @@ public final class QuorumChanges {
           + AdminClient.url(http)
           + ": "
           + reply.json().at("/error/message").asText();
-    } catch (IOException notOurs) {
+    } catch (IOException notJson) {
       return AdminClient.url(http) + " answers " + reply.status() + ": " + reply.body();
     }
   }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The verbs of {@code raft} that change something. */
+/** The subcommands of {@code raft} that change the quorum. */
 abstract class QuorumCommands {
 
   @Command(
@@ -63,15 +63,15 @@ abstract class QuorumCommands {
               paramLabel = "HOST:PORT",
               arity = "0..*",
               description = "The masters. Default: all that answer.")
-          @Nullable List<String> chosen)
+          @Nullable List<String> selected)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
-    Map<String, JsonNode> answering = masters.ask("/raft/status");
+    Map<String, JsonNode> statuses = masters.fetch("/raft/status");
     QuorumChanges changes = changes(cluster);
     Grid grid = Grid.of("master", "id", "index");
     for (String each :
-        chosen == null || chosen.isEmpty() ? List.copyOf(answering.keySet()) : chosen) {
-      JsonNode status = answering.get(each);
+        selected == null || selected.isEmpty() ? List.copyOf(statuses.keySet()) : selected) {
+      JsonNode status = statuses.get(each);
       grid.row(
           each, status == null ? null : status.at("/node/id").asText(), changes.snapshot(each));
     }
@@ -94,17 +94,17 @@ abstract class QuorumCommands {
       throws CommandFailure, InterruptedException {
     QuorumChanges changes = changes(cluster);
     String id = changes.voter(node);
-    int left = QuorumChanges.voters(changes.leader()).size() - 1;
+    int remaining = QuorumChanges.voters(changes.leader()).size() - 1;
     if (!yes) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "this would leave "
-              + Counted.of(left, "voting master", "voting masters")
+              + Counted.of(remaining, "voting master", "voting masters")
               + "; nothing was done",
           "oncefs raft remove --yes " + node);
     }
     changes.change(id, null, null);
-    options.output().print(Map.of("removed", id, "voters", left));
+    options.output().print(Map.of("removed", id, "voters", remaining));
     return ExitCode.OK.number();
   }
 
@@ -143,12 +143,12 @@ abstract class QuorumCommands {
   private static JsonNode status(String master) throws CommandFailure, InterruptedException {
     try {
       return new AdminClient().get(MasterPorts.http(master), "/raft/status").json();
-    } catch (IOException silent) {
+    } catch (IOException unreachable) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          "no master answers at " + master + ": " + silent.getMessage(),
+          "no master answers at " + master + ": " + unreachable.getMessage(),
           "oncefs replace-master --help",
-          silent);
+          unreachable);
     }
   }
 

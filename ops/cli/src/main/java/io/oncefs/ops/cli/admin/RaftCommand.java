@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code raft}: the quorum of the masters. */
+/** {@code raft}: shows and changes the masters' quorum. */
 @Command(
     name = "raft",
     mixinStandardHelpOptions = true,
@@ -29,17 +29,17 @@ public final class RaftCommand extends QuorumCommands {
   int status(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
     Masters masters = new Masters(cluster.masters());
-    Map<String, JsonNode> answers = masters.ask("/raft/status");
-    JsonNode leader = Masters.preferLeader(answers);
+    Map<String, JsonNode> replies = masters.fetch("/raft/status");
+    JsonNode leader = Masters.preferLeader(replies);
     if (options.wantsJson()) {
       options.output().json(leader);
     } else {
-      options.output().print(table(masters, answers, leader));
+      options.output().print(table(masters, replies, leader));
     }
     return leader.path("leader").isNull() ? ExitCode.UNHEALTHY.number() : ExitCode.OK.number();
   }
 
-  private static Grid table(Masters masters, Map<String, JsonNode> answers, JsonNode leader) {
+  private static Grid table(Masters masters, Map<String, JsonNode> replies, JsonNode leader) {
     Grid grid =
         Grid.of(
             "node",
@@ -54,31 +54,33 @@ public final class RaftCommand extends QuorumCommands {
             "health");
     for (String each : masters.addresses()) {
       String raft = MasterPorts.raft(each);
-      JsonNode own = answers.get(each);
-      JsonNode seen = peer(leader, raft);
-      if (own != null) {
+      JsonNode ownStatus = replies.get(each);
+      JsonNode leadersView = peer(leader, raft);
+      if (ownStatus != null) {
         grid.row(
-            own.at("/node/id").asText(),
+            ownStatus.at("/node/id").asText(),
             raft,
-            own.path("role").asText(),
-            seen == null ? !leader.path("leader").isNull() : seen.path("voter").asBoolean(),
-            own.path("term").asLong(),
-            own.at("/log/committedIndex").asLong(),
-            own.at("/log/appliedIndex").asLong(),
-            number(seen, "trailsBy"),
-            number(seen, "lastContactMs"),
-            own.path("health").asText());
+            ownStatus.path("role").asText(),
+            leadersView == null
+                ? !leader.path("leader").isNull()
+                : leadersView.path("voter").asBoolean(),
+            ownStatus.path("term").asLong(),
+            ownStatus.at("/log/committedIndex").asLong(),
+            ownStatus.at("/log/appliedIndex").asLong(),
+            number(leadersView, "trailsBy"),
+            number(leadersView, "lastContactMs"),
+            ownStatus.path("health").asText());
       } else {
         grid.row(
-            seen == null ? null : seen.path("id").asText(),
+            leadersView == null ? null : leadersView.path("id").asText(),
             raft,
             null,
-            seen == null ? null : seen.path("voter").asBoolean(),
+            leadersView == null ? null : leadersView.path("voter").asBoolean(),
             null,
-            number(seen, "commitIndex"),
+            number(leadersView, "commitIndex"),
             null,
-            number(seen, "trailsBy"),
-            number(seen, "lastContactMs"),
+            number(leadersView, "trailsBy"),
+            number(leadersView, "lastContactMs"),
             "UNREACHABLE");
       }
     }
@@ -104,7 +106,7 @@ public final class RaftCommand extends QuorumCommands {
       description = "Shows the leader. Exits with 11 if there is none.")
   int leader(@Mixin ClusterOptions cluster, @Mixin OutputOptions options)
       throws CommandFailure, InterruptedException {
-    JsonNode status = Masters.preferLeader(new Masters(cluster.masters()).ask("/raft/status"));
+    JsonNode status = Masters.preferLeader(new Masters(cluster.masters()).fetch("/raft/status"));
     JsonNode leader = status.path("leader");
     if (leader.isNull()) {
       throw new CommandFailure(

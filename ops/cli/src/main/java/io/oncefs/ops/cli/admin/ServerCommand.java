@@ -23,13 +23,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code server}: the chunkservers. */
+/** {@code server}: lists chunkservers and changes their admin state. */
 @Command(
     name = "server",
     mixinStandardHelpOptions = true,
     description = "Lists, decommissions and maintains chunkservers.")
 public final class ServerCommand {
-  /** Thirty days: masters take no longer one. */
+  /** Thirty days, the longest maintenance that the masters accept. */
   private static final int MINUTES_MAX = 43_200;
 
   @Command(
@@ -54,7 +54,8 @@ public final class ServerCommand {
           boolean undo)
       throws CommandFailure, InterruptedException {
     for (String each : stores(cluster, store, all)) {
-      assign(cluster, each, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
+      setAdminState(
+          cluster, each, undo ? AdminState.IN_SERVICE : AdminState.LEAVING, Duration.ZERO);
     }
     options.say(
         undo
@@ -88,7 +89,7 @@ public final class ServerCommand {
       throws CommandFailure, InterruptedException {
     RangeCheck.check("--minutes", minutes, 1, MINUTES_MAX);
     for (String each : stores(cluster, store, all)) {
-      assign(
+      setAdminState(
           cluster,
           each,
           end ? AdminState.IN_SERVICE : AdminState.MAINTENANCE,
@@ -121,7 +122,7 @@ public final class ServerCommand {
           "this would discard the replicas on " + store + ", and that chunkserver could not rejoin",
           "oncefs server forget --yes " + store);
     }
-    assign(cluster, store, AdminState.FORGOTTEN, Duration.ZERO);
+    setAdminState(cluster, store, AdminState.FORGOTTEN, Duration.ZERO);
     options.say("the chunkserver is forgotten; see oncefs cluster health");
     return ExitCode.OK.number();
   }
@@ -154,7 +155,8 @@ public final class ServerCommand {
     return Chunkservers.of(store.path("address").asText(), store.path("http").asText());
   }
 
-  private static void assign(ClusterOptions cluster, String store, AdminState duty, Duration length)
+  private static void setAdminState(
+      ClusterOptions cluster, String store, AdminState duty, Duration duration)
       throws CommandFailure, InterruptedException {
     StoreId id;
     try {
@@ -163,19 +165,20 @@ public final class ServerCommand {
       throw new CommandFailure(
           ExitCode.USAGE, store + " is not a store id", "oncefs server ls", malformed);
     }
-    try (ChunkInspector inquiry = cluster.inquire()) {
-      inquiry.assign(id, duty, length);
+    try (ChunkInspector inspector = cluster.inspector()) {
+      inspector.setAdminState(id, duty, duration);
     } catch (ChunkInspector.Failed failed) {
       throw failure(failed);
     }
   }
 
   private static CommandFailure failure(ChunkInspector.Failed failed) {
-    String why = String.valueOf(failed.getMessage());
+    String message = String.valueOf(failed.getMessage());
     return switch (failed.failure().kind()) {
-      case NOT_FOUND -> new CommandFailure(ExitCode.NOT_FOUND, why, "oncefs server ls", failed);
-      case INVALID_ARGUMENT -> new CommandFailure(ExitCode.EXISTS, why, "oncefs server ls", failed);
-      default -> new CommandFailure(ExitCode.UNAVAILABLE, why, "oncefs raft status", failed);
+      case NOT_FOUND -> new CommandFailure(ExitCode.NOT_FOUND, message, "oncefs server ls", failed);
+      case INVALID_ARGUMENT ->
+          new CommandFailure(ExitCode.EXISTS, message, "oncefs server ls", failed);
+      default -> new CommandFailure(ExitCode.UNAVAILABLE, message, "oncefs raft status", failed);
     };
   }
 
@@ -205,7 +208,7 @@ public final class ServerCommand {
     JsonNode servers = masters.servers();
     Map<String, String> directories = new HashMap<>();
     if (servers.valueStream().anyMatch(each -> !siblings(each, servers).isEmpty())) {
-      for (JsonNode disks : masters.ask("/v1/disks").values()) {
+      for (JsonNode disks : masters.fetch("/v1/disks").values()) {
         disks.forEach(
             each -> directories.put(each.path("store").asText(), each.path("directory").asText()));
       }
@@ -237,7 +240,7 @@ public final class ServerCommand {
         || (duty.equals("MAINTENANCE") && server.path("depending").asLong() == 0);
   }
 
-  /** What an operator who waits for something wants to read. */
+  /** Describes the progress of decommissioning or maintenance, and any shortage of space. */
   private static String note(JsonNode server, List<JsonNode> siblings) {
     boolean othersNeeded =
         siblings.stream().anyMatch(each -> each.path("live").asBoolean() && !mayStop(each));
@@ -245,16 +248,17 @@ public final class ServerCommand {
       return "this disk is not needed, but others of its chunkserver are";
     }
     long depending = server.path("depending").asLong();
-    String left = depending < 0 ? "not counted yet" : Counted.of(depending, "chunk") + " to go";
+    String remaining =
+        depending < 0 ? "not counted yet" : Counted.of(depending, "chunk") + " to go";
     String duty =
         switch (server.path("duty").asText()) {
           case "LEFT" ->
               server.path("live").asBoolean()
                   ? "safe to stop permanently"
                   : "permanently stopped; listed until it is forgotten";
-          case "LEAVING" -> left;
+          case "LEAVING" -> remaining;
           case "MAINTENANCE" ->
-              (depending == 0 ? "safe to stop" : left)
+              (depending == 0 ? "safe to stop" : remaining)
                   + ", for "
                   + Counted.of(
                       Duration.ofMillis(server.path("dutyLeftMs").asLong()).toMinutes(),

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code writer}: those who append to a file under a name. */
+/** {@code writer}: inspects and manages the writers of a file. */
 @Command(
     name = "writer",
     mixinStandardHelpOptions = true,
@@ -78,7 +78,7 @@ public final class WriterCommand {
       @Parameters(index = "1", paramLabel = "NAME", description = "The writer's name.") String name)
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
-      options.output().print(parts(find(fs, path, name)));
+      options.output().print(fields(find(fs, path, name)));
     }
     return ExitCode.OK.number();
   }
@@ -103,11 +103,11 @@ public final class WriterCommand {
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       WriterInfo found = find(fs, path, name);
-      require(
+      requireConfirmed(
           yes,
           "this would fence a running appender of the writer " + name + ", epoch " + found.epoch(),
           "oncefs writer fence --yes " + ShellQuote.of(path) + " " + ShellQuote.of(name));
-      options.output().print(parts(fs.writers(path).fence(name)));
+      options.output().print(fields(fs.writers(path).fence(name)));
     }
     return ExitCode.OK.number();
   }
@@ -133,7 +133,7 @@ public final class WriterCommand {
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       WriterInfo found = find(fs, path, name);
-      require(
+      requireConfirmed(
           yes,
           "this would permanently retire the writer "
               + name
@@ -142,7 +142,7 @@ public final class WriterCommand {
               + ", and its appends could no longer be resolved",
           "oncefs writer rm --yes " + ShellQuote.of(path) + " " + ShellQuote.of(name));
       fs.writers(path).remove(name);
-      options.output().print(parts(find(fs, path, name)));
+      options.output().print(fields(find(fs, path, name)));
     }
     return ExitCode.OK.number();
   }
@@ -159,20 +159,21 @@ public final class WriterCommand {
     return found.get();
   }
 
-  private static void require(boolean yes, String plan, String command) throws CommandFailure {
+  private static void requireConfirmed(boolean yes, String consequence, String command)
+      throws CommandFailure {
     if (!yes) {
-      throw new CommandFailure(ExitCode.USAGE, plan + "; nothing was done", command);
+      throw new CommandFailure(ExitCode.USAGE, consequence + "; nothing was done", command);
     }
   }
 
-  private static Map<String, Object> parts(WriterInfo writer) {
-    Map<String, Object> parts = new LinkedHashMap<>();
-    parts.put("writer", writer.writer());
-    parts.put("state", writer.state().name());
-    parts.put("epoch", writer.epoch());
-    parts.put("lastSequence", writer.lastSequence());
-    parts.put("idleMs", writer.idleMillis());
-    return parts;
+  private static Map<String, Object> fields(WriterInfo writer) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("writer", writer.writer());
+    fields.put("state", writer.state().name());
+    fields.put("epoch", writer.epoch());
+    fields.put("lastSequence", writer.lastSequence());
+    fields.put("idleMs", writer.idleMillis());
+    return fields;
   }
 
   @Command(
@@ -203,7 +204,7 @@ public final class WriterCommand {
               description = "Confirm, even though a running appender would be fenced.")
           boolean yes)
       throws CommandFailure, OnceFsException {
-    require(
+    requireConfirmed(
         yes,
         "this would fence a running appender of the writer " + name,
         "oncefs writer resolve --yes "
@@ -212,22 +213,22 @@ public final class WriterCommand {
             + ShellQuote.of(name)
             + " "
             + sequence);
-    Map<String, Object> parts = new LinkedHashMap<>();
+    Map<String, Object> fields = new LinkedHashMap<>();
     try (OnceFs fs = cluster.connect()) {
       fs.stat(path);
       try (Appender appender = fs.appender(path).writer(name).open()) {
         Resolution resolution = appender.resolve(sequence);
-        parts.put("sequence", sequence);
+        fields.put("sequence", sequence);
         if (resolution instanceof Resolution.Committed committed) {
-          parts.put("outcome", "COMMITTED");
-          parts.put("offset", committed.offset());
-          parts.put("length", committed.length());
+          fields.put("outcome", "COMMITTED");
+          fields.put("offset", committed.offset());
+          fields.put("length", committed.length());
         } else {
-          parts.put("outcome", "NEVER");
+          fields.put("outcome", "NEVER");
         }
       }
     }
-    options.output().print(parts);
+    options.output().print(fields);
     return ExitCode.OK.number();
   }
 }

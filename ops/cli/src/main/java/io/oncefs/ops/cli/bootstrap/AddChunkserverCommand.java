@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code add-chunkserver}. */
+/** {@code add-chunkserver}: formats and starts chunkservers on this machine. */
 @Command(
     name = "add-chunkserver",
     mixinStandardHelpOptions = true,
@@ -35,7 +35,7 @@ public final class AddChunkserverCommand implements Callable<Integer> {
   private static final String FAILED = "it did not start";
 
   @Mixin private OutputOptions options = new OutputOptions();
-  @Mixin private HomeOptions where = new HomeOptions();
+  @Mixin private HomeOptions homeOptions = new HomeOptions();
 
   @Option(
       names = "--count",
@@ -75,9 +75,9 @@ public final class AddChunkserverCommand implements Callable<Integer> {
       RangeCheck.check("--port", firstPort, 1, LocalPorts.FIRST_MAX);
     }
     String advertised = host == null ? null : OwnAddresses.advertised("--host", host);
-    Quorum quorum = where.quorum();
-    DeploymentHome home = where.home();
-    return HomeLock.in(
+    Quorum quorum = homeOptions.quorum();
+    DeploymentHome home = homeOptions.home();
+    return HomeLock.withLock(
         home, () -> run(home, new LocalChunkservers(home, quorum, advertised, options)));
   }
 
@@ -86,31 +86,32 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     List<String> existing = servers.names();
     List<String> lost = onlyExisting && count == null ? servers.lost() : List.of();
     int wanted = count == null ? wanted(existing, lost, servers) : count;
-    IndependentSteps attempts = new IndependentSteps();
+    IndependentSteps steps = new IndependentSteps();
     Grid grid = Grid.of("chunkserver", "http", "pid", "directory", "done");
     List<String> stopped = servers.stopped();
     int missing = Math.max(0, wanted - (existing.size() - stopped.size()));
-    List<String> again = stopped.subList(0, Math.min(missing, stopped.size()));
+    List<String> toRestart = stopped.subList(0, Math.min(missing, stopped.size()));
     if (!onlyExisting) {
-      for (String each : again) {
-        attempts.succeeds(() -> servers.formatIfNew(each));
+      for (String each : toRestart) {
+        steps.tryRun(() -> servers.formatIfNew(each));
       }
     }
-    // None is made in the place of one that does not start: that one is to come back.
-    List<String> fresh = new ArrayList<>();
-    attempts.succeeds(() -> make(missing - again.size(), servers, fresh));
+    // A chunkserver that fails to start is not replaced by a new one, because it should be
+    // repaired.
+    List<String> created = new ArrayList<>();
+    steps.tryRun(() -> create(missing - toRestart.size(), servers, created));
     Set<String> started =
-        servers.start(Stream.concat(again.stream(), fresh.stream()).toList(), attempts);
+        servers.start(Stream.concat(toRestart.stream(), created.stream()).toList(), steps);
     for (String each : existing) {
-      String tried = started.contains(each) ? "started" : FAILED;
-      servers.row(grid, each, again.contains(each) ? tried : "nothing");
+      String outcome = started.contains(each) ? "started" : FAILED;
+      servers.addRow(grid, each, toRestart.contains(each) ? outcome : "nothing");
     }
-    for (String each : fresh) {
-      servers.row(grid, each, started.contains(each) ? "formatted and started" : FAILED);
+    for (String each : created) {
+      servers.addRow(grid, each, started.contains(each) ? "formatted and started" : FAILED);
     }
     options.output().print(grid);
-    lost.forEach(each -> attempts.failed(lost(home, each)));
-    attempts.requireAll();
+    lost.forEach(each -> steps.addFailure(lost(home, each)));
+    steps.throwIfAnyFailed();
     String configuration = ShellQuote.of(home.configuration());
     options.say("next:");
     options.say("  oncefs server ls --config " + configuration);
@@ -118,13 +119,16 @@ public final class AddChunkserverCommand implements Callable<Integer> {
     return ExitCode.OK.number();
   }
 
-  /** What was switched off for good is not started for a machine that boots. */
+  /**
+   * Returns how many chunkservers should run by default. At boot, decommissioned ones are not
+   * started.
+   */
   private int wanted(List<String> existing, List<String> lost, LocalChunkservers servers)
       throws IOException, InterruptedException {
     if (!onlyExisting || (existing.isEmpty() && lost.isEmpty())) {
       return existing.size() + 1;
     }
-    return existing.size() - servers.switchedOff();
+    return existing.size() - servers.decommissionedCount();
   }
 
   private static CommandFailure lost(DeploymentHome home, String name) {
@@ -136,23 +140,28 @@ public final class AddChunkserverCommand implements Callable<Integer> {
             + ShellQuote.of(home.addressFile(name)));
   }
 
-  private void make(int count, LocalChunkservers servers, List<String> made)
+  private void create(int count, LocalChunkservers servers, List<String> created)
       throws IOException, CommandFailure {
     if (onlyExisting && count > 0) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           Counted.of(count, "chunkserver is", "chunkservers are")
               + " missing in "
-              + where.home().directory()
+              + homeOptions.home().directory()
               + ": lost, never created, or the disk is not mounted",
           "only if they are lost, repeat this command without --existing");
     }
-    Integer asked = firstPort;
-    if (asked != null && count > 0) {
-      RangeCheck.check("--port", asked, 1, HostPort.PORT_MAX + 1 - count * ChunkserverPorts.COUNT);
+    Integer requestedPort = firstPort;
+    if (requestedPort != null && count > 0) {
+      RangeCheck.check(
+          "--port", requestedPort, 1, HostPort.PORT_MAX + 1 - count * ChunkserverPorts.COUNT);
     }
-    while (made.size() < count) {
-      made.add(servers.make(asked == null ? null : asked + made.size() * ChunkserverPorts.COUNT));
+    while (created.size() < count) {
+      created.add(
+          servers.create(
+              requestedPort == null
+                  ? null
+                  : requestedPort + created.size() * ChunkserverPorts.COUNT));
     }
   }
 }

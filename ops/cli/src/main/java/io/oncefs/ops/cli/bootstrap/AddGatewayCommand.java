@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code add-gateway}. */
+/** {@code add-gateway}: starts an S3 gateway on this machine. */
 @Command(
     name = "add-gateway",
     mixinStandardHelpOptions = true,
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
     footer = {"oncefs add-gateway", "oncefs add-gateway --host host1 --port 9603"})
 public final class AddGatewayCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
-  @Mixin private HomeOptions where = new HomeOptions();
+  @Mixin private HomeOptions homeOptions = new HomeOptions();
 
   @Option(
       names = "--port",
@@ -53,49 +53,50 @@ public final class AddGatewayCommand implements Callable<Integer> {
     if (port != null) {
       RangeCheck.check("--port", port, 1, LocalPorts.FIRST_MAX);
     }
-    Quorum unused = where.quorum();
-    DeploymentHome home = where.home();
-    return HomeLock.in(home, () -> run(home));
+    Quorum unused = homeOptions.quorum();
+    DeploymentHome home = homeOptions.home();
+    return HomeLock.withLock(home, () -> run(home));
   }
 
   private int run(DeploymentHome home) throws IOException, InterruptedException, CommandFailure {
-    HostPort usual = ConfigOptions.of(home.configuration(), Section.GATEWAY).gateway().address();
+    HostPort configured =
+        ConfigOptions.of(home.configuration(), Section.GATEWAY).gateway().address();
     List<String> names =
         port == null && !home.gateways().isEmpty()
             ? home.gateways()
-            : List.of("gateway-" + (port == null ? usual.port() : port));
+            : List.of("gateway-" + (port == null ? configured.port() : port));
     home.prepare();
     Daemons daemons = new Daemons(home);
     Grid grid = Grid.of("gateway", "endpoint", "http", "pid", "done");
     for (String name : names) {
-      boolean runs = daemons.isRunning(name);
-      HostPort known =
+      boolean running = daemons.isRunning(name);
+      HostPort previous =
           home.address(name)
               .map(HostPort::parse)
-              .orElse(new HostPort(usual.host(), port == null ? usual.port() : port));
+              .orElse(new HostPort(configured.host(), port == null ? configured.port() : port));
       HostPort address =
           host == null
-              ? known
-              : new HostPort(OwnAddresses.advertised("--host", host), known.port());
-      if (runs && !address.equals(known)) {
+              ? previous
+              : new HostPort(OwnAddresses.advertised("--host", host), previous.port());
+      if (running && !address.equals(previous)) {
         throw new CommandFailure(
             ExitCode.EXISTS,
-            name + " is running on " + known,
+            name + " is running on " + previous,
             "oncefs stop --dir " + ShellQuote.of(home.directory()) + " " + name);
       }
       LaunchSpec launch = LaunchSpec.gateway(home, name, address);
-      if (!runs) {
+      if (!running) {
         Daemons.requireFree(
             address.host(), List.of(address.port(), GatewaySettings.httpOf(address).port()));
         daemons.start(launch);
-        home.noteAddress(name, address.toString());
+        home.recordAddress(name, address.toString());
       }
       grid.row(
           name,
           AdminClient.url(address.toString()),
           launch.http(),
           daemons.pid(name).orElse(null),
-          runs ? "nothing" : "started");
+          running ? "nothing" : "started");
     }
     options.output().print(grid);
     options.say("next:");

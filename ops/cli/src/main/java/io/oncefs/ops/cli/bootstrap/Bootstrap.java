@@ -22,55 +22,56 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One run of {@code bootstrap-quorum} on one host. No master is started before the directories of
- * all are made: so a cluster that answers proves that an empty directory was lost, not new.
+ * One run of {@code bootstrap-quorum} on one host. No master starts until all directories are
+ * formatted. A running master therefore proves that an empty directory was lost, and is not new.
  */
 final class Bootstrap {
-  private static final Duration LEADER_LIMIT = Duration.ofSeconds(60);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
 
   private final DeploymentHome home;
-  private final BootstrapRequest invitation;
+  private final BootstrapRequest request;
   private final OutputOptions options;
-  private final Duration limit;
+  private final Duration timeout;
 
   Bootstrap(
-      DeploymentHome home, BootstrapRequest invitation, OutputOptions options, Duration limit) {
+      DeploymentHome home, BootstrapRequest request, OutputOptions options, Duration timeout) {
     this.home = home;
-    this.invitation = invitation;
+    this.request = request;
     this.options = options;
-    this.limit = limit;
+    this.timeout = timeout;
   }
 
   void run() throws Exception {
     awaitAddress();
-    List<String> here = invitation.here();
-    if (here.isEmpty()) {
+    List<String> localMasters = request.localMasters();
+    if (localMasters.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "none of " + invitation.line() + " is an address of this machine");
+          ExitCode.USAGE, "none of " + request.line() + " is an address of this machine");
     }
-    HomeLock.in(home, () -> run(here));
+    HomeLock.withLock(home, () -> run(localMasters));
   }
 
-  /** Of this host, which is one of them if the same line was run here before. */
+  /** If this host was bootstrapped before, waits until its network address is up. */
   private void awaitAddress() throws IOException, InterruptedException {
-    List<String> masters = invitation.masters();
+    List<String> masters = request.masters();
     if (ClusterFile.find(home.configuration())
         .map(Quorum::masters)
         .filter(masters::equals)
         .isPresent()) {
-      Duration patience = Collections.min(List.of(limit, OwnAddresses.PATIENCE));
-      new OwnAddresses(patience, options::say)
+      Duration addressTimeout = Collections.min(List.of(timeout, OwnAddresses.NETWORK_TIMEOUT));
+      new OwnAddresses(addressTimeout, options::say)
           .awaitOneOf(masters.stream().map(Quorum::host).distinct().toList());
     }
   }
 
-  private boolean run(List<String> here) throws IOException, InterruptedException, CommandFailure {
+  private boolean run(List<String> localMasters)
+      throws IOException, InterruptedException, CommandFailure {
     requireSameMasters();
     if (Files.exists(home.configuration())) {
       ConfigOptions.check(home.configuration(), Section.MASTER, options::say);
     }
     try (MasterProbe masters = new MasterProbe()) {
-      run(new LocalMasters(home, here, options), masters);
+      run(new LocalMasters(home, localMasters, options), masters);
     }
     return true;
   }
@@ -81,48 +82,51 @@ final class Bootstrap {
       requireReachable();
       local.requireFreePorts();
     }
-    IndependentSteps attempts = new IndependentSteps();
-    lose(EarlierQuorum.find(home, invitation, masters), local, attempts);
-    local.giveUp(invitation.masters(), attempts);
+    IndependentSteps steps = new IndependentSteps();
+    markLost(EarlierQuorum.find(home, request, masters), local, steps);
+    local.markSuperseded(request.masters(), steps);
     if (!local.areAllLost()) {
-      List<String> others = invitation.elsewhere();
-      NewQuorum quorum = new NewQuorum(home, invitation, others, masters, limit, options::say);
-      lose(quorum.make(local), local, attempts);
+      List<String> others = request.remoteMasters();
+      NewQuorum quorum = new NewQuorum(home, request, others, masters, timeout, options::say);
+      markLost(quorum.format(local), local, steps);
     }
     if (!local.areAllLost()) {
-      local.start(attempts);
-      if (isMajority(local)) {
-        attempts.succeeds(() -> awaitLeader(masters));
+      local.start(steps);
+      if (canHaveMajority(local)) {
+        steps.tryRun(() -> awaitLeader(masters));
       }
       local.print();
     }
-    if (!isMajority(local) && !somebodyLeads(masters)) {
-      attempts.failed(noMajority(local));
+    if (!canHaveMajority(local) && !hasLeader(masters)) {
+      steps.addFailure(noMajority(local));
     }
-    attempts.requireAll();
-    sayNext(local);
+    steps.throwIfAnyFailed();
+    printNextSteps(local);
   }
 
   private void requireSameMasters() throws IOException, CommandFailure {
-    Optional<Quorum> before = ClusterFile.find(home.configuration());
-    if (before.isPresent() && !before.get().masters().equals(invitation.masters())) {
+    Optional<Quorum> existing = ClusterFile.find(home.configuration());
+    if (existing.isPresent() && !existing.get().masters().equals(request.masters())) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           home.directory()
               + " belongs to the masters "
-              + before.get().line()
+              + existing.get().line()
               + ", not to "
-              + invitation.line(),
+              + request.line(),
           "choose another --dir");
     }
   }
 
-  /** The hosts would wait for each other without end, and so would the masters. */
+  /**
+   * Rejects a loopback address in a quorum of several hosts, which would wait for each other
+   * forever.
+   */
   private void requireReachable() throws CommandFailure {
-    if (invitation.elsewhere().isEmpty()) {
+    if (request.remoteMasters().isEmpty()) {
       return;
     }
-    for (String each : invitation.here()) {
+    for (String each : request.localMasters()) {
       OwnAddresses.requireReachable(
           Quorum.host(each),
           "use this machine's address in the list of masters on every host, or correct /etc/hosts"
@@ -130,18 +134,21 @@ final class Bootstrap {
     }
   }
 
-  /** What took the place of a directory of an earlier quorum is not started. */
-  private void lose(Optional<EarlierQuorum> earlier, LocalMasters local, IndependentSteps attempts)
+  /**
+   * If the quorum existed before, marks the masters that have lost their directories, so that they
+   * are not started.
+   */
+  private void markLost(Optional<EarlierQuorum> earlier, LocalMasters local, IndependentSteps steps)
       throws IOException {
     if (earlier.isPresent()) {
-      earlier.get().note(home, invitation);
-      local.lose(earlier.get(), attempts);
+      earlier.get().restoreClusterFile(home, request);
+      local.markLost(earlier.get(), steps);
     }
   }
 
-  /** Whether a majority may run; of other hosts nothing is known. */
-  private boolean isMajority(LocalMasters local) {
-    int all = invitation.masters().size();
+  /** Returns whether a majority can run, assuming that the masters on other hosts do. */
+  private boolean canHaveMajority(LocalMasters local) {
+    int all = request.masters().size();
     return 2 * (all - local.missing()) > all;
   }
 
@@ -150,16 +157,16 @@ final class Bootstrap {
         ExitCode.UNAVAILABLE,
         local.missing()
             + " of "
-            + invitation.masters().size()
+            + request.masters().size()
             + " masters are missing: a majority must be running to elect a leader or replace a"
             + " master",
         "bring the missing masters back; if a majority is permanently lost, see oncefs metadata"
             + " restore --help; after a restore, see oncefs replace-master --help");
   }
 
-  /** One that was restored does so alone. */
-  private boolean somebodyLeads(MasterProbe masters) throws InterruptedException {
-    for (String each : invitation.masters()) {
+  /** Returns whether any master is the leader. A restored master leads without the others. */
+  private boolean hasLeader(MasterProbe masters) throws InterruptedException {
+    for (String each : request.masters()) {
       if (masters.identify(each).filter(Identity::leader).isPresent()) {
         return true;
       }
@@ -170,25 +177,25 @@ final class Bootstrap {
   private void awaitLeader(MasterProbe masters) throws InterruptedException, CommandFailure {
     try {
       Await.until(
-          "a leader among " + invitation.line(),
-          invitation.elsewhere().isEmpty() ? LEADER_LIMIT : limit,
-          () -> somebodyLeads(masters));
-    } catch (Await.TookTooLong late) {
+          "a leader among " + request.line(),
+          request.remoteMasters().isEmpty() ? LEADER_TIMEOUT : timeout,
+          () -> hasLeader(masters));
+    } catch (Await.TimedOut expired) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          String.valueOf(late.getMessage()),
+          String.valueOf(expired.getMessage()),
           "oncefs raft status --config " + ShellQuote.of(home.configuration()),
-          late);
+          expired);
     }
   }
 
-  private void sayNext(LocalMasters local) throws IOException {
+  private void printNextSteps(LocalMasters local) throws IOException {
     options.say(local.startable().isEmpty() ? "nothing was changed" : "the quorum has a leader");
     options.say("cluster " + ClusterFile.read(home.configuration()).cluster() + ", next:");
     options.say("  oncefs add-chunkserver --dir " + ShellQuote.of(home.directory()) + " --count 3");
     options.say("  oncefs raft status --config " + ShellQuote.of(home.configuration()));
     options.say(
-        "  " + DeploymentTls.curl(MasterPorts.http(invitation.here().get(0)), "/raft/status"));
+        "  " + DeploymentTls.curl(MasterPorts.http(request.localMasters().get(0)), "/raft/status"));
     options.say("  oncefs stop --dir " + ShellQuote.of(home.directory()));
   }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bootstrap-quorum}. */
+/** {@code bootstrap-quorum}: formats and starts the masters of a new cluster. */
 @Command(
     name = "bootstrap-quorum",
     mixinStandardHelpOptions = true,
@@ -106,22 +106,22 @@ public final class BootstrapCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    String called = name == null ? LOCAL : name;
+    String clusterName = name == null ? LOCAL : name;
     DeploymentHome home =
         directory == null
-            ? DeploymentHome.usual(called, System.getenv())
+            ? DeploymentHome.inDefaultLocation(clusterName, System.getenv())
             : new DeploymentHome(directory);
     RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
-    BootstrapRequest invitation = new BootstrapRequest(called, masters(home));
-    if (invitation.masters().size() == 2) {
+    BootstrapRequest request = new BootstrapRequest(clusterName, masters(home));
+    if (request.masters().size() == 2) {
       options.say("warning: two masters tolerate no failure; use three to tolerate one");
     }
-    prepareTls(home, invitation);
-    new Bootstrap(home, invitation, options, Duration.ofSeconds(seconds)).run();
+    prepareTls(home, request);
+    new Bootstrap(home, request, options, Duration.ofSeconds(seconds)).run();
     return 0;
   }
 
-  private void prepareTls(DeploymentHome home, BootstrapRequest invitation)
+  private void prepareTls(DeploymentHome home, BootstrapRequest request)
       throws IOException, CommandFailure {
     boolean created = ClusterFile.find(home.configuration()).isPresent();
     if (created) {
@@ -139,7 +139,7 @@ public final class BootstrapCommand implements Callable<Integer> {
       if (certificates != null) {
         DeploymentTls.link(home, certificates);
       } else if (secure && local != null) {
-        DeploymentTls.create(home, invitation.name(), List.of());
+        DeploymentTls.create(home, request.name(), List.of());
       } else if (secure && !DeploymentTls.exists(home)) {
         throw new CommandFailure(
             ExitCode.USAGE,
@@ -149,7 +149,7 @@ public final class BootstrapCommand implements Callable<Integer> {
       DeploymentTls.useAsDefault(home);
     }
     if (!Credentials.processDefault().requiresTls()) {
-      invitation.here().stream()
+      request.localMasters().stream()
           .flatMap(each -> SecurityStatus.plaintextWarning(each).stream())
           .findFirst()
           .ifPresent(warning -> options.say("warning: " + warning));
@@ -171,7 +171,7 @@ public final class BootstrapCommand implements Callable<Integer> {
       return Quorum.local(count, LocalPorts.first(home, count, port, options::say));
     }
     if (!existing && count == null && port == null && name != null && !hosts.isEmpty()) {
-      return checked(MasterList.parse(String.join(",", hosts)), home);
+      return validate(MasterList.parse(String.join(",", hosts)), home);
     }
     throw new CommandFailure(
         ExitCode.USAGE,
@@ -179,7 +179,7 @@ public final class BootstrapCommand implements Callable<Integer> {
         EXAMPLE);
   }
 
-  private static List<String> checked(List<String> hosts, DeploymentHome home)
+  private static List<String> validate(List<String> hosts, DeploymentHome home)
       throws CommandFailure {
     for (String each : hosts) {
       try {

@@ -17,17 +17,17 @@ record BootstrapRequest(String name, List<String> masters) {
     masters = List.copyOf(masters);
   }
 
-  /** The same on two hosts if the same line was run there. */
+  /** Returns a digest that is equal on two hosts if both were given the same arguments. */
   String digest() {
     String line = "oncefs/" + name + "/" + String.join(",", masters);
     return UUID.nameUUIDFromBytes(line.getBytes(UTF_8)).toString();
   }
 
-  List<String> here() {
+  List<String> localMasters() {
     return masters.stream().filter(Quorum::isHere).toList();
   }
 
-  List<String> elsewhere() {
+  List<String> remoteMasters() {
     return masters.stream().filter(each -> !Quorum.isHere(each)).toList();
   }
 

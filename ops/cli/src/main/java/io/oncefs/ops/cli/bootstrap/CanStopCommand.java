@@ -64,7 +64,7 @@ public final class CanStopCommand implements Callable<Integer> {
   }
 
   private boolean isChunkserver(Masters masters) throws CommandFailure, InterruptedException {
-    return masters.ask(Route.SERVERS.path()).values().stream()
+    return masters.fetch(Route.SERVERS.path()).values().stream()
         .flatMap(JsonNode::valueStream)
         .anyMatch(each -> each.path("address").asText().equals(address));
   }

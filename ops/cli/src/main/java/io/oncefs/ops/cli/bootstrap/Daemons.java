@@ -22,12 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Starts servers that outlive this command and ends them again. */
+/** Starts and stops servers that outlive this command. */
 final class Daemons {
-  /**
-   * For one that goes through much data first, or a busy machine: one that ends is noticed at once.
-   */
-  private static final Duration START_LIMIT = Duration.ofMinutes(5);
+  /** Allows for a long recovery or a busy machine. A server that exits is noticed at once. */
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
   private static final int OK = 200;
 
@@ -42,12 +40,12 @@ final class Daemons {
     return home.pid(name).running().isPresent();
   }
 
-  /** Its process id; empty if it does not run. */
+  /** Returns the server's process id, or empty if it is not running. */
   Optional<Long> pid(String name) throws IOException {
     return home.pid(name).running().map(ProcessHandle::pid);
   }
 
-  /** Fails if another process has one of the ports, and says which one. */
+  /** Fails if one of the ports is in use, and names the process that uses it. */
   static void requireFree(String host, List<Integer> ports) throws CommandFailure {
     OwnAddresses.require(host);
     for (int each : ports) {
@@ -65,37 +63,36 @@ final class Daemons {
     }
   }
 
-  /** One that may not answer yet. */
+  /** A server that was launched, and may not answer yet. */
   private record Starting(LaunchSpec launch, Process process) {}
 
-  /** Starts one, detached from this terminal, and waits until it answers. */
+  /** Starts a server, detached from this terminal, and waits until it answers. */
   void start(LaunchSpec launch) throws IOException, InterruptedException, CommandFailure {
-    awaitAnswer(begin(launch));
+    awaitLive(tryLaunch(launch));
   }
 
   /**
-   * Starts several at once.
+   * Starts several servers concurrently.
    *
    * @return the names of those that answer
    */
-  Set<String> start(List<LaunchSpec> launches, IndependentSteps attempts)
-      throws InterruptedException {
-    List<Starting> begun = new ArrayList<>();
+  Set<String> start(List<LaunchSpec> launches, IndependentSteps steps) throws InterruptedException {
+    List<Starting> launched = new ArrayList<>();
     for (LaunchSpec each : launches) {
-      attempts.succeeds(() -> begun.add(begin(each)));
+      steps.tryRun(() -> launched.add(tryLaunch(each)));
     }
     Set<String> answering = new HashSet<>();
-    for (Starting each : begun) {
-      if (attempts.succeeds(() -> awaitAnswer(each))) {
+    for (Starting each : launched) {
+      if (steps.tryRun(() -> awaitLive(each))) {
         answering.add(each.launch().name());
       }
     }
     return answering;
   }
 
-  private Starting begin(LaunchSpec launch) throws CommandFailure {
+  private Starting tryLaunch(LaunchSpec launch) throws CommandFailure {
     try {
-      return run(launch);
+      return spawn(launch);
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.FAILED,
@@ -105,7 +102,7 @@ final class Daemons {
     }
   }
 
-  private Starting run(LaunchSpec launch) throws IOException {
+  private Starting spawn(LaunchSpec launch) throws IOException {
     String name = launch.name();
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
@@ -116,21 +113,22 @@ final class Daemons {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.redirectInput(Path.of("/dev/null").toFile());
     builder.redirectOutput(ProcessBuilder.Redirect.to(home.output(name).toFile()));
-    JavaCommand.clear(builder.environment());
+    JavaCommand.removeClusterVariables(builder.environment());
     Starting starting = new Starting(launch, builder.start());
     try {
-      note(starting);
+      writePidFile(starting);
     } catch (IOException full) {
-      // Where others have filled the disk a chunkserver makes some room, before it answers.
+      // The disk may be full. A chunkserver frees some space as it starts, so this is retried
+      // later.
     }
     return starting;
   }
 
-  private void note(Starting starting) throws IOException {
+  private void writePidFile(Starting starting) throws IOException {
     home.pid(starting.launch().name()).write(starting.process().toHandle());
   }
 
-  private void awaitAnswer(Starting starting)
+  private void awaitLive(Starting starting)
       throws IOException, InterruptedException, CommandFailure {
     LaunchSpec launch = starting.launch();
     String name = launch.name();
@@ -138,15 +136,15 @@ final class Daemons {
     try {
       Await.until(
           name + " to answer on " + launch.http(),
-          START_LIMIT,
+          START_TIMEOUT,
           () -> !process.isAlive() || admin.get(launch.http(), "/livez").status() == OK);
-    } catch (Await.TookTooLong late) {
-      noteOrEnd(starting);
+    } catch (Await.TimedOut timeout) {
+      writePidFileOrStop(starting);
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          String.valueOf(late.getMessage()),
+          String.valueOf(timeout.getMessage()),
           "tail " + ShellQuote.of(home.log(name)),
-          late);
+          timeout);
     }
     if (!process.isAlive()) {
       home.pid(name).delete();
@@ -155,47 +153,47 @@ final class Daemons {
           name + " exited with " + process.exitValue() + ": " + lastLine(home.output(name)),
           "tail " + ShellQuote.of(home.output(name)) + " " + ShellQuote.of(home.log(name)));
     }
-    noteOrEnd(starting);
+    writePidFileOrStop(starting);
   }
 
-  private void noteOrEnd(Starting starting) throws IOException {
+  private void writePidFileOrStop(Starting starting) throws IOException {
     if (isRunning(starting.launch().name())) {
       return;
     }
     try {
-      note(starting);
+      writePidFile(starting);
     } catch (IOException e) {
-      // Nobody could end it later.
+      // Without a pid file, no command could stop the server later.
       starting.process().destroy();
       throw e;
     }
   }
 
   /**
-   * Ends them all at once, as gently as they let themselves be ended.
+   * Stops the servers concurrently, and kills those that do not exit in time.
    *
-   * @return what came of each
+   * @return the outcome for each server
    */
-  Map<String, String> stop(List<String> names, IndependentSteps attempts)
+  Map<String, String> stop(List<String> names, IndependentSteps steps)
       throws IOException, InterruptedException {
-    Map<String, StoppingServer> endings = new HashMap<>();
+    Map<String, StoppingServer> stopping = new HashMap<>();
     for (String each : names) {
-      PidFile noted = home.pid(each);
-      noted
+      PidFile pidFile = home.pid(each);
+      pidFile
           .running()
-          .ifPresent(process -> endings.put(each, new StoppingServer(each, process, noted)));
+          .ifPresent(process -> stopping.put(each, new StoppingServer(each, process, pidFile)));
     }
-    Map<String, String> done = new HashMap<>();
+    Map<String, String> outcomes = new HashMap<>();
     for (String each : names) {
-      StoppingServer ending = endings.get(each);
-      if (ending == null) {
+      StoppingServer server = stopping.get(each);
+      if (server == null) {
         home.pid(each).delete();
-        done.put(each, "was gone already");
+        outcomes.put(each, "was gone already");
       } else {
-        done.put(each, attempts.succeeds(ending::await) ? "ended" : "it runs on");
+        outcomes.put(each, steps.tryRun(server::await) ? "ended" : "it runs on");
       }
     }
-    return done;
+    return outcomes;
   }
 
   private static String lastLine(Path log) throws IOException {

@@ -14,34 +14,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A quorum that was made with the same line before. No master starts before the directories of all
- * are made: so one that runs proves that a directory here which is empty, or of another cluster,
- * took the place of one that was lost.
+ * Evidence that a quorum was already created with the same arguments. No master starts until all
+ * directories are formatted. So if one is running, a local directory that is empty or belongs to
+ * another cluster has replaced one that was lost.
  *
- * @param cluster null if nobody knows it any more
- * @param proof what says so
+ * @param cluster null if the cluster id is no longer known
+ * @param proof describes the evidence, for error messages
  */
 record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
 
-  /** As the file here says, even if a crash has emptied it, or a master that runs. */
+  /**
+   * Looks for the local cluster file, even one that a crash has emptied, and for a running master.
+   */
   static Optional<EarlierQuorum> find(
-      DeploymentHome home, BootstrapRequest invitation, MasterProbe masters)
+      DeploymentHome home, BootstrapRequest request, MasterProbe masters)
       throws IOException, InterruptedException {
     Path file = home.configuration();
-    Optional<Quorum> made = ClusterFile.find(file);
+    Optional<Quorum> recorded = ClusterFile.find(file);
     Optional<EarlierQuorum> running =
-        made.isPresent() ? Optional.empty() : running(invitation.masters(), masters);
+        recorded.isPresent() ? Optional.empty() : running(request.masters(), masters);
     if (running.isPresent() || !Files.exists(file)) {
       return running;
     }
-    ClusterId cluster = made.map(Quorum::cluster).orElse(null);
+    ClusterId cluster = recorded.map(Quorum::cluster).orElse(null);
     return Optional.of(new EarlierQuorum(cluster, file + " says it was formatted"));
   }
 
-  /** As one of these masters says. */
-  static Optional<EarlierQuorum> running(List<String> asked, MasterProbe masters)
+  /** Returns the quorum of the first of these masters that is running. */
+  static Optional<EarlierQuorum> running(List<String> addresses, MasterProbe masters)
       throws InterruptedException {
-    for (String each : asked) {
+    for (String each : addresses) {
       Optional<ClusterId> cluster = masters.identify(each).map(Identity::cluster);
       if (cluster.isPresent()) {
         return cluster.map(found -> running(each, found));
@@ -55,15 +57,15 @@ record EarlierQuorum(@Nullable ClusterId cluster, String proof) {
         cluster, "the master at " + master + " of cluster " + cluster + " is running");
   }
 
-  /** Whether a directory that was made for this cluster is none of its own. */
-  boolean isAnother(ClusterId found) {
+  /** Returns whether {@code found} is known to be another cluster than this one. */
+  boolean isOtherCluster(ClusterId found) {
     return cluster != null && !cluster.equals(found);
   }
 
-  /** Writes the cluster's file if that is lost, too: who replaces a master needs it. */
-  void note(DeploymentHome home, BootstrapRequest invitation) throws IOException {
+  /** Writes the cluster file if that was lost too, because {@code replace-master} needs it. */
+  void restoreClusterFile(DeploymentHome home, BootstrapRequest request) throws IOException {
     if (cluster != null && ClusterFile.find(home.configuration()).isEmpty()) {
-      ClusterFile.write(home.configuration(), new Quorum(cluster, invitation.masters()));
+      ClusterFile.write(home.configuration(), new Quorum(cluster, request.masters()));
     }
   }
 }

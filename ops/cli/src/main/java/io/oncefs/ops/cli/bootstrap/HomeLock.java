@@ -17,21 +17,21 @@ import org.jspecify.annotations.Nullable;
 final class HomeLock {
   private HomeLock() {}
 
-  static <T> T in(DeploymentHome home, Callable<T> work) throws Exception {
+  static <T> T withLock(DeploymentHome home, Callable<T> work) throws Exception {
     home.prepare();
     try (FileChannel file =
             FileChannel.open(home.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = file.tryLock()) {
       if (lock == null) {
-        throw taken(home, null);
+        throw busy(home, null);
       }
       return work.call();
-    } catch (OverlappingFileLockException ofThisProcess) {
-      throw taken(home, ofThisProcess);
+    } catch (OverlappingFileLockException heldByThisProcess) {
+      throw busy(home, heldByThisProcess);
     }
   }
 
-  private static CommandFailure taken(DeploymentHome home, @Nullable Exception cause) {
+  private static CommandFailure busy(DeploymentHome home, @Nullable Exception cause) {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
         "another command is starting or stopping servers in " + home.directory(),

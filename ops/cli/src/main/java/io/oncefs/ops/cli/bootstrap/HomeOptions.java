@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which of the clusters of this machine is meant. */
+/** The options that select one of the deployment directories on this machine. */
 final class HomeOptions {
   @Option(
       names = "--cluster",
@@ -29,18 +29,18 @@ final class HomeOptions {
   DeploymentHome home() {
     DeploymentHome home =
         directory == null
-            ? DeploymentHome.usual(name, System.getenv())
+            ? DeploymentHome.inDefaultLocation(name, System.getenv())
             : new DeploymentHome(directory);
     ConfigOptions.tryCredentialsOf(home.configuration());
     return home;
   }
 
-  /** The masters its servers belong to. */
+  /** Returns the quorum of the selected directory. */
   Quorum quorum() throws IOException, CommandFailure {
     return quorum(home());
   }
 
-  /** The masters that the servers of a directory belong to; makes none. */
+  /** Returns the quorum that a directory's servers belong to, and fails if there is none. */
   static Quorum quorum(DeploymentHome home) throws IOException, CommandFailure {
     return ClusterFile.find(home.configuration())
         .orElseThrow(

@@ -13,14 +13,14 @@ import java.util.List;
 final class IndependentSteps {
   private final List<CommandFailure> failures = new ArrayList<>();
 
-  /** One of them. */
+  /** A step that may fail. */
   @FunctionalInterface
   interface Step {
     void run() throws IOException, InterruptedException, CommandFailure;
   }
 
-  /** Tries it; returns whether it succeeded. */
-  boolean succeeds(Step step) throws InterruptedException {
+  /** Runs a step, and returns whether it succeeded. */
+  boolean tryRun(Step step) throws InterruptedException {
     try {
       step.run();
       return true;
@@ -30,17 +30,17 @@ final class IndependentSteps {
     }
   }
 
-  /** Counts what is known to have failed. */
-  void failed(CommandFailure failure) {
+  /** Records a failure that was found without running a step. */
+  void addFailure(CommandFailure failure) {
     failures.add(failure);
   }
 
   /**
-   * Ends the command unless all succeeded.
+   * Fails unless all steps succeeded.
    *
-   * @throws CommandFailure the first one; the others are suppressed by it, and reported with it
+   * @throws CommandFailure the first failure, with the others attached as suppressed exceptions
    */
-  void requireAll() throws CommandFailure {
+  void throwIfAnyFailed() throws CommandFailure {
     if (failures.isEmpty()) {
       return;
     }

@@ -15,32 +15,32 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The quorums that the masters of one cluster are of. {@code metadata restore} begins another one,
- * with a Raft group of its own, of which lost masters that come back know nothing: a majority of
- * them would lead the old quorum beside the new one, and chunkservers follow either.
+ * Tracks which quorum each master of a cluster belongs to. {@code metadata restore} creates a new
+ * quorum with its own Raft group. Lost masters that come back do not know this. A majority of them
+ * would lead the old quorum alongside the new one, and chunkservers would follow either.
  */
 final class KnownQuorums {
   private final List<String> masters;
-  private final List<Seen> seen = new ArrayList<>();
+  private final List<Membership> memberships = new ArrayList<>();
 
   /**
-   * A master's quorum.
+   * A master and the quorum that it belongs to.
    *
-   * @param where its address, or its directory if it does not run
+   * @param where its address, or its directory if it is not running
    */
-  private record Seen(String where, String cluster, String group, boolean leads) {}
+  private record Membership(String where, String cluster, String group, boolean isLeader) {}
 
   private KnownQuorums(List<String> masters) {
     this.masters = masters;
   }
 
-  /** Those of the masters that run, on whatever host. */
+  /** Collects the quorums of the running masters on all hosts. */
   static KnownQuorums of(List<String> masters) throws InterruptedException {
     KnownQuorums known = new KnownQuorums(masters);
     for (Map.Entry<String, JsonNode> each : running(masters).entrySet()) {
       JsonNode status = each.getValue();
-      known.seen.add(
-          new Seen(
+      known.memberships.add(
+          new Membership(
               "the master at " + each.getKey(),
               status.path("clusterId").asText(),
               status.path("groupId").asText(),
@@ -49,26 +49,27 @@ final class KnownQuorums {
     return known;
   }
 
-  /** What the masters that run say of themselves, by address; none may run. */
+  /** Returns the status of each running master by address. The result may be empty. */
   static Map<String, JsonNode> running(List<String> masters) throws InterruptedException {
     try {
-      return new Masters(String.join(",", masters)).ask("/raft/status");
-    } catch (CommandFailure nobodyAnswers) {
+      return new Masters(String.join(",", masters)).fetch("/raft/status");
+    } catch (CommandFailure unreachable) {
       return Map.of();
     }
   }
 
-  /** One that does not run counts as well: all may be started together. */
+  /** Adds a stopped master. It counts too, because all stopped masters may be started together. */
   void add(Path data, MasterIdentity found) {
-    seen.add(
-        new Seen(data.toString(), found.cluster().toString(), found.group().toString(), false));
+    memberships.add(
+        new Membership(
+            data.toString(), found.cluster().toString(), found.group().toString(), false));
   }
 
-  /** Why the master of this directory must not be started; empty if it may be. */
+  /** Returns why the master in this directory must not be started, or empty if it may be. */
   Optional<CommandFailure> refusal(Path data, MasterIdentity found) {
     String replace = "oncefs replace-master --dir " + ShellQuote.of(data);
-    if (isFirst(found)) {
-      return another(found, each -> true)
+    if (isOriginal(found)) {
+      return inOtherQuorum(found, each -> true)
           .map(
               each ->
                   new CommandFailure(
@@ -80,8 +81,8 @@ final class KnownQuorums {
                           + ": this master must not vote again",
                       replace));
     }
-    // Which of two later ones came first nothing says.
-    return another(found, Seen::leads)
+    // The order of two restored quorums is unknown, so the one that has a leader wins.
+    return inOtherQuorum(found, Membership::isLeader)
         .map(
             each ->
                 new CommandFailure(
@@ -95,16 +96,17 @@ final class KnownQuorums {
                         + replace));
   }
 
-  /** Whether its quorum is the one the cluster began with. */
-  private boolean isFirst(MasterIdentity found) {
+  /** Returns whether the master belongs to the cluster's original quorum. */
+  private boolean isOriginal(MasterIdentity found) {
     return new Quorum(found.cluster(), masters).members().group().equals(found.group());
   }
 
-  private Optional<Seen> another(MasterIdentity than, Predicate<Seen> wanted) {
-    return seen.stream()
-        .filter(each -> each.cluster().equals(than.cluster().toString()))
-        .filter(each -> !each.group().equals(than.group().toString()))
-        .filter(wanted)
+  private Optional<Membership> inOtherQuorum(
+      MasterIdentity identity, Predicate<Membership> filter) {
+    return memberships.stream()
+        .filter(each -> each.cluster().equals(identity.cluster().toString()))
+        .filter(each -> !each.group().equals(identity.group().toString()))
+        .filter(filter)
         .findFirst();
   }
 }

@@ -25,9 +25,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The chunkservers of a cluster that live on this host. */
+/** The chunkservers of a cluster on this host. */
 final class LocalChunkservers {
-  private static final String KIND = "chunkserver-";
+  private static final String NAME_PREFIX = "chunkserver-";
   private static final int FIRST_PORT = 9650;
   private static final int LAST_PORT = 9950;
   static final int COUNT_MAX = (LAST_PORT - FIRST_PORT) / ChunkserverPorts.COUNT;
@@ -39,9 +39,10 @@ final class LocalChunkservers {
   private final Daemons daemons;
 
   /**
-   * Looks at nothing yet.
+   * Creates the view without reading the directory.
    *
-   * @param host what those that are started are known by from now on; null for what they were
+   * @param host the host that started chunkservers advertise from now on; null keeps their previous
+   *     one
    */
   LocalChunkservers(
       DeploymentHome home, Quorum quorum, @Nullable String host, OutputOptions options) {
@@ -61,9 +62,8 @@ final class LocalChunkservers {
   }
 
   /**
-   * Those that do not run, in the order they are started in if not all are wanted: what ran when
-   * the machine went down, and {@code stop} had not ended, before the rest; and last what was
-   * emptied to be switched off for good, if a master answers.
+   * Returns the stopped chunkservers in the order in which to start them. First come those that
+   * were running when the machine went down. Decommissioned ones come last, if a master answers.
    */
   List<String> stopped() throws IOException, InterruptedException {
     List<String> stopped = new ArrayList<>();
@@ -74,53 +74,56 @@ final class LocalChunkservers {
     }
     if (stopped.size() > 1) {
       List<String> interrupted = home.started();
-      Set<String> left = leftIfKnown(stopped);
+      Set<String> decommissioned = decommissionedIfKnown(stopped);
       stopped.sort(
-          Comparator.<String, Boolean>comparing(left::contains)
+          Comparator.<String, Boolean>comparing(decommissioned::contains)
               .thenComparing(each -> !interrupted.contains(each)));
     }
     return stopped;
   }
 
-  /** So many do not run and never have to, as far as a master answers. */
-  int switchedOff() throws IOException, InterruptedException {
-    int off = 0;
-    for (String each : leftIfKnown(names())) {
-      off += isRunning(each) ? 0 : 1;
+  /** Counts the stopped chunkservers that are decommissioned; 0 if no master answers. */
+  int decommissionedCount() throws IOException, InterruptedException {
+    int count = 0;
+    for (String each : decommissionedIfKnown(names())) {
+      count += isRunning(each) ? 0 : 1;
     }
-    return off;
+    return count;
   }
 
-  /** Those whose directory is gone, unless a master says that nothing needs them any more. */
+  /**
+   * Returns the chunkservers whose directory is missing, except those known to be decommissioned.
+   */
   List<String> lost() throws IOException, InterruptedException {
     List<String> lost = new ArrayList<>(home.missingChunkservers());
     if (!lost.isEmpty()) {
-      lost.removeAll(leftIfKnown(lost));
+      lost.removeAll(decommissionedIfKnown(lost));
     }
     return lost;
   }
 
-  private Set<String> leftIfKnown(List<String> among) throws IOException, InterruptedException {
+  private Set<String> decommissionedIfKnown(List<String> candidates)
+      throws IOException, InterruptedException {
     try {
-      return left(among);
-    } catch (CommandFailure nobodyAnswers) {
+      return decommissioned(candidates);
+    } catch (CommandFailure unreachable) {
       return Set.of();
     }
   }
 
   /**
-   * Those that were emptied to be switched off for good, or forgotten, which the masters list no
-   * more; their directories may still be here.
+   * Returns the chunkservers that are decommissioned or forgotten. Their directories may still
+   * exist.
    */
-  Set<String> left() throws IOException, CommandFailure, InterruptedException {
-    return left(names());
+  Set<String> decommissioned() throws IOException, CommandFailure, InterruptedException {
+    return decommissioned(names());
   }
 
-  private Set<String> left(List<String> among)
+  private Set<String> decommissioned(List<String> candidates)
       throws IOException, CommandFailure, InterruptedException {
     Set<String> listed = new HashSet<>();
     Set<String> needed = new HashSet<>();
-    for (JsonNode servers : new Masters(quorum.line()).ask("/v1/servers").values()) {
+    for (JsonNode servers : new Masters(quorum.line()).fetch("/v1/servers").values()) {
       for (JsonNode each : servers) {
         String address = each.path("address").asText();
         listed.add(address);
@@ -130,16 +133,16 @@ final class LocalChunkservers {
         }
       }
     }
-    Set<String> left = new HashSet<>();
-    for (String each : among) {
+    Set<String> decommissioned = new HashSet<>();
+    for (String each : candidates) {
       if (!listed.isEmpty()
           && home.address(each)
               .filter(at -> !needed.contains(at) && !needed.contains(ChunkserverPorts.http(at)))
               .isPresent()) {
-        left.add(each);
+        decommissioned.add(each);
       }
     }
-    return left;
+    return decommissioned;
   }
 
   /**
@@ -151,31 +154,37 @@ final class LocalChunkservers {
     }
   }
 
-  /** How one is started that is there. */
+  /** Returns how to start an existing chunkserver. */
   LaunchSpec launch(String name) throws IOException, CommandFailure {
     return LaunchSpec.chunkserver(home, name, address(name));
   }
 
-  /** What it is known by: as it was started last, unless that is to change. */
+  /**
+   * Returns the address at which the chunkserver last ran, unless a new host was given and it is
+   * stopped.
+   */
   String address(String name) throws IOException, CommandFailure {
-    Optional<String> before = home.address(name);
-    if (before.isPresent() && (host == null || isRunning(name))) {
-      return before.get();
+    Optional<String> previous = home.address(name);
+    if (previous.isPresent() && (host == null || isRunning(name))) {
+      return previous.get();
     }
-    return host() + ":" + name.substring(KIND.length());
+    return host() + ":" + name.substring(NAME_PREFIX.length());
   }
 
-  /** What others reach this machine by: other hosts too, unless all masters are on loopback. */
+  /**
+   * Returns the host to advertise. Other hosts must be able to reach it, unless all masters are on
+   * loopback.
+   */
   private String host() throws CommandFailure {
-    String told = host == null ? hostOfAMaster() : host;
-    OwnAddresses.requireOne(told);
+    String advertised = host == null ? hostOfAMaster() : host;
+    OwnAddresses.requireAdvertisable(advertised);
     if (!quorum.masters().stream().allMatch(each -> Quorum.loopback(each).isPresent())) {
       OwnAddresses.requireReachable(
-          told,
+          advertised,
           "use --host ADDRESS to give this machine's reachable address; hostname -I lists its"
               + " addresses");
     }
-    return told;
+    return advertised;
   }
 
   private String hostOfAMaster() throws CommandFailure {
@@ -194,55 +203,58 @@ final class LocalChunkservers {
   }
 
   /**
-   * Starts some that are there.
+   * Starts existing chunkservers.
    *
-   * @return those that answer
+   * @return the names of those that answer
    */
-  Set<String> start(List<String> names, IndependentSteps attempts)
+  Set<String> start(List<String> names, IndependentSteps steps)
       throws IOException, InterruptedException {
-    if (!attempts.succeeds(
+    if (!steps.tryRun(
         () -> ConfigOptions.check(home.configuration(), Section.CHUNKSERVER, options::say))) {
       return Set.of();
     }
     awaitAddresses(names);
     List<LaunchSpec> launches = new ArrayList<>();
     for (String each : names) {
-      attempts.succeeds(() -> launches.add(prepare(each)));
+      steps.tryRun(() -> launches.add(prepare(each)));
     }
-    return daemons.start(launches, attempts);
+    return daemons.start(launches, steps);
   }
 
-  /** Of those that ran before; for a new one nothing says that it should be there. */
+  /**
+   * Waits until the addresses of the chunkservers that ran before are up. The address of a new one
+   * may simply be wrong.
+   */
   private void awaitAddresses(List<String> names) throws IOException, InterruptedException {
     Set<String> hosts = new LinkedHashSet<>();
     for (String each : names) {
       home.address(each)
           .map(Quorum::host)
-          .ifPresent(before -> hosts.add(host == null ? before : host));
+          .ifPresent(previous -> hosts.add(host == null ? previous : host));
     }
     for (String each : hosts) {
-      new OwnAddresses(OwnAddresses.PATIENCE, options::say).awaitOneOf(List.of(each));
+      new OwnAddresses(OwnAddresses.NETWORK_TIMEOUT, options::say).awaitOneOf(List.of(each));
     }
   }
 
   private LaunchSpec prepare(String name) throws IOException, CommandFailure {
     String address = address(name);
-    // Without the port for large reads it does.
+    // A chunkserver can run without its bulk port, so that port is not checked.
     Daemons.requireFree(
         Quorum.host(address),
         List.of(Quorum.port(address), Quorum.port(ChunkserverPorts.http(address))));
     options.say("starting " + name);
-    home.noteAddress(name, address);
+    home.recordAddress(name, address);
     return LaunchSpec.chunkserver(home, name, address);
   }
 
   /**
-   * Formats another one.
+   * Formats a new chunkserver.
    *
-   * @param asked its first port; null for one that is free
+   * @param requestedPort its first port, or null to find a free one
    * @return its name
    */
-  String make(@Nullable Integer asked) throws IOException, CommandFailure {
+  String create(@Nullable Integer requestedPort) throws IOException, CommandFailure {
     if (!names().isEmpty()
         && !ConfigOptions.of(home.configuration(), Section.CHUNKSERVER)
             .daemon()
@@ -257,9 +269,9 @@ final class LocalChunkservers {
     }
     String at = host();
     OwnAddresses.require(at);
-    int port = asked == null ? freePort(at) : asked;
+    int port = requestedPort == null ? freePort(at) : requestedPort;
     Daemons.requireFree(at, ports(port));
-    String name = KIND + port;
+    String name = NAME_PREFIX + port;
     ChunkStores.format(home.data(name), quorum.cluster());
     return name;
   }
@@ -267,7 +279,7 @@ final class LocalChunkservers {
   private int freePort(String at) throws IOException, CommandFailure {
     List<String> taken = names();
     for (int port = FIRST_PORT; port < LAST_PORT; port += ChunkserverPorts.COUNT) {
-      if (taken.contains(KIND + port)) {
+      if (taken.contains(NAME_PREFIX + port)) {
         continue;
       }
       if (ports(port).stream().allMatch(each -> Ports.isFree(at, each))) {
@@ -283,14 +295,14 @@ final class LocalChunkservers {
     return IntStream.range(first, first + ChunkserverPorts.COUNT).boxed().toList();
   }
 
-  /** A line about one of them. */
-  void row(Grid grid, String name, String done) throws IOException, CommandFailure {
+  /** Adds a chunkserver's row to the table. */
+  void addRow(Grid grid, String name, String outcome) throws IOException, CommandFailure {
     String address = address(name);
     grid.row(
         address,
         ChunkserverPorts.http(address),
         daemons.pid(name).orElse(null),
         home.data(name).toString(),
-        done);
+        outcome);
   }
 }

@@ -25,8 +25,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The masters of a quorum that live on this host: what there is of them, and what becomes of them.
- * One that cannot be started keeps no other from it.
+ * Tracks, formats and starts the masters of a quorum on this host. A master that cannot start does
+ * not prevent the others from starting.
  */
 final class LocalMasters {
   private final DeploymentHome home;
@@ -34,29 +34,29 @@ final class LocalMasters {
   private final Daemons daemons;
   private final Map<String, State> states = new LinkedHashMap<>();
 
-  /** How one was found, or what came of it, with what the table says was done about it. */
+  /** The state of a master, with the outcome that the table shows for it. */
   private enum State {
-    RUNS("nothing, it runs"),
+    RUNNING("nothing, it runs"),
     STOPPED("started"),
-    /** There is nothing in its directory, if there is one. */
+    /** Its directory is empty or absent. */
     EMPTY("formatted and started"),
-    /** There was something else in it. */
+    /** It was formatted before, but its directory is now empty or belongs to another cluster. */
     LOST("nothing, its directory is lost"),
-    /** Another quorum goes on, without it. */
-    GIVEN_UP("nothing, it is of another quorum"),
+    /** A restore has replaced its quorum. */
+    SUPERSEDED("nothing, it is of another quorum"),
     FAILED("it did not start");
 
-    private final String done;
+    private final String outcome;
 
-    State(String done) {
-      this.done = done;
+    State(String outcome) {
+      this.outcome = outcome;
     }
   }
 
   /**
-   * Looks at them.
+   * Reads the state of each master.
    *
-   * @param masters host:port of their gRPC services
+   * @param masters the masters' gRPC addresses, as host:port
    */
   LocalMasters(DeploymentHome home, List<String> masters, OutputOptions options)
       throws IOException {
@@ -64,7 +64,7 @@ final class LocalMasters {
     this.options = options;
     this.daemons = new Daemons(home);
     for (String each : masters) {
-      State running = daemons.isRunning(Bootstrap.name(each)) ? State.RUNS : State.STOPPED;
+      State running = daemons.isRunning(Bootstrap.name(each)) ? State.RUNNING : State.STOPPED;
       states.put(each, isEmpty(each) ? State.EMPTY : running);
     }
   }
@@ -73,39 +73,39 @@ final class LocalMasters {
     try {
       return MasterStorage.identityIn(data(master)).isEmpty();
     } catch (StorageRefused damaged) {
-      // The master says so itself when it is started, and what helps.
+      // The master reports the damage and the remedy when it is started.
       return false;
     }
   }
 
-  private List<String> in(State... wanted) {
+  private List<String> inState(State... wanted) {
     return states.keySet().stream()
         .filter(each -> Arrays.asList(wanted).contains(states.get(each)))
         .toList();
   }
 
-  /** Those that are there, or can be made, and do not run. */
+  /** Returns the masters that are stopped or still to be formatted. */
   List<String> startable() {
-    return in(State.STOPPED, State.EMPTY);
+    return inState(State.STOPPED, State.EMPTY);
   }
 
-  /** Those that do not run, and will not before somebody has seen to them. */
+  /** Counts the masters that cannot run without the operator's help. */
   int missing() {
-    return in(State.LOST, State.FAILED).size();
+    return inState(State.LOST, State.FAILED).size();
   }
 
   boolean areAllLost() {
-    return in(State.LOST, State.GIVEN_UP).size() == states.size();
+    return inState(State.LOST, State.SUPERSEDED).size() == states.size();
   }
 
-  /** Fails if another process has a port that one of them will need. */
+  /** Fails if a port of a startable master is in use. */
   void requireFreePorts() throws CommandFailure {
     for (String each : startable()) {
       requireFreePorts(each);
     }
   }
 
-  /** Fails if something uses a port of this master, and says what. */
+  /** Fails if a port of this master is in use, and names the process that uses it. */
   static void requireFreePorts(String master) throws CommandFailure {
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < MasterPorts.COUNT; i++) {
@@ -114,18 +114,18 @@ final class LocalMasters {
     Daemons.requireFree(Quorum.host(master), ports);
   }
 
-  /** Those whose directory took the place of one that was lost are not started. */
-  void lose(EarlierQuorum earlier, IndependentSteps attempts) throws IOException {
+  /** Marks the masters that have lost their directories, so that they are not started. */
+  void markLost(EarlierQuorum earlier, IndependentSteps steps) throws IOException {
     for (String each : startable()) {
       Optional<String> found =
           isEmpty(each)
               ? Optional.of("is empty")
               : identity(each)
                   .map(MasterIdentity::cluster)
-                  .filter(earlier::isAnother)
-                  .map(another -> "was formatted for cluster " + another);
+                  .filter(earlier::isOtherCluster)
+                  .map(other -> "was formatted for cluster " + other);
       if (found.isPresent()) {
-        attempts.failed(lost(data(each), found.get(), earlier.proof()));
+        steps.addFailure(lost(data(each), found.get(), earlier.proof()));
         states.put(each, State.LOST);
       }
     }
@@ -148,13 +148,13 @@ final class LocalMasters {
   }
 
   /**
-   * Those whose quorum was given up are not started.
+   * Marks the masters whose quorum was replaced by a restore, so that they are not started.
    *
-   * @param masters all of the cluster
+   * @param masters all masters of the cluster
    */
-  void giveUp(List<String> masters, IndependentSteps attempts)
+  void markSuperseded(List<String> masters, IndependentSteps steps)
       throws IOException, InterruptedException {
-    List<String> stopped = in(State.STOPPED);
+    List<String> stopped = inState(State.STOPPED);
     if (stopped.isEmpty()) {
       return;
     }
@@ -166,27 +166,27 @@ final class LocalMasters {
       Optional<CommandFailure> refusal =
           identity(each).flatMap(found -> known.refusal(data(each), found));
       if (refusal.isPresent()) {
-        attempts.failed(refusal.get());
-        states.put(each, State.GIVEN_UP);
+        steps.addFailure(refusal.get());
+        states.put(each, State.SUPERSEDED);
       }
     }
   }
 
-  /** Makes the directories of the empty ones. */
+  /** Formats the empty directories. */
   void format(Quorum quorum) throws IOException {
     RealHost host = new RealHost(new HaltOnFault());
-    for (String each : in(State.EMPTY)) {
+    for (String each : inState(State.EMPTY)) {
       MasterStorage.format(
           data(each), quorum.members(), quorum.member(each), host.entropy().nextId());
     }
   }
 
-  void start(IndependentSteps attempts) throws InterruptedException {
+  void start(IndependentSteps steps) throws InterruptedException {
     List<LaunchSpec> launches = new ArrayList<>();
     for (String each : startable()) {
-      attempts.succeeds(() -> launches.add(launch(each)));
+      steps.tryRun(() -> launches.add(launch(each)));
     }
-    Set<String> answering = daemons.start(launches, attempts);
+    Set<String> answering = daemons.start(launches, steps);
     for (String each : startable()) {
       if (!answering.contains(Bootstrap.name(each))) {
         states.put(each, State.FAILED);
@@ -200,7 +200,7 @@ final class LocalMasters {
     return LaunchSpec.master(home, home.configuration(), Bootstrap.name(master), master);
   }
 
-  /** Says of each where it is and what was done. */
+  /** Prints each master's location and outcome. */
   void print() throws IOException {
     Grid grid = Grid.of("master", "id", "http", "pid", "directory", "done");
     for (Map.Entry<String, State> each : states.entrySet()) {
@@ -211,17 +211,17 @@ final class LocalMasters {
           MasterPorts.http(master),
           daemons.pid(Bootstrap.name(master)).orElse(null),
           data(master).toString(),
-          each.getValue().done);
+          each.getValue().outcome);
     }
     options.output().print(grid);
   }
 
-  /** A master that replaced another has an id of its own, which its directory tells. */
+  /** Reads the node id from the directory, because a replacement master has a new one. */
   private @Nullable String id(String master) throws IOException {
     return identity(master).map(MasterIdentity::node).map(Object::toString).orElse(null);
   }
 
-  /** Empty also if it is damaged. */
+  /** Returns empty if the directory is unformatted or damaged. */
   private Optional<MasterIdentity> identity(String master) throws IOException {
     try {
       return MasterStorage.identityIn(data(master));

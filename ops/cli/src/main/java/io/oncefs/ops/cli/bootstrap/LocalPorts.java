@@ -16,62 +16,63 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Which ports the masters of one machine take. */
+/** Chooses the ports of the masters of a cluster on one machine. */
 final class LocalPorts {
   private static final String HOST = "127.0.0.1";
-  private static final int USUAL = 9640;
+  private static final int DEFAULT_PORT = 9640;
 
-  /** Far enough for the chunkservers of one cluster to fit in before the masters of the next. */
+  /** Leaves space for the chunkservers of one cluster before the masters of the next. */
   private static final int STEP = 1_000;
 
   private static final int STEPS = 20;
 
-  /** So that the ports behind the first one are ports too. */
+  /** The highest first port, which leaves space for the ports that follow it. */
   static final int FIRST_MAX = 65_000;
 
   private LocalPorts() {}
 
   /**
-   * The gRPC port of the first one: what an earlier run took, what was asked for, or the first of
-   * the usual ones with enough free ports behind it.
+   * Returns the gRPC port of the first master: the requested port, or that of an earlier run, or
+   * the first candidate that is followed by enough free ports.
    *
-   * @param say hears that the usual ports are not to be had, and why
+   * @param progress receives a message for each candidate that is in use
    */
-  static int first(DeploymentHome home, int masters, @Nullable Integer asked, Consumer<String> say)
+  static int first(
+      DeploymentHome home, int masters, @Nullable Integer requested, Consumer<String> progress)
       throws IOException, CommandFailure {
-    if (asked != null) {
-      return asked;
+    if (requested != null) {
+      return requested;
     }
-    OptionalInt before = before(home);
-    if (before.isPresent()) {
-      return before.getAsInt();
+    OptionalInt previous = previous(home);
+    if (previous.isPresent()) {
+      return previous.getAsInt();
     }
     int count = masters * MasterPorts.COUNT;
-    for (int first = USUAL; first < USUAL + STEPS * STEP; first += STEP) {
-      OptionalInt taken = taken(first, count);
-      if (taken.isEmpty()) {
+    for (int first = DEFAULT_PORT; first < DEFAULT_PORT + STEPS * STEP; first += STEP) {
+      OptionalInt portInUse = portInUse(first, count);
+      if (portInUse.isEmpty()) {
         return first;
       }
-      say.accept(
+      progress.accept(
           "port "
-              + taken.getAsInt()
+              + portInUse.getAsInt()
               + " is in use by "
-              + PortOwner.of(taken.getAsInt()).orElse("an unknown process")
+              + PortOwner.of(portInUse.getAsInt()).orElse("an unknown process")
               + ": trying ports from "
               + (first + STEP));
     }
     throw new CommandFailure(
         ExitCode.EXISTS,
-        "no " + count + " consecutive ports are free at " + USUAL + " or above",
+        "no " + count + " consecutive ports are free at " + DEFAULT_PORT + " or above",
         "oncefs bootstrap-quorum --local " + masters + " --port PORT");
   }
 
-  /** Of a cluster that was made here, or begun. */
-  private static OptionalInt before(DeploymentHome home) throws IOException {
-    Optional<Quorum> made = ClusterFile.find(home.configuration());
+  /** Returns the first port of a cluster that was created here, even if only in part. */
+  private static OptionalInt previous(DeploymentHome home) throws IOException {
+    Optional<Quorum> recorded = ClusterFile.find(home.configuration());
     List<String> known =
-        made.isPresent()
-            ? made.get().masters()
+        recorded.isPresent()
+            ? recorded.get().masters()
             : home.masters().stream().map(each -> HOST + ":" + suffix(each)).toList();
     return known.stream().mapToInt(Quorum::port).min();
   }
@@ -80,7 +81,7 @@ final class LocalPorts {
     return directory.substring(directory.lastIndexOf('-') + 1);
   }
 
-  private static OptionalInt taken(int first, int count) {
+  private static OptionalInt portInUse(int first, int count) {
     return IntStream.range(first, first + count)
         .filter(each -> !Ports.isFree(HOST, each))
         .findFirst();

@@ -31,10 +31,10 @@ record MasterLocation(
   private static final String QUARANTINE = "quarantine";
 
   /**
-   * Finds out which master it is.
+   * Determines which master a directory belongs to.
    *
-   * @param file the cluster's file; null for the one beside the directory
-   * @param self host:port; null for what the directory, or its name, says
+   * @param file the cluster file; null for the one beside the directory
+   * @param self the master's host:port; null to derive it from the directory or its name
    */
   static MasterLocation of(
       Path directory, @Nullable Path file, @Nullable String self, OutputOptions options)
@@ -92,19 +92,23 @@ record MasterLocation(
     return String.valueOf(data.getFileName());
   }
 
-  /** What lies beside the directory belongs to the same deployment. */
+  /** Returns the deployment directory, which is the parent of the master's directory. */
   DeploymentHome home() {
     Path parent = data.getParent();
     return new DeploymentHome(parent == null ? data : parent);
   }
 
-  /** What another command needs after {@code --dir} to find this master; may be empty. */
+  /**
+   * Returns the options that another command needs after {@code --dir} to find this master, if any.
+   */
   String moreOptions() {
     String self = name().equals(Bootstrap.name(master)) ? "" : " --self " + ShellQuote.of(master);
     return self + configOption();
   }
 
-  /** Empty if the cluster's file is in its usual place, beside the directory. */
+  /**
+   * Returns the {@code --config} option, or nothing if the cluster file is beside the directory.
+   */
   String configOption() {
     return configuration.equals(data.resolveSibling(CONFIGURATION))
         ? ""
@@ -115,7 +119,7 @@ record MasterLocation(
     return home().log(name());
   }
 
-  /** Fails if something still uses the master's ports, and says what. */
+  /** Fails if a port of the master is in use, and names the process that uses it. */
   void requireStopped() throws CommandFailure {
     LocalMasters.requireFreePorts(master);
   }
@@ -125,23 +129,23 @@ record MasterLocation(
     if (DataDirectory.isEmpty(data)) {
       return null;
     }
-    Path shelf = home().data(QUARANTINE);
+    Path quarantineDirectory = home().data(QUARANTINE);
 
     Path free = null;
     for (int i = 1; free == null; i++) {
-      Path candidate = shelf.resolve(name() + "-" + i);
+      Path candidate = quarantineDirectory.resolve(name() + "-" + i);
       free = Files.exists(candidate) ? null : candidate;
     }
     try {
       Path moved = MasterDirectory.setAside(data, free);
       options.say("moved the data of " + data + " to " + moved);
       return moved;
-    } catch (IOException stuck) {
+    } catch (IOException failure) {
       throw new CommandFailure(
           ExitCode.FAILED,
-          "cannot move the data of " + data + " aside: " + stuck,
+          "cannot move the data of " + data + " aside: " + failure,
           "move the files in " + data + " elsewhere and repeat this command",
-          stuck);
+          failure);
     }
   }
 

@@ -30,7 +30,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code metadata}: copies of what the masters know, and the way back when most are lost. */
+/**
+ * {@code metadata}: backs up the masters' metadata, and restores it after the loss of a majority.
+ */
 @Command(
     name = "metadata",
     mixinStandardHelpOptions = true,
@@ -39,7 +41,7 @@ public final class MetadataCommand {
   private static final String OLD_SNAPSHOT =
       "could not take a fresh snapshot, using the latest one: ";
 
-  /** Beyond any that masters have given, and far from where numbers end. */
+  /** Higher than any real chunk id, and far from overflow. */
   private static final long CHUNK_MAX = 1L << 61;
 
   @Command(
@@ -75,38 +77,46 @@ public final class MetadataCommand {
               description = "The cluster's configuration file.")
           @Nullable Path file)
       throws IOException, CommandFailure, InterruptedException {
-    MasterLocation place = MasterLocation.of(directory, file, self, options);
-    askForSnapshot(options, place);
+    MasterLocation location = MasterLocation.of(directory, file, self, options);
+    requestSnapshot(options, location);
     DataDirectory.create(target);
     Path copy =
-        Backup.make(place.data(), target, below -> RocksTables.open(below, RocksMemory.small()))
+        Backup.make(
+                location.data(),
+                target,
+                tablesDirectory -> RocksTables.open(tablesDirectory, RocksMemory.small()))
             .directory();
-    Map<String, Object> parts = new LinkedHashMap<>();
-    parts.put("backup", copy.toString());
-    parts.put("cluster", MetadataRestore.clusterIn(copy));
-    options.output().print(parts);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("backup", copy.toString());
+    fields.put("cluster", MetadataRestore.clusterIn(copy));
+    options.output().print(fields);
     options.say(
         "to restore it: oncefs metadata restore --from "
             + ShellQuote.of(copy)
             + " --dir "
-            + ShellQuote.of(place.data())
-            + place.moreOptions());
+            + ShellQuote.of(location.data())
+            + location.moreOptions());
     return ExitCode.OK.number();
   }
 
-  /** The old snapshot of a master that runs would be taken for what it knows now. */
-  private static void askForSnapshot(OutputOptions options, MasterLocation place)
+  /**
+   * Requests a fresh snapshot, because an old one of a running master could be mistaken for its
+   * current state.
+   */
+  private static void requestSnapshot(OutputOptions options, MasterLocation location)
       throws IOException, CommandFailure, InterruptedException {
-    if (isTakenByAnother(place)) {
-      options.say(OLD_SNAPSHOT + place.master() + " is a master of another cluster");
+    if (isOtherClusterAtAddress(location)) {
+      options.say(OLD_SNAPSHOT + location.master() + " is a master of another cluster");
       return;
     }
-    String token = ConfigOptions.of(place.configuration(), Section.SHARED).adminToken();
+    String token = ConfigOptions.of(location.configuration(), Section.SHARED).adminToken();
     long index;
     try {
-      index = new QuorumChanges(new Masters(place.quorum().line()), token).snapshot(place.master());
+      index =
+          new QuorumChanges(new Masters(location.quorum().line()), token)
+              .snapshot(location.master());
     } catch (CommandFailure failure) {
-      if (!QuorumChanges.wasSilent(failure)) {
+      if (!QuorumChanges.wasUnreachable(failure)) {
         throw failure;
       }
       options.say(OLD_SNAPSHOT + failure.getMessage());
@@ -115,15 +125,17 @@ public final class MetadataCommand {
     if (index < 0) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          place.master() + " cannot take a snapshot until it has caught up with the log",
+          location.master() + " cannot take a snapshot until it has caught up with the log",
           "repeat this command in a moment; if there is no leader, stop this master first");
     }
   }
 
-  private static boolean isTakenByAnother(MasterLocation place) throws InterruptedException {
-    try (MasterProbe ask = new MasterProbe()) {
-      return ask.identify(place.master())
-          .filter(there -> !there.cluster().equals(place.quorum().cluster()))
+  private static boolean isOtherClusterAtAddress(MasterLocation location)
+      throws InterruptedException {
+    try (MasterProbe probe = new MasterProbe()) {
+      return probe
+          .identify(location.master())
+          .filter(identity -> !identity.cluster().equals(location.quorum().cluster()))
           .isPresent();
     }
   }
@@ -171,8 +183,8 @@ public final class MetadataCommand {
       @Option(names = "--yes", description = "Confirm the restore.") boolean yes)
       throws Exception {
     RangeCheck.check("--beyond-chunk", beyondChunk, 0, CHUNK_MAX);
-    MasterLocation place = MasterLocation.of(directory, file, self, options);
-    Path source = from == null ? place.data() : from.toAbsolutePath().normalize();
+    MasterLocation location = MasterLocation.of(directory, file, self, options);
+    Path source = from == null ? location.data() : from.toAbsolutePath().normalize();
     if (!yes) {
       throw new CommandFailure(
           ExitCode.USAGE,
@@ -181,51 +193,56 @@ public final class MetadataCommand {
               + ", and lose any changes that only other masters had; nothing was done",
           "repeat this command with --yes");
     }
-    return HomeLock.in(place.home(), () -> restore(options, place, source, beyondChunk));
+    return HomeLock.withLock(
+        location.home(), () -> restore(options, location, source, beyondChunk));
   }
 
   private static int restore(
-      OutputOptions options, MasterLocation place, Path source, long beyondChunk)
+      OutputOptions options, MasterLocation location, Path source, long beyondChunk)
       throws IOException, CommandFailure, InterruptedException {
-    refuseIfOneRuns(place);
-    place.requireStopped();
-    // Only when all is made: what stands there now stays as it is if the source is no good.
-    Path made = MasterDirectory.scratch(place.data(), "restored");
-    DurableFiles.deleteTree(made);
+    requireNoOtherMaster(location);
+    location.requireStopped();
+    // Restores into a scratch directory, so that a bad source leaves the current data untouched.
+    Path scratch = MasterDirectory.scratch(location.data(), "restored");
+    DurableFiles.deleteTree(scratch);
     MetadataRestore.Restored restored =
         new MetadataRestore(
-                place.quorum().cluster(),
-                MasterPorts.raft(place.master()),
+                location.quorum().cluster(),
+                MasterPorts.raft(location.master()),
                 beyondChunk,
                 new RealHost(new HaltOnFault()))
-            .restore(source, made);
-    Path quarantined = place.quarantine();
-    MasterDirectory.install(made, place.data());
-    Path left = source.equals(place.data()) && quarantined != null ? quarantined : source;
-    place.start();
-    report(options, place, left, restored);
+            .restore(source, scratch);
+    Path quarantined = location.quarantine();
+    MasterDirectory.install(scratch, location.data());
+    Path restoredFrom =
+        source.equals(location.data()) && quarantined != null ? quarantined : source;
+    location.start();
+    report(options, location, restoredFrom, restored);
     return ExitCode.OK.number();
   }
 
-  /** One that does not lead now does so when another one is back: beside the new quorum. */
-  private static void refuseIfOneRuns(MasterLocation place)
+  /**
+   * Fails if another master is running. Even a follower could later lead the old quorum alongside
+   * the new one.
+   */
+  private static void requireNoOtherMaster(MasterLocation location)
       throws CommandFailure, InterruptedException {
-    Map<String, JsonNode> running = KnownQuorums.running(place.quorum().masters());
+    Map<String, JsonNode> running = KnownQuorums.running(location.quorum().masters());
     if (running.values().stream().anyMatch(each -> each.path("leaderReady").asBoolean())) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "the masters have a leader, so the majority is not lost",
-          "oncefs replace-master --dir " + ShellQuote.of(place.data()) + place.moreOptions());
+          "oncefs replace-master --dir " + ShellQuote.of(location.data()) + location.moreOptions());
     }
     for (String each : running.keySet()) {
-      if (!each.equals(place.master())) {
+      if (!each.equals(location.master())) {
         throw new CommandFailure(
             ExitCode.EXISTS,
             "the master at "
                 + each
                 + " is running: it could lead the old quorum alongside the new one",
             "if the majority is permanently lost, stop it on its host: oncefs stop --dir "
-                + ShellQuote.of(place.home().directory())
+                + ShellQuote.of(location.home().directory())
                 + " "
                 + Bootstrap.name(each)
                 + "; then repeat this command");
@@ -234,15 +251,18 @@ public final class MetadataCommand {
   }
 
   private static void report(
-      OutputOptions options, MasterLocation place, Path left, MetadataRestore.Restored restored) {
-    Map<String, Object> parts = new LinkedHashMap<>();
-    parts.put("master", restored.identity().node().value());
-    parts.put("group", restored.identity().group().toString());
-    parts.put("from", left.toString());
-    parts.put("term", restored.position().term());
-    parts.put("index", restored.position().index());
-    parts.put("replayed", restored.replayed());
-    options.output().print(parts);
+      OutputOptions options,
+      MasterLocation location,
+      Path restoredFrom,
+      MetadataRestore.Restored restored) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("master", restored.identity().node().value());
+    fields.put("group", restored.identity().group().toString());
+    fields.put("from", restoredFrom.toString());
+    fields.put("term", restored.position().term());
+    fields.put("index", restored.position().index());
+    fields.put("replayed", restored.replayed());
+    options.output().print(fields);
     options.say(
         "restored up to entry "
             + restored.position().index()
@@ -250,11 +270,11 @@ public final class MetadataCommand {
             + " and appends to chunks opened since then. Their bytes are still on the chunkservers,"
             + " which keep chunks that belong to no file.");
     options.say("next, on the host of each other master, which must be stopped:");
-    for (String each : place.quorum().masters()) {
-      if (!each.equals(place.master())) {
+    for (String each : location.quorum().masters()) {
+      if (!each.equals(location.master())) {
         String name = Bootstrap.name(each);
-        String directory = ShellQuote.of(place.home().data(name));
-        options.say("  oncefs replace-master --dir " + directory + place.configOption());
+        String directory = ShellQuote.of(location.home().data(name));
+        options.say("  oncefs replace-master --dir " + directory + location.configOption());
       }
     }
   }

@@ -21,53 +21,53 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the directories of the masters that live here, together with the other hosts. That the
- * quorum is not new may show only now, when masters answer that did not before.
+ * Formats the masters on this host, in agreement with the other hosts. Meanwhile a master may start
+ * to answer, and reveal that the quorum is not new.
  */
 final class NewQuorum {
   private final DeploymentHome home;
-  private final BootstrapRequest invitation;
+  private final BootstrapRequest request;
   private final List<String> others;
   private final MasterProbe masters;
-  private final Duration limit;
-  private final Consumer<String> say;
+  private final Duration timeout;
+  private final Consumer<String> progress;
   private @Nullable ClusterId chosen;
   private @Nullable EarlierQuorum earlier;
 
   /**
-   * Nothing is made yet.
+   * Creates the step without running it.
    *
-   * @param others the masters that live elsewhere
-   * @param limit how long their hosts are waited for
-   * @param say hears what is waited for
+   * @param others the masters on other hosts
+   * @param timeout how long to wait for those hosts
+   * @param progress receives a message before each wait
    */
   NewQuorum(
       DeploymentHome home,
-      BootstrapRequest invitation,
+      BootstrapRequest request,
       List<String> others,
       MasterProbe masters,
-      Duration limit,
-      Consumer<String> say) {
+      Duration timeout,
+      Consumer<String> progress) {
     this.home = home;
-    this.invitation = invitation;
+    this.request = request;
     this.others = List.copyOf(others);
     this.masters = masters;
-    this.limit = limit;
-    this.say = say;
+    this.timeout = timeout;
+    this.progress = progress;
   }
 
   /**
-   * Makes what is missing, and returns when all hosts have done so.
+   * Formats the empty directories, and waits until all hosts have done so.
    *
-   * @return the quorum that runs already; empty if this one may be started
+   * @return the quorum that is already running, or empty if the new one may be started
    */
-  Optional<EarlierQuorum> make(LocalMasters local)
+  Optional<EarlierQuorum> format(LocalMasters local)
       throws IOException, InterruptedException, CommandFailure {
     Optional<ClusterId> cluster = cluster();
     if (cluster.isPresent()) {
-      Quorum quorum = new Quorum(cluster.get(), invitation.masters());
+      Quorum quorum = new Quorum(cluster.get(), request.masters());
       local.format(quorum);
-      meetTheOthers(quorum, local.startable());
+      awaitOtherHosts(quorum, local.startable());
       if (earlier == null && ClusterFile.find(home.configuration()).isEmpty()) {
         ClusterFile.write(home.configuration(), quorum);
       }
@@ -76,38 +76,39 @@ final class NewQuorum {
   }
 
   /**
-   * What an earlier run here has chosen, else what the host of the first master chooses; empty if
-   * there is nothing to choose any more.
+   * Returns the cluster id of an earlier run, or else the one that the first master's host chooses.
+   * Returns empty if the quorum turns out to be running already.
    */
   private Optional<ClusterId> cluster() throws IOException, InterruptedException, CommandFailure {
-    Optional<ClusterId> known = known();
-    if (known.isEmpty() && !others.isEmpty()) {
-      known = Rendezvous.chosen(invitation, others);
+    Optional<ClusterId> recordedCluster = recordedCluster();
+    if (recordedCluster.isEmpty() && !others.isEmpty()) {
+      recordedCluster = Rendezvous.chosen(request, others);
     }
-    if (known.isPresent()) {
-      return known;
+    if (recordedCluster.isPresent()) {
+      return recordedCluster;
     }
-    String first = invitation.masters().get(0);
+    String first = request.masters().get(0);
     if (!others.contains(first)) {
       return Optional.of(new ClusterId(new RealHost(new HaltOnFault()).entropy().nextId()));
     }
-    say.accept("waiting for " + first + " to choose the cluster's id: run the same command there");
+    progress.accept(
+        "waiting for " + first + " to choose the cluster's id: run the same command there");
     await(first + " to choose the cluster's id", this::isChosen);
     return Optional.ofNullable(chosen);
   }
 
   private boolean isChosen() throws InterruptedException {
-    chosen = Rendezvous.chosen(invitation, others).orElse(null);
+    chosen = Rendezvous.chosen(request, others).orElse(null);
     if (chosen == null) {
       earlier = EarlierQuorum.running(others, masters).orElse(null);
     }
     return chosen != null || earlier != null;
   }
 
-  private Optional<ClusterId> known() throws IOException {
-    Optional<Quorum> made = ClusterFile.find(home.configuration());
-    if (made.isPresent()) {
-      return made.map(Quorum::cluster);
+  private Optional<ClusterId> recordedCluster() throws IOException {
+    Optional<Quorum> recorded = ClusterFile.find(home.configuration());
+    if (recorded.isPresent()) {
+      return recorded.map(Quorum::cluster);
     }
     for (String each : home.masters()) {
       Optional<MasterIdentity> interrupted = MasterStorage.identityIn(home.data(each));
@@ -118,17 +119,17 @@ final class NewQuorum {
     return Optional.empty();
   }
 
-  private void meetTheOthers(Quorum quorum, List<String> stopped)
+  private void awaitOtherHosts(Quorum quorum, List<String> stopped)
       throws IOException, InterruptedException, CommandFailure {
     if (others.isEmpty() || stopped.isEmpty() || Files.exists(home.configuration())) {
       return;
     }
-    try (Rendezvous rendezvous = Rendezvous.open(invitation, quorum.cluster(), stopped, masters)) {
+    try (Rendezvous rendezvous = Rendezvous.open(request, quorum.cluster(), stopped, masters)) {
       String missing = String.join(", ", rendezvous.missing(others));
-      say.accept("waiting for " + missing + ": run the same command there");
+      progress.accept("waiting for " + missing + ": run the same command there");
       await(
           "the same command to be run for " + String.join(", ", others),
-          () -> rendezvous.missing(others).isEmpty() || rendezvous.isInVain());
+          () -> rendezvous.missing(others).isEmpty() || rendezvous.hasConflict());
       rendezvous.requireAgreement();
       earlier = rendezvous.earlier().orElse(null);
     }
@@ -137,13 +138,13 @@ final class NewQuorum {
   private void await(String what, Await.Condition condition)
       throws InterruptedException, CommandFailure {
     try {
-      Await.until(what, limit, condition);
-    } catch (Await.TookTooLong late) {
+      Await.until(what, timeout, condition);
+    } catch (Await.TimedOut expired) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          String.valueOf(late.getMessage()),
+          String.valueOf(expired.getMessage()),
           "run the same command there, then repeat it here",
-          late);
+          expired);
     }
   }
 }

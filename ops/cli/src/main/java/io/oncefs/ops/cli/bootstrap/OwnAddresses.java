@@ -12,43 +12,43 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The addresses of this machine. {@code cron} starts its servers when it boots, which may be before
- * the network is up: then what was an address of it is none yet.
+ * Checks and waits for the addresses of this machine. {@code cron} starts servers at boot, possibly
+ * before the network is up and their address is assigned.
  */
 final class OwnAddresses {
-  /** For a network that comes up. */
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  /** How long to wait for the network to come up. */
+  static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
+  private static final List<String> WILDCARDS = List.of("0.0.0.0", "::", "[::]");
 
-  private final Predicate<String> isHere;
-  private final Duration limit;
-  private final Consumer<String> say;
+  private final Predicate<String> isLocal;
+  private final Duration timeout;
+  private final Consumer<String> progress;
 
   /**
-   * As the machine has them.
+   * Uses the machine's real addresses.
    *
-   * @param limit how long one is waited for
-   * @param say hears which one
+   * @param timeout how long to wait for an address
+   * @param progress receives a message before a wait
    */
-  OwnAddresses(Duration limit, Consumer<String> say) {
-    this(OwnAddresses::isHere, limit, say);
+  OwnAddresses(Duration timeout, Consumer<String> progress) {
+    this(OwnAddresses::isLocal, timeout, progress);
   }
 
-  /** As somebody else says. */
-  OwnAddresses(Predicate<String> isHere, Duration limit, Consumer<String> say) {
-    this.isHere = isHere;
-    this.limit = limit;
-    this.say = say;
+  /** Uses a predicate instead of the machine's real addresses, for tests. */
+  OwnAddresses(Predicate<String> isLocal, Duration timeout, Consumer<String> progress) {
+    this.isLocal = isLocal;
+    this.timeout = timeout;
+    this.progress = progress;
   }
 
-  private static boolean isHere(String host) {
-    return EVERYWHERE.contains(host) || Quorum.isHere(host + ":1");
+  private static boolean isLocal(String host) {
+    return WILDCARDS.contains(host) || Quorum.isHere(host + ":1");
   }
 
-  /** Fails if nothing on this machine could listen there. */
+  /** Fails unless a server on this machine can listen on the host. */
   static void require(String host) throws CommandFailure {
-    if (!isHere(host)) {
+    if (!isLocal(host)) {
       throw new CommandFailure(
           ExitCode.USAGE, host + " is not an address of this machine", "hostname -I");
     }
@@ -70,14 +70,14 @@ final class OwnAddresses {
   }
 
   /** Fails for a host that does not identify this machine to others, such as a wildcard. */
-  static void requireOne(String host) throws CommandFailure {
+  static void requireAdvertisable(String host) throws CommandFailure {
     advertised("the host", host);
   }
 
   /**
-   * Fails if other hosts would look for this machine on their own.
+   * Fails if the host resolves to loopback, which other hosts cannot reach.
    *
-   * @param next what helps
+   * @param next the remedy to suggest
    */
   static void requireReachable(String host, String next) throws CommandFailure {
     Optional<String> loopback = Quorum.loopback(host + ":1");
@@ -92,17 +92,17 @@ final class OwnAddresses {
     }
   }
 
-  /** Waits until one of them, which was one before, is an address of this machine. */
+  /** Waits until one of the hosts is an address of this machine again, or the timeout expires. */
   void awaitOneOf(List<String> hosts) throws InterruptedException {
-    if (hosts.stream().anyMatch(isHere)) {
+    if (hosts.stream().anyMatch(isLocal)) {
       return;
     }
     String what = String.join(" or ", hosts) + " to be an address of this machine";
-    say.accept("waiting for " + what);
+    progress.accept("waiting for " + what);
     try {
-      Await.until(what, limit, () -> hosts.stream().anyMatch(isHere));
-    } catch (Await.TookTooLong moved) {
-      // Who needs it says so, and what helps.
+      Await.until(what, timeout, () -> hosts.stream().anyMatch(isLocal));
+    } catch (Await.TimedOut expired) {
+      // The step that needs the address reports the error and the remedy.
     }
   }
 }

@@ -25,41 +25,40 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the hosts of a quorum meet before any master runs, on the ports its masters will use for
- * HTTP: each says of which cluster its directories are made. The host of the first master chooses
- * the cluster's id, at random: a quorum that is made again is another cluster, to which no
- * chunkserver of the old one belongs.
+ * Lets the hosts of a new quorum agree before any master runs. Each host serves the cluster id of
+ * its directories on its masters' future HTTP ports. The first master's host chooses the id at
+ * random, so a recreated quorum is a new cluster, which the old chunkservers cannot join.
  */
 final class Rendezvous implements AutoCloseable {
   private static final String PATH = "/bootstrap";
 
-  private final BootstrapRequest invitation;
+  private final BootstrapRequest request;
   private final ClusterId cluster;
   private final List<AdminServer> servers = new ArrayList<>();
   private final AdminClient admin = new AdminClient();
   private final MasterProbe masters;
-  private final Set<String> made = new HashSet<>();
-  private @Nullable String disputed;
+  private final Set<String> formatted = new HashSet<>();
+  private @Nullable String conflict;
   private @Nullable EarlierQuorum earlier;
 
-  private Rendezvous(BootstrapRequest invitation, ClusterId cluster, MasterProbe masters) {
-    this.invitation = invitation;
+  private Rendezvous(BootstrapRequest request, ClusterId cluster, MasterProbe masters) {
+    this.request = request;
     this.cluster = cluster;
     this.masters = masters;
   }
 
-  /** Says from now on that the directories of these masters are made. */
+  /** Starts to announce that the directories of these masters are formatted. */
   static Rendezvous open(
-      BootstrapRequest invitation, ClusterId cluster, List<String> ours, MasterProbe masters)
+      BootstrapRequest request, ClusterId cluster, List<String> localMasters, MasterProbe masters)
       throws IOException {
-    Rendezvous rendezvous = new Rendezvous(invitation, cluster, masters);
-    String text = invitation.digest() + " " + cluster;
+    Rendezvous rendezvous = new Rendezvous(request, cluster, masters);
+    String text = request.digest() + " " + cluster;
     Map<String, Page> pages = Map.of(PATH, query -> HttpResponse.text(200, text));
     Authenticator authenticator =
         new Authenticator(
             Credentials.forServer(
                 Credentials.processDefault().settings(), CallContext.Role.MASTER));
-    for (String each : ours) {
+    for (String each : localMasters) {
       int port = Quorum.port(MasterPorts.http(each));
       rendezvous.servers.add(
           AdminServer.start(
@@ -73,12 +72,12 @@ final class Rendezvous implements AutoCloseable {
     return rendezvous;
   }
 
-  /** The id of the cluster that another host has made its directories for. */
-  static Optional<ClusterId> chosen(BootstrapRequest invitation, List<String> others)
+  /** Returns the cluster id for which another host has formatted its directories, if any. */
+  static Optional<ClusterId> chosen(BootstrapRequest request, List<String> others)
       throws InterruptedException {
     AdminClient admin = new AdminClient();
     for (String each : others) {
-      Optional<ClusterId> found = cluster(admin, invitation, each);
+      Optional<ClusterId> found = cluster(admin, request, each);
       if (found.isPresent()) {
         return found;
       }
@@ -86,55 +85,55 @@ final class Rendezvous implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Those of whom it is not known yet. */
+  /** Returns the masters that are not yet known to be formatted. */
   List<String> missing(List<String> others) throws InterruptedException {
     for (String each : others) {
-      if (!made.contains(each) && isMade(each)) {
-        made.add(each);
+      if (!formatted.contains(each) && isFormatted(each)) {
+        formatted.add(each);
       }
     }
-    return others.stream().filter(each -> !made.contains(each)).toList();
+    return others.stream().filter(each -> !formatted.contains(each)).toList();
   }
 
-  /** Whether the others are of another cluster, so that nothing will come of this one. */
-  boolean isInVain() {
-    return disputed != null || earlier != null;
+  /** Returns whether another host belongs to a different cluster, so that waiting is pointless. */
+  boolean hasConflict() {
+    return conflict != null || earlier != null;
   }
 
-  /** The quorum that the others are of, if it runs. */
+  /** Returns the quorum of a different cluster that another host is running, if any. */
   Optional<EarlierQuorum> earlier() {
     return Optional.ofNullable(earlier);
   }
 
   /**
-   * Checks that all have made their directories for the same cluster.
+   * Checks that all hosts have formatted their directories for the same cluster.
    *
-   * @throws CommandFailure if an earlier run was interrupted and lost what it had chosen
+   * @throws CommandFailure if an interrupted run has left them with different cluster ids
    */
   void requireAgreement() throws CommandFailure {
-    if (disputed != null) {
+    if (conflict != null) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "the directories here were formatted for cluster "
               + cluster
               + ", but those of "
-              + disputed
+              + conflict
               + "; no master has run in either",
           "empty the master directories on one of the two hosts, then repeat this command on both");
     }
   }
 
-  /** By its own word, or because it runs already. */
-  private boolean isMade(String master) throws InterruptedException {
-    Optional<ClusterId> theirs = cluster(admin, invitation, master);
+  /** Returns whether the master's host announces this cluster, or the master already runs in it. */
+  private boolean isFormatted(String master) throws InterruptedException {
+    Optional<ClusterId> theirs = cluster(admin, request, master);
     if (theirs.isPresent() && !theirs.get().equals(cluster)) {
-      disputed = master + " for cluster " + theirs.get();
+      conflict = master + " for cluster " + theirs.get();
       return false;
     }
-    return theirs.isPresent() || runs(master);
+    return theirs.isPresent() || isRunning(master);
   }
 
-  private boolean runs(String master) throws InterruptedException {
+  private boolean isRunning(String master) throws InterruptedException {
     Optional<ClusterId> running = masters.identify(master).map(Identity::cluster);
     if (running.isPresent() && !running.get().equals(cluster)) {
       earlier = EarlierQuorum.running(master, running.get());
@@ -144,14 +143,14 @@ final class Rendezvous implements AutoCloseable {
   }
 
   private static Optional<ClusterId> cluster(
-      AdminClient admin, BootstrapRequest invitation, String master) throws InterruptedException {
+      AdminClient admin, BootstrapRequest request, String master) throws InterruptedException {
     try {
       AdminClient.Reply reply = admin.get(MasterPorts.http(master), PATH);
-      String prefix = invitation.digest() + " ";
+      String prefix = request.digest() + " ";
       return reply.status() == 200 && reply.body().startsWith(prefix)
           ? Optional.of(ClusterId.parse(reply.body().substring(prefix.length())))
           : Optional.empty();
-    } catch (IOException notThere) {
+    } catch (IOException unreachable) {
       return Optional.empty();
     }
   }

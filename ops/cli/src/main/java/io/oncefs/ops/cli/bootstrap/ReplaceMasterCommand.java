@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code replace-master}. */
+/** {@code replace-master}: replaces a master whose directory is lost or damaged. */
 @Command(
     name = "replace-master",
     mixinStandardHelpOptions = true,
@@ -47,20 +47,20 @@ public final class ReplaceMasterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    MasterLocation place = MasterLocation.of(directory, file, self, options);
-    String token = ConfigOptions.of(place.configuration(), Section.SHARED).adminToken();
-    Replacement.Done done =
-        HomeLock.in(place.home(), () -> new Replacement(place, token, options).run());
+    MasterLocation location = MasterLocation.of(directory, file, self, options);
+    String token = ConfigOptions.of(location.configuration(), Section.SHARED).adminToken();
+    Replacement.Result result =
+        HomeLock.withLock(location.home(), () -> new Replacement(location, token, options).run());
     Grid grid = Grid.of("master", "id", "replaced", "voters", "quarantined", "done");
     grid.row(
-        place.master(),
-        done.id(),
-        done.former(),
-        done.voters(),
-        done.quarantined() == null ? null : done.quarantined().toString(),
-        done.changed() ? "replaced" : "nothing, it runs and votes");
+        location.master(),
+        result.id(),
+        result.former(),
+        result.voters(),
+        result.quarantined() == null ? null : result.quarantined().toString(),
+        result.changed() ? "replaced" : "nothing, it runs and votes");
     options.output().print(grid);
-    options.say("next: oncefs raft status --config " + ShellQuote.of(place.configuration()));
+    options.say("next: oncefs raft status --config " + ShellQuote.of(location.configuration()));
     return ExitCode.OK.number();
   }
 }

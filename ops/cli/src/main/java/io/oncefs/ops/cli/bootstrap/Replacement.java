@@ -22,78 +22,78 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts an empty master in the place of one that lost its state.
+ * Replaces a master that lost its state with an empty one.
  *
- * <p>The new one has an id nobody had, so nothing the lost one promised counts as its promise. It
- * starts without a vote, and gets the lost one's in one change of the quorum when it holds what the
- * others hold. Every step looks first at what is there, so a run that was cut short is run again.
+ * <p>The new master has a new id, so the votes and acknowledgements of the lost one do not count as
+ * its own. It starts as a non-voter. Once it has caught up, one configuration change swaps the two.
+ * Every step first checks the current state, so an interrupted run can be repeated.
  */
 final class Replacement {
-  private final MasterLocation place;
+  private final MasterLocation location;
   private final QuorumChanges changes;
   private final OutputOptions options;
   private final AdminClient admin = new AdminClient();
 
-  Replacement(MasterLocation place, String adminToken, OutputOptions options) {
-    this.place = place;
-    this.changes = new QuorumChanges(new Masters(place.quorum().line()), adminToken);
+  Replacement(MasterLocation location, String adminToken, OutputOptions options) {
+    this.location = location;
+    this.changes = new QuorumChanges(new Masters(location.quorum().line()), adminToken);
     this.options = options;
   }
 
   /**
-   * What came of it.
+   * The result of a replacement.
    *
-   * @param former the id that lost its vote; null if it had none any more
-   * @param quarantined where the old directory is; null if there was none
+   * @param former the id of the removed voter; null if it had been removed already
+   * @param quarantined where the old data was moved; null if there was none
    */
-  record Done(
+  record Result(
       String id,
       @Nullable String former,
       int voters,
       @Nullable Path quarantined,
       boolean changed) {}
 
-  Done run() throws IOException, InterruptedException, CommandFailure {
+  Result run() throws IOException, InterruptedException, CommandFailure {
     JsonNode leader = changes.leader();
     requireSameCluster(leader);
     Map<String, String> voters = QuorumChanges.voters(leader);
     Optional<String> running = runningId(leader);
     if (running.isPresent() && voters.containsKey(running.get())) {
-      return new Done(running.get(), null, voters.size(), null, false);
+      return new Result(running.get(), null, voters.size(), null, false);
     }
     Path quarantined = null;
     if (running.isEmpty()) {
-      place.requireStopped();
-      if (!isUnfinishedReplacement(leader, voters) || !startsAsItIs()) {
-        quarantined = place.quarantine();
+      location.requireStopped();
+      if (!isUnfinishedReplacement(leader, voters) || !tryStartExisting()) {
+        quarantined = location.quarantine();
         format(leader);
-        place.start();
+        location.start();
       }
     }
-    String id = runningId(leader).orElseThrow(this::silent);
+    String id = runningId(leader).orElseThrow(this::unreachable);
     String former = formerVoter(voters, id);
     options.say("adding " + id + " as a voter" + (former == null ? "" : " in place of " + former));
-    changes.change(former, id, MasterPorts.raft(place.master()));
+    changes.change(former, id, MasterPorts.raft(location.master()));
     int count = QuorumChanges.voters(changes.leader()).size();
-    return new Done(id, former, count, quarantined, true);
+    return new Result(id, former, count, quarantined, true);
   }
 
-  private CommandFailure silent() {
+  private CommandFailure unreachable() {
     return new CommandFailure(
         ExitCode.UNAVAILABLE,
-        "the new master does not answer on " + AdminClient.url(MasterPorts.http(place.master())),
-        "tail " + ShellQuote.of(place.log()));
+        "the new master does not answer on " + AdminClient.url(MasterPorts.http(location.master())),
+        "tail " + ShellQuote.of(location.log()));
   }
 
   private void requireSameCluster(JsonNode leader) throws CommandFailure {
     String found = leader.path("clusterId").asText();
-    if (!found.equals(place.quorum().cluster().toString())) {
+    if (!found.equals(location.quorum().cluster().toString())) {
       throw new CommandFailure(
           ExitCode.DENIED,
           "the masters at "
-              + place.quorum().line()
+              + location.quorum().line()
               + " belong to another cluster (expected "
-              + place.quorum().cluster()
+              + location.quorum().cluster()
               + ", found "
               + found
               + ")",
@@ -101,11 +101,14 @@ final class Replacement {
     }
   }
 
-  /** Who answers at the address; one of another quorum must never be let in. */
+  /**
+   * Returns the id of the master that runs at the address, if any. Fails if it belongs to another
+   * quorum.
+   */
   private Optional<String> runningId(JsonNode leader) throws InterruptedException, CommandFailure {
     JsonNode status;
     try {
-      status = admin.get(MasterPorts.http(place.master()), "/raft/status").json();
+      status = admin.get(MasterPorts.http(location.master()), "/raft/status").json();
     } catch (IOException down) {
       return Optional.empty();
     }
@@ -115,24 +118,24 @@ final class Replacement {
       throw new CommandFailure(
           ExitCode.DENIED,
           "a master of another quorum runs at "
-              + place.master()
+              + location.master()
               + " (expected "
               + expected
               + ", found "
               + found
               + ")",
           "oncefs stop --dir "
-              + ShellQuote.of(place.home().directory())
+              + ShellQuote.of(location.home().directory())
               + " "
-              + place.name()
+              + location.name()
               + "; then repeat this command");
     }
     return Optional.of(status.at("/node/id").asText());
   }
 
-  /** Who votes for this address without being there any more. */
+  /** Returns the id of the lost voter that is still registered at this address, or null. */
   private @Nullable String formerVoter(Map<String, String> voters, String self) {
-    String raft = MasterPorts.raft(place.master());
+    String raft = MasterPorts.raft(location.master());
     return voters.entrySet().stream()
         .filter(each -> each.getValue().equals(raft) && !each.getKey().equals(self))
         .map(Map.Entry::getKey)
@@ -141,50 +144,53 @@ final class Replacement {
   }
 
   /**
-   * A directory that an earlier run made for this very quorum, and that nobody has let in yet. One
-   * that was let in and taken out again may not have heard of that, and would stand for election.
+   * Returns whether an earlier run formatted the directory for this quorum, and it never became a
+   * voter. A voter that was removed may not know that, and would start elections.
    */
   private boolean isUnfinishedReplacement(JsonNode leader, Map<String, String> voters) {
     try {
-      return MasterStorage.identityIn(place.data())
+      return MasterStorage.identityIn(location.data())
               .filter(found -> found.origin() == MasterIdentity.Origin.JOINER)
               .filter(found -> found.group().toString().equals(leader.path("groupId").asText()))
               .filter(found -> !voters.containsKey(found.node().value()))
               .isPresent()
-          && !MasterStorage.wasVoter(place.data());
+          && !MasterStorage.wasVoter(location.data());
     } catch (IOException damaged) {
       options.say(
-          damaged.getMessage() == null ? place.data() + " cannot be read" : damaged.getMessage());
+          damaged.getMessage() == null
+              ? location.data() + " cannot be read"
+              : damaged.getMessage());
       return false;
     }
   }
 
   /**
-   * Whether what an earlier run made can be started. If it is damaged the master names the very
-   * command that runs here. It never had a vote, so it is made once more.
+   * Tries to start the directory of an earlier run, and returns false if it is damaged. It never
+   * held a vote, so it can safely be formatted again.
    */
-  private boolean startsAsItIs() throws IOException, InterruptedException, CommandFailure {
+  private boolean tryStartExisting() throws IOException, InterruptedException, CommandFailure {
     try {
-      place.start();
+      location.start();
       return true;
     } catch (CommandFailure refused) {
-      String why = String.valueOf(refused.getMessage());
-      if (!why.contains("replace-master --dir")) {
+      String message = String.valueOf(refused.getMessage());
+      if (!message.contains("replace-master --dir")) {
         throw refused;
       }
-      options.say(why);
+      options.say(message);
       return false;
     }
   }
 
   private void format(JsonNode leader) throws IOException {
-    MasterIdentity made =
+    MasterIdentity identity =
         MasterStorage.formatJoiner(
-            place.data(),
+            location.data(),
             ClusterId.parse(leader.path("clusterId").asText()),
             Id128.parse(leader.path("groupId").asText()),
-            MasterPorts.raft(place.master()),
+            MasterPorts.raft(location.master()),
             new RealHost(new HaltOnFault()).entropy().nextId());
-    options.say("formatted " + place.data() + " for " + made.node() + ", which is not a voter yet");
+    options.say(
+        "formatted " + location.data() + " for " + identity.node() + ", which is not a voter yet");
   }
 }

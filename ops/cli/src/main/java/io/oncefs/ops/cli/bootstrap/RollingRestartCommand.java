@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code rolling-restart}. */
+/** {@code rolling-restart}: restarts the servers on this machine one at a time. */
 @Command(
     name = "rolling-restart",
     mixinStandardHelpOptions = true,
@@ -43,39 +43,39 @@ import picocli.CommandLine.Parameters;
             + " servers to restart.",
     footer = "oncefs rolling-restart --dir /data/oncefs")
 public final class RollingRestartCommand implements Callable<Integer> {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(90);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(90);
 
-  private static final Duration COPIED_LIMIT = Duration.ofMinutes(10);
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofMinutes(10);
 
   @Mixin private OutputOptions options = new OutputOptions();
-  @Mixin private HomeOptions where = new HomeOptions();
+  @Mixin private HomeOptions homeOptions = new HomeOptions();
 
   @Parameters(
       paramLabel = "SERVER",
       arity = "0..*",
       description = "Servers to restart, such as master-9640. Default: all in the directory.")
-  private List<String> chosen = List.of();
+  private List<String> selected = List.of();
 
   @Override
   public Integer call() throws Exception {
-    Quorum quorum = where.quorum();
-    DeploymentHome home = where.home();
-    return HomeLock.in(home, () -> run(home, quorum));
+    Quorum quorum = homeOptions.quorum();
+    DeploymentHome home = homeOptions.home();
+    return HomeLock.withLock(home, () -> run(home, quorum));
   }
 
   private int run(DeploymentHome home, Quorum quorum)
       throws IOException, InterruptedException, CommandFailure {
     Daemons daemons = new Daemons(home);
     LocalChunkservers chunkservers = new LocalChunkservers(home, quorum, null, options);
-    List<String> wanted = chosen.isEmpty() ? here(home, quorum) : chosen;
+    List<String> wanted = selected.isEmpty() ? localServers(home, quorum) : selected;
     Masters masters = new Masters(quorum.line());
     List<String> down = notRunning(wanted, daemons);
-    if (chosen.isEmpty() && !down.isEmpty() && down.size() < wanted.size()) {
-      Set<String> left = chunkservers.left();
-      down.removeAll(left);
-      wanted.removeAll(left);
+    if (selected.isEmpty() && !down.isEmpty() && down.size() < wanted.size()) {
+      Set<String> decommissioned = chunkservers.decommissioned();
+      down.removeAll(decommissioned);
+      wanted.removeAll(decommissioned);
     }
-    requireNone(down, wanted);
+    requireNoneDown(down, wanted);
     String token = ConfigOptions.of(home.configuration(), Section.SHARED).adminToken();
     QuorumChanges changes = new QuorumChanges(masters, token);
     StopWait gate = new StopWait(masters, changes, options::say);
@@ -83,19 +83,19 @@ public final class RollingRestartCommand implements Callable<Integer> {
     for (String each : leaderLast(quorum, changes)) {
       String name = Bootstrap.name(each);
       if (wanted.contains(name)) {
-        gate.awaitMaster(name, READY_LIMIT);
-        giveLeadershipAway(changes, each, options::say);
+        gate.awaitMaster(name, READY_TIMEOUT);
+        transferLeadership(changes, each, options::say);
         restart(home, LaunchSpec.master(home, home.configuration(), name, each), grid);
       }
     }
     for (String each : chunkservers.names()) {
       if (wanted.contains(each)) {
-        gate.awaitChunkserver(each, chunkservers.address(each), COPIED_LIMIT);
+        gate.awaitChunkserver(each, chunkservers.address(each), REPLICATION_TIMEOUT);
         restart(home, chunkservers.launch(each), grid);
       }
     }
     for (String each : home.gateways()) {
-      if (chosen.isEmpty() ? daemons.isRunning(each) : chosen.contains(each)) {
+      if (selected.isEmpty() ? daemons.isRunning(each) : selected.contains(each)) {
         HostPort address = HostPort.parse(home.address(each).orElseThrow());
         restart(home, LaunchSpec.gateway(home, each, address), grid);
       }
@@ -104,14 +104,14 @@ public final class RollingRestartCommand implements Callable<Integer> {
     return ExitCode.OK.number();
   }
 
-  /** The servers of this cluster that have a directory here. */
-  private static List<String> here(DeploymentHome home, Quorum quorum) throws IOException {
+  /** Returns the servers of this cluster that have a directory on this machine. */
+  private static List<String> localServers(DeploymentHome home, Quorum quorum) throws IOException {
     List<String> voting =
         quorum.masters().stream().filter(Quorum::isHere).map(Bootstrap::name).toList();
-    List<String> here = new ArrayList<>(home.masters());
-    here.retainAll(voting);
-    here.addAll(home.chunkservers());
-    return here;
+    List<String> localServers = new ArrayList<>(home.masters());
+    localServers.retainAll(voting);
+    localServers.addAll(home.chunkservers());
+    return localServers;
   }
 
   private static List<String> notRunning(List<String> wanted, Daemons daemons) throws IOException {
@@ -124,20 +124,20 @@ public final class RollingRestartCommand implements Callable<Integer> {
     return down;
   }
 
-  private void requireNone(List<String> down, List<String> wanted) throws CommandFailure {
-    String directory = ShellQuote.of(where.home().directory());
+  private void requireNoneDown(List<String> down, List<String> wanted) throws CommandFailure {
+    String directory = ShellQuote.of(homeOptions.home().directory());
     String start =
         "start the masters: oncefs bootstrap-quorum --existing --dir "
             + directory
             + "; start the chunkservers: oncefs add-chunkserver --existing --dir "
             + directory;
-    if (chosen.isEmpty() && down.size() == wanted.size()) {
+    if (selected.isEmpty() && down.size() == wanted.size()) {
       throw new CommandFailure(
-          ExitCode.NOT_FOUND, "no server is running in " + where.home().directory(), start);
+          ExitCode.NOT_FOUND, "no server is running in " + homeOptions.home().directory(), start);
     }
     if (!down.isEmpty()) {
       throw new CommandFailure(
-          chosen.isEmpty() ? ExitCode.UNHEALTHY : ExitCode.NOT_FOUND,
+          selected.isEmpty() ? ExitCode.UNHEALTHY : ExitCode.NOT_FOUND,
           "nothing was restarted: " + String.join(", ", down) + " is not running here",
           start + "; or name the servers to restart");
     }
@@ -146,16 +146,17 @@ public final class RollingRestartCommand implements Callable<Integer> {
   private static List<String> leaderLast(Quorum quorum, QuorumChanges changes)
       throws CommandFailure, InterruptedException {
     String leader = MasterPorts.grpcOfRaft(changes.leader().at("/node/address").asText());
-    List<String> here = new ArrayList<>(quorum.masters().stream().filter(Quorum::isHere).toList());
-    here.sort((a, b) -> Boolean.compare(a.equals(leader), b.equals(leader)));
-    return here;
+    List<String> localServers =
+        new ArrayList<>(quorum.masters().stream().filter(Quorum::isHere).toList());
+    localServers.sort((a, b) -> Boolean.compare(a.equals(leader), b.equals(leader)));
+    return localServers;
   }
 
   /**
-   * If it leads. One that runs with another token than is configured by now takes no such request:
-   * it does so unasked when it is to end.
+   * Transfers leadership if this master is the leader. A master that was started with another admin
+   * token refuses the request, but transfers leadership by itself when it stops.
    */
-  static void giveLeadershipAway(QuorumChanges changes, String master, Consumer<String> say)
+  static void transferLeadership(QuorumChanges changes, String master, Consumer<String> progress)
       throws CommandFailure, InterruptedException {
     JsonNode status = changes.leader();
     if (status.at("/node/address").asText().equals(MasterPorts.raft(master))) {
@@ -167,7 +168,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
           if (refused.code() != ExitCode.DENIED) {
             throw refused;
           }
-          say.accept(master + " stays the leader until it stops: " + refused.getMessage());
+          progress.accept(master + " stays the leader until it stops: " + refused.getMessage());
         }
       }
     }
@@ -177,20 +178,20 @@ public final class RollingRestartCommand implements Callable<Integer> {
       throws IOException, InterruptedException, CommandFailure {
     Daemons daemons = new Daemons(home);
     options.say("restarting " + launch.name());
-    IndependentSteps ending = new IndependentSteps();
-    daemons.stop(List.of(launch.name()), ending);
-    ending.requireAll();
+    IndependentSteps steps = new IndependentSteps();
+    daemons.stop(List.of(launch.name()), steps);
+    steps.throwIfAnyFailed();
     daemons.start(launch);
     AdminClient admin = new AdminClient();
     try {
       Await.until(
-          launch.name() + " to be ready", READY_LIMIT, () -> Readiness.of(admin, launch.http()));
-    } catch (Await.TookTooLong late) {
+          launch.name() + " to be ready", READY_TIMEOUT, () -> Readiness.of(admin, launch.http()));
+    } catch (Await.TimedOut timeout) {
       throw new CommandFailure(
           ExitCode.UNAVAILABLE,
-          String.valueOf(late.getMessage()),
+          String.valueOf(timeout.getMessage()),
           "tail " + ShellQuote.of(home.log(launch.name())),
-          late);
+          timeout);
     }
     grid.row(launch.name(), daemons.pid(launch.name()).orElse(null), "restarted");
   }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code stop}. */
+/** {@code stop}: stops the servers on this machine. */
 @Command(
     name = "stop",
     mixinStandardHelpOptions = true,
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     footer = {"oncefs stop", "oncefs stop --dir /data/oncefs master-9640"})
 public final class StopCommand implements Callable<Integer> {
   @Mixin private OutputOptions options = new OutputOptions();
-  @Mixin private HomeOptions where = new HomeOptions();
+  @Mixin private HomeOptions homeOptions = new HomeOptions();
 
   @Parameters(
       paramLabel = "SERVER",
@@ -34,14 +34,14 @@ public final class StopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    DeploymentHome home = where.home();
+    DeploymentHome home = homeOptions.home();
     if (!home.exists()) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           "no servers found in " + home.directory(),
           "name the directory that bootstrap-quorum printed: oncefs stop --dir DIR");
     }
-    return HomeLock.in(home, () -> stop(home));
+    return HomeLock.withLock(home, () -> stop(home));
   }
 
   private int stop(DeploymentHome home) throws IOException, InterruptedException, CommandFailure {
@@ -54,23 +54,23 @@ public final class StopCommand implements Callable<Integer> {
       }
     }
     Daemons daemons = new Daemons(home);
-    IndependentSteps attempts = new IndependentSteps();
+    IndependentSteps steps = new IndependentSteps();
     Grid grid = Grid.of("server", "done");
-    List<String> ending = servers.isEmpty() ? started : servers;
-    List<String> masters = ending.stream().filter(home.masters()::contains).toList();
-    List<String> gateways = ending.stream().filter(home.gateways()::contains).toList();
+    List<String> toStop = servers.isEmpty() ? started : servers;
+    List<String> masters = toStop.stream().filter(home.masters()::contains).toList();
+    List<String> gateways = toStop.stream().filter(home.gateways()::contains).toList();
     List<String> chunkservers =
-        ending.stream()
+        toStop.stream()
             .filter(each -> !masters.contains(each) && !gateways.contains(each))
             .toList();
-    for (List<String> together : List.of(gateways, chunkservers, masters)) {
-      Map<String, String> done = daemons.stop(together, attempts);
-      for (String each : together) {
-        grid.row(each, done.get(each));
+    for (List<String> group : List.of(gateways, chunkservers, masters)) {
+      Map<String, String> outcomes = daemons.stop(group, steps);
+      for (String each : group) {
+        grid.row(each, outcomes.get(each));
       }
     }
     options.output().print(grid);
-    attempts.requireAll();
+    steps.throwIfAnyFailed();
     return ExitCode.OK.number();
   }
 }

@@ -10,20 +10,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether the cluster can do without one more server, by what its leading master says. Each answer
- * is what speaks against stopping it; empty if nothing does.
+ * Decides from the leader's status whether the cluster can tolerate stopping one more server. Each
+ * method returns the reason against it, or an empty string if there is none.
  */
 final class StopGate {
-  /** Three heartbeats: a lease runs on for longer after a server has died. */
+  /** Three heartbeat intervals. The lease of a dead server lasts longer, so it is not used here. */
   private static final long FRESH_MILLIS_MAX = 3_000;
 
-  /** Leaders of older versions do not say how many a new chunk needs. */
-  private static final int MINIMUM_USUAL = 2;
+  /** The minimum replication to assume when an older leader does not report it. */
+  private static final int DEFAULT_MINIMUM_REPLICAS = 2;
 
   private StopGate() {}
 
   /**
-   * One of the masters. Where there are one or two, none can be missed: then all have to answer.
+   * Checks whether a master may stop. A quorum of one or two tolerates no failure, so then all of
+   * them must be healthy.
    *
    * @param status the leader's {@code /raft/status}
    */
@@ -34,22 +35,22 @@ final class StopGate {
     if (quorum.path("failureTolerance").asInt() >= Math.min(1, voters - required)) {
       return "";
     }
-    List<String> silent = new ArrayList<>();
+    List<String> unreachable = new ArrayList<>();
     for (JsonNode each : status.path("peers")) {
       if (each.path("voter").asBoolean() && !each.path("healthy").asBoolean()) {
-        silent.add(each.path("id").asText() + " (" + each.path("address").asText() + ")");
+        unreachable.add(each.path("id").asText() + " (" + each.path("address").asText() + ")");
       }
     }
     return "the other masters are needed for a majority, and the leader has no contact with "
-        + String.join(", ", silent);
+        + String.join(", ", unreachable);
   }
 
   /**
-   * The chunkserver at this address. Where there are no more than a new chunk needs, the others all
-   * have to be there.
+   * Checks whether the chunkserver at this address may stop. If the cluster has no more
+   * chunkservers than a new chunk needs, all the others must be available.
    *
    * @param summary the leader's {@code /v1/chunks/summary}
-   * @param servers its {@code /v1/servers}
+   * @param servers the leader's {@code /v1/servers}
    */
   static String chunkserver(JsonNode summary, JsonNode servers, String address) {
     if (!summary.path("counted").asBoolean(true)) {
@@ -65,35 +66,35 @@ final class StopGate {
       return Counted.of(openShort, "open chunk needs", "open chunks need")
           + " more replicas first, or appends would stall";
     }
-    Set<String> answering = new HashSet<>();
+    Set<String> liveAddresses = new HashSet<>();
     for (JsonNode each : servers) {
       if (each.path("live").asBoolean()) {
-        answering.add(each.path("address").asText());
+        liveAddresses.add(each.path("address").asText());
       }
     }
     // The disks of one chunkserver count once.
     Map<String, String> firstAddresses = new LinkedHashMap<>();
-    Set<String> taking = new HashSet<>();
+    Set<String> accepting = new HashSet<>();
     String own = "";
     for (JsonNode each : servers) {
-      String at = each.path("address").asText();
+      String storeAddress = each.path("address").asText();
       String http = each.path("http").asText();
-      String chunkserver = http.isEmpty() ? at : http;
-      boolean replaced = !each.path("live").asBoolean() && answering.contains(at);
-      if (at.equals(address)) {
+      String chunkserver = http.isEmpty() ? storeAddress : http;
+      boolean replaced = !each.path("live").asBoolean() && liveAddresses.contains(storeAddress);
+      if (storeAddress.equals(address)) {
         own = chunkserver;
       } else if (!replaced && !each.path("duty").asText().equals("LEFT")) {
-        firstAddresses.putIfAbsent(chunkserver, at);
-        if (takesNew(each)) {
-          taking.add(chunkserver);
+        firstAddresses.putIfAbsent(chunkserver, storeAddress);
+        if (acceptsNewChunks(each)) {
+          accepting.add(chunkserver);
         }
       }
     }
     firstAddresses.remove(own);
     int others = firstAddresses.size();
-    firstAddresses.keySet().removeAll(taking);
+    firstAddresses.keySet().removeAll(accepting);
     List<String> missing = List.copyOf(firstAddresses.values());
-    int needed = Math.min(others, summary.path("minimumReplicas").asInt(MINIMUM_USUAL));
+    int needed = Math.min(others, summary.path("minimumReplicas").asInt(DEFAULT_MINIMUM_REPLICAS));
     return others - missing.size() >= needed
         ? ""
         : "a new chunk needs "
@@ -102,7 +103,7 @@ final class StopGate {
             + String.join(", ", missing);
   }
 
-  private static boolean takesNew(JsonNode server) {
+  private static boolean acceptsNewChunks(JsonNode server) {
     long age = server.path("heartbeatAgeMs").asLong();
     return server.path("duty").asText().equals("IN_SERVICE") && age >= 0 && age <= FRESH_MILLIS_MAX;
   }

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Waits until {@link StopGate} has nothing against stopping a server. */
+/** Waits until {@link StopGate} allows a server to stop. */
 final class StopWait {
   /**
-   * How long a chunkserver's gate must stay open. The leader's status is up to a second old, it
-   * misses a dead server after three, and it looks through the open chunks about once a second.
+   * How long the conditions must hold for a chunkserver. The leader's status is up to a second old,
+   * it notices a dead server after three seconds, and it scans the open chunks about once a second.
    */
   private static final Duration STATUS_DELAY = Duration.ofSeconds(4);
 
@@ -22,9 +22,9 @@ final class StopWait {
   private final QuorumChanges changes;
   private final Consumer<String> progress;
 
-  /** Says what speaks against stopping a server; empty if nothing does. */
+  /** Returns the reason against stopping a server, or an empty string if there is none. */
   private interface Objection {
-    String now() throws CommandFailure, InterruptedException;
+    String check() throws CommandFailure, InterruptedException;
   }
 
   StopWait(Masters masters, QuorumChanges changes, Consumer<String> progress) {
@@ -34,20 +34,20 @@ final class StopWait {
   }
 
   /** Waits until a majority of the masters runs without any one of them. */
-  void awaitMaster(String name, Duration limit) throws InterruptedException, CommandFailure {
-    await(name, limit, Duration.ZERO, () -> StopGate.master(changes.leader()));
+  void awaitMaster(String name, Duration timeout) throws InterruptedException, CommandFailure {
+    await(name, timeout, Duration.ZERO, () -> StopGate.master(changes.leader()));
   }
 
   /** Waits until no chunk, old or new, depends on the chunkserver at an address. */
-  void awaitChunkserver(String name, String address, Duration limit)
+  void awaitChunkserver(String name, String address, Duration timeout)
       throws InterruptedException, CommandFailure {
-    await(name, limit, STATUS_DELAY, () -> againstStopping(address));
+    await(name, timeout, STATUS_DELAY, () -> againstStopping(address));
   }
 
   private String againstStopping(String address) throws CommandFailure, InterruptedException {
-    for (Map.Entry<String, JsonNode> each : masters.ask("/v1/chunks/summary").entrySet()) {
+    for (Map.Entry<String, JsonNode> each : masters.fetch("/v1/chunks/summary").entrySet()) {
       if (each.getValue().path("leader").asBoolean()) {
-        JsonNode servers = masters.ask("/v1/servers").get(each.getKey());
+        JsonNode servers = masters.fetch("/v1/servers").get(each.getKey());
         return servers == null
             ? "the leader does not answer"
             : StopGate.chunkserver(each.getValue(), servers, address);
@@ -56,31 +56,31 @@ final class StopWait {
     return "the masters have no leader";
   }
 
-  private void await(String next, Duration limit, Duration steady, Objection objection)
+  private void await(String server, Duration timeout, Duration steady, Objection objection)
       throws InterruptedException, CommandFailure {
-    boolean[] told = {false};
+    boolean[] reported = {false};
     try {
       Await.untilSteady(
-          "the cluster to tolerate a restart of " + next,
-          limit,
+          "the cluster to tolerate a restart of " + server,
+          timeout,
           steady,
           () -> {
-            String why = objection.now();
-            if (why.isEmpty()) {
+            String reason = objection.check();
+            if (reason.isEmpty()) {
               return true;
             }
-            if (!told[0]) {
-              told[0] = true;
-              progress.accept("waiting to restart " + next + ": " + why);
+            if (!reported[0]) {
+              reported[0] = true;
+              progress.accept("waiting to restart " + server + ": " + reason);
             }
-            throw new Await.NotYet(why);
+            throw new Await.NotYet(reason);
           });
-    } catch (Await.TookTooLong late) {
+    } catch (Await.TimedOut expired) {
       throw new CommandFailure(
           ExitCode.UNHEALTHY,
-          late.getMessage() + "; it was not restarted",
+          expired.getMessage() + "; it was not restarted",
           "oncefs cluster health",
-          late);
+          expired);
     }
   }
 }

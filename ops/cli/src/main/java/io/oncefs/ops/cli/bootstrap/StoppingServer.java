@@ -7,40 +7,43 @@ import io.oncefs.ops.cluster.PidFile;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Waits for a server that was asked to stop. Its process is forgotten only after it has exited. */
+/** Waits for a server that was asked to stop. Its pid file is deleted only after it has exited. */
 final class StoppingServer {
   private static final Duration GRACE = Duration.ofSeconds(15);
 
   private final String name;
   private final ProcessHandle process;
-  private final PidFile noted;
-  private final boolean asked;
+  private final PidFile pidFile;
+  private final boolean terminated;
 
-  /** Asks it. */
-  StoppingServer(String name, ProcessHandle process, PidFile noted) {
+  /** Sends the process a termination signal. */
+  StoppingServer(String name, ProcessHandle process, PidFile pidFile) {
     this.name = name;
     this.process = process;
-    this.noted = noted;
-    this.asked = process.destroy();
+    this.pidFile = pidFile;
+    this.terminated = process.destroy();
   }
 
-  /** Returns when it has ended, which it is made to if it does not by itself. */
+  /** Waits until the process has exited, and kills it after the grace period. */
   void await() throws IOException, InterruptedException, CommandFailure {
-    if (!hasEnded(asked)) {
+    if (!awaitExit(terminated)) {
       boolean killed = process.destroyForcibly();
-      if (!hasEnded(killed)) {
+      if (!awaitExit(killed)) {
         throw killed ? stuck() : denied();
       }
     }
-    noted.delete();
+    pidFile.delete();
   }
 
-  /** In time, if it was told to. */
-  private boolean hasEnded(boolean told) throws InterruptedException {
+  /**
+   * Returns whether the process has exited. Waits for the grace period only if it got the signal.
+   */
+  private boolean awaitExit(boolean signalled) throws InterruptedException {
     try {
-      Await.until(name + " to stop", told ? GRACE : Duration.ZERO, () -> noted.running().isEmpty());
+      Await.until(
+          name + " to stop", signalled ? GRACE : Duration.ZERO, () -> pidFile.running().isEmpty());
       return true;
-    } catch (Await.TookTooLong late) {
+    } catch (Await.TimedOut timeout) {
       return false;
     }
   }

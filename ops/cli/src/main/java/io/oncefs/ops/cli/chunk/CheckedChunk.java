@@ -5,33 +5,37 @@ import io.oncefs.protocol.FileStatus;
 import java.util.List;
 
 /**
- * A chunk whose replicas were read.
+ * A chunk whose replicas were verified.
  *
- * @param gap how far it starts after the end of the extent before it; 0 if all is well
- * @param repeated whether its replicas were already read for another extent
- * @param replicas none if it is open
+ * @param gap how far it starts after the end of the previous extent; normally 0
+ * @param repeated whether its replicas were already verified for another extent
+ * @param replicas the results; empty if the chunk is open
  */
 record CheckedChunk(
     FileStatus file, ChunkInfo chunk, long gap, boolean repeated, List<ReplicaCheck> replicas) {
-  /** So many replicas it should have. */
-  int goal() {
+  /** Returns the file's replication factor. */
+  int replication() {
     return file.options().replication();
   }
 
   /** Returns the same extent with another description of its chunk, and other results. */
-  CheckedChunk with(ChunkInfo now, List<ReplicaCheck> results) {
+  CheckedChunk with(ChunkInfo current, List<ReplicaCheck> results) {
     ChunkInfo.Extent extent =
         new ChunkInfo.Extent(chunk.start(), chunk.offsetInChunk(), chunk.end() - chunk.start());
     return new CheckedChunk(
-        file, new ChunkInfo(now.description(), now.sealedAt(), extent), gap, repeated, results);
+        file,
+        new ChunkInfo(current.description(), current.sealedAt(), extent),
+        gap,
+        repeated,
+        results);
   }
 
-  long wholeReplicas() {
-    return replicas.stream().filter(ReplicaCheck::isWhole).count();
+  long intactReplicas() {
+    return replicas.stream().filter(ReplicaCheck::isIntact).count();
   }
 
-  /** Whether it has as many replicas as it should, and all are whole. */
-  boolean isAtGoal() {
-    return chunk.isOpen() || wholeReplicas() >= Math.max(goal(), replicas.size());
+  /** Returns whether the chunk is open, or fully replicated with all replicas intact. */
+  boolean isHealthy() {
+    return chunk.isOpen() || intactReplicas() >= Math.max(replication(), replicas.size());
   }
 }

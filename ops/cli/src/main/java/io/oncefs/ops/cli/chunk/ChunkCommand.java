@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code chunk}: what files are made of. */
+/** {@code chunk}: inspects the chunks of a file and their replicas. */
 @Command(
     name = "chunk",
     mixinStandardHelpOptions = true,
@@ -45,8 +45,8 @@ public final class ChunkCommand {
           String path)
       throws CommandFailure, InterruptedException {
     GridPrinter rows = options.output().pages(COLUMNS);
-    try (ChunkInspector inquiry = cluster.inquire()) {
-      inquiry.forEachChunk(inquiry.stat(path).file(), each -> rows.row(cells(each)));
+    try (ChunkInspector inspector = cluster.inspector()) {
+      inspector.forEachChunk(inspector.stat(path).file(), each -> rows.row(cells(each)));
     } catch (ChunkInspector.Failed failed) {
       throw InspectionErrors.failed(failed);
     }
@@ -71,12 +71,12 @@ public final class ChunkCommand {
           long offset)
       throws CommandFailure, InterruptedException {
     ChunkInfo chunk;
-    try (ChunkInspector inquiry = cluster.inquire()) {
-      chunk = inquiry.chunkAt(inquiry.stat(path).file(), Math.max(0, offset)).orElse(null);
+    try (ChunkInspector inspector = cluster.inspector()) {
+      chunk = inspector.chunkAt(inspector.stat(path).file(), Math.max(0, offset)).orElse(null);
     } catch (ChunkInspector.Failed failed) {
       throw InspectionErrors.failed(failed);
     }
-    if (chunk == null || !holds(chunk, offset)) {
+    if (chunk == null || !contains(chunk, offset)) {
       throw new CommandFailure(
           ExitCode.NOT_FOUND,
           path + " has no byte at offset " + offset,
@@ -86,7 +86,7 @@ public final class ChunkCommand {
     return ExitCode.OK.number();
   }
 
-  private static boolean holds(ChunkInfo chunk, long offset) {
+  private static boolean contains(ChunkInfo chunk, long offset) {
     return offset >= chunk.start() && (chunk.isOpen() || offset < chunk.end());
   }
 
@@ -118,19 +118,20 @@ public final class ChunkCommand {
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "state", "lsn", "length", "digest", "committed");
-    try (ChunkInspector inquiry = cluster.inquireOfReplicas()) {
-      ChunkInfo chunk = describe(inquiry, number);
+    try (ChunkInspector inspector = cluster.replicaInspector()) {
+      ChunkInfo chunk = describe(inspector, number);
       for (ReplicaLocation each : chunk.description().replicas()) {
-        ChunkReply reply = inquiry.ask(each, new ChunkRequest.Inspect(chunk.description().chunk()));
-        if (reply instanceof Inspected here) {
+        ChunkReply reply =
+            inspector.call(each, new ChunkRequest.Inspect(chunk.description().chunk()));
+        if (reply instanceof Inspected inspected) {
           grid.row(
               each.store().toString(),
               each.address(),
-              here.state().name(),
-              here.prepared().lsn(),
-              here.prepared().length(),
-              here.prepared().digest().toString(),
-              here.committed());
+              inspected.state().name(),
+              inspected.prepared().lsn(),
+              inspected.prepared().length(),
+              inspected.prepared().digest().toString(),
+              inspected.committed());
         } else {
           options.say(each.address() + ": " + reply);
           grid.row(each.store().toString(), each.address(), "SILENT", null, null, null, null);
@@ -154,33 +155,34 @@ public final class ChunkCommand {
           long number)
       throws CommandFailure, InterruptedException {
     Grid grid = Grid.of("store", "address", "finding", "detail");
-    boolean whole = true;
-    try (ChunkInspector inquiry = cluster.inquireOfReplicas()) {
-      ChunkInfo chunk = describe(inquiry, number);
+    boolean intact = true;
+    try (ChunkInspector inspector = cluster.replicaInspector()) {
+      ChunkInfo chunk = describe(inspector, number);
       if (chunk.isOpen()) {
         throw new CommandFailure(
             ExitCode.EXISTS,
             "chunk " + number + " is open: only a sealed chunk can be verified",
             "oncefs chunk inspect " + number);
       }
-      for (ReplicaCheck each : new ReplicaChecks(inquiry::begin).of(chunk)) {
-        whole &= each.isWhole();
-        ReplicaLocation at = each.replica();
-        grid.row(at.store().toString(), at.address(), each.finding().name(), each.detail());
+      for (ReplicaCheck each : new ReplicaChecks(inspector::callAsync).of(chunk)) {
+        intact &= each.isIntact();
+        ReplicaLocation replica = each.replica();
+        grid.row(
+            replica.store().toString(), replica.address(), each.finding().name(), each.detail());
       }
     }
     options.output().print(grid);
-    return (whole ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+    return (intact ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 
-  private static ChunkInfo describe(ChunkInspector inquiry, long number)
+  private static ChunkInfo describe(ChunkInspector inspector, long number)
       throws CommandFailure, InterruptedException {
     if (number < 1) {
       throw new CommandFailure(
           ExitCode.USAGE, "a chunk id is at least 1, not " + number, "oncefs chunk ls PATH");
     }
     try {
-      return inquiry.describe(new ChunkId(number));
+      return inspector.describe(new ChunkId(number));
     } catch (ChunkInspector.Failed failed) {
       throw InspectionErrors.failed(failed);
     }

@@ -12,21 +12,22 @@ import java.util.stream.Collectors;
 /** Collects the problems found in chunks, as rows to print and as a list of repairs. */
 final class ChunkFindings {
   private final Grid grid = Grid.of("file", "chunk", "problem", "address", "detail");
-  private final List<Trouble> troubles = new ArrayList<>();
+  private final List<FaultyChunk> faulty = new ArrayList<>();
   private long sealed;
   private long open;
   private long replicas;
 
   /**
-   * A chunk with something wrong.
+   * A chunk that has a problem.
    *
-   * @param misplaced it does not begin where the one before it ends: nothing mends that
-   * @param goal so many replicas it should have
-   * @param bad who has a replica that is to be replaced
+   * @param misplaced whether it does not begin where the previous one ends, which cannot be
+   *     repaired
+   * @param replication the number of replicas that it should have
+   * @param bad the stores whose replicas must be replaced
    */
-  record Trouble(ChunkId chunk, boolean misplaced, int goal, Set<StoreId> bad) {}
+  record FaultyChunk(ChunkId chunk, boolean misplaced, int replication, Set<StoreId> bad) {}
 
-  /** Judges a chunk; says who has a replica of it that is to be replaced. */
+  /** Records the problems of a chunk, and returns the stores whose replicas must be replaced. */
   Set<StoreId> add(CheckedChunk checked) {
     ChunkId id = checked.chunk().description().chunk();
     long start = checked.chunk().start();
@@ -41,28 +42,32 @@ final class ChunkFindings {
         sealed++;
         replicas += checked.replicas().size();
       }
-      name(checked);
+      addReplicaProblems(checked);
     }
     Set<StoreId> bad =
         checked.replicas().stream()
             .filter(each -> each.finding().isBad())
             .map(each -> each.replica().store())
             .collect(Collectors.toSet());
-    if (misplaced || !checked.isAtGoal()) {
-      troubles.add(new Trouble(id, misplaced, checked.goal(), bad));
+    if (misplaced || !checked.isHealthy()) {
+      faulty.add(new FaultyChunk(id, misplaced, checked.replication(), bad));
     }
     return bad;
   }
 
-  private void name(CheckedChunk checked) {
+  private void addReplicaProblems(CheckedChunk checked) {
     for (ReplicaCheck each : checked.replicas()) {
-      if (!each.isWhole()) {
+      if (!each.isIntact()) {
         row(checked, each.finding().name(), each.replica().address(), each.detail());
       }
     }
-    long whole = checked.wholeReplicas();
-    if (whole < checked.goal()) {
-      row(checked, "UNDER_GOAL", "", Counted.of(whole, "intact replica") + " of " + checked.goal());
+    long intact = checked.intactReplicas();
+    if (intact < checked.replication()) {
+      row(
+          checked,
+          "UNDER_GOAL",
+          "",
+          Counted.of(intact, "intact replica") + " of " + checked.replication());
     }
   }
 
@@ -75,22 +80,22 @@ final class ChunkFindings {
     return grid;
   }
 
-  /** Those that are left: who sees that one is mended takes it out. */
-  List<Trouble> troubles() {
-    return troubles;
+  /** Returns the mutable list of remaining faults. The caller removes those that are repaired. */
+  List<FaultyChunk> faulty() {
+    return faulty;
   }
 
-  /** Sealed chunks. */
+  /** Returns the number of sealed chunks. */
   long sealed() {
     return sealed;
   }
 
-  /** Open chunks: there is nothing to hold them against yet. */
+  /** Returns the number of open chunks, which have no seal to be verified against. */
   long open() {
     return open;
   }
 
-  /** Replicas that were read, or should have been. */
+  /** Returns the number of replicas whose verification was attempted. */
   long replicas() {
     return replicas;
   }

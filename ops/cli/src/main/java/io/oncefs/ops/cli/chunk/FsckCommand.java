@@ -1,6 +1,6 @@
 package io.oncefs.ops.cli.chunk;
 
-import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
+import io.oncefs.ops.cli.chunk.ChunkFindings.FaultyChunk;
 import io.oncefs.ops.cli.command.ClusterPath;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fsck}: holds what the masters say against what every server has. */
+/** {@code fsck}: verifies every replica against the masters' records. */
 @Command(
     name = "fsck",
     mixinStandardHelpOptions = true,
@@ -55,26 +55,26 @@ public final class FsckCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     RangeCheck.check("--timeout", seconds, 0, SECONDS_MAX);
     ChunkFindings findings;
-    try (ChunkInspector inquiry = cluster.inquireOfReplicas()) {
-      TreeCheck check = new TreeCheck(inquiry, repair);
+    try (ChunkInspector inspector = cluster.replicaInspector()) {
+      TreeCheck check = new TreeCheck(inspector, repair);
       check.run(path);
       findings = check.findings();
-      if (repair && !findings.troubles().isEmpty()) {
+      if (repair && !findings.faulty().isEmpty()) {
         awaitRepair(check);
       }
-      say(check);
+      printSummary(check);
     } catch (ChunkInspector.Failed failed) {
       throw InspectionErrors.failed(failed);
     }
     options.output().print(findings.grid());
-    boolean whole = findings.troubles().isEmpty();
-    if (!whole && !repair) {
+    boolean healthy = findings.faulty().isEmpty();
+    if (!healthy && !repair) {
       options.say("to repair it: oncefs fsck --repair " + ShellQuote.of(path));
     }
-    return (whole ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+    return (healthy ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 
-  private void say(TreeCheck check) {
+  private void printSummary(TreeCheck check) {
     ChunkFindings findings = check.findings();
     int problems = findings.grid().rows().size();
     options.say(
@@ -90,34 +90,34 @@ public final class FsckCommand implements Callable<Integer> {
             + (repair && problems > 0
                 ? ", "
                     + Counted.of(
-                        findings.troubles().stream().map(Trouble::chunk).distinct().count(),
+                        findings.faulty().stream().map(FaultyChunk::chunk).distinct().count(),
                         "chunk")
                     + " left"
                 : ""));
-    if (check.passedOver() > 0) {
+    if (check.skippedDirectories() > 0) {
       options.say(
-          Counted.of(check.passedOver(), "directory was", "directories were")
+          Counted.of(check.skippedDirectories(), "directory was", "directories were")
               + " deleted or moved during the check; the contents may not have been checked");
     }
   }
 
-  /** The leading master replaces what was reported and what is too few; this only looks on. */
+  /** Waits while the leader replaces the reported replicas and restores the missing ones. */
   private void awaitRepair(TreeCheck check) throws InterruptedException {
-    List<Trouble> troubles = check.findings().troubles();
+    List<FaultyChunk> faulty = check.findings().faulty();
     try {
       Await.until(
           "every chunk to be fully replicated",
           Duration.ofSeconds(seconds),
           () -> {
-            for (Trouble each : List.copyOf(troubles)) {
-              if (check.isMended(each)) {
-                troubles.remove(each);
+            for (FaultyChunk each : List.copyOf(faulty)) {
+              if (check.isRepaired(each)) {
+                faulty.remove(each);
               }
             }
-            return troubles.isEmpty();
+            return faulty.isEmpty();
           });
-    } catch (Await.TookTooLong late) {
-      options.say(String.valueOf(late.getMessage()) + "; see oncefs cluster health");
+    } catch (Await.TimedOut timeout) {
+      options.say(String.valueOf(timeout.getMessage()) + "; see oncefs cluster health");
     }
   }
 }

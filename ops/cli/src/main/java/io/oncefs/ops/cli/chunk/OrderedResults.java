@@ -11,34 +11,34 @@ import java.util.concurrent.ExecutionException;
 final class OrderedResults<T> {
   private final int max;
   private final Visitor<T> visitor;
-  private final Deque<CompletableFuture<T>> underWay = new ArrayDeque<>();
+  private final Deque<CompletableFuture<T>> inFlight = new ArrayDeque<>();
 
   /**
-   * @param max so much goes on at once
+   * @param max the greatest number of operations in flight
    */
   OrderedResults(int max, Visitor<T> visitor) {
     this.max = max;
     this.visitor = visitor;
   }
 
-  /** One more that was begun; waits for the first one if there are as many as may be. */
-  void add(CompletableFuture<T> begun) throws ChunkInspector.Failed, InterruptedException {
-    underWay.add(begun);
-    if (underWay.size() == max) {
-      handOn();
+  /** Adds a started operation. At the limit, waits for the oldest one. */
+  void add(CompletableFuture<T> operation) throws ChunkInspector.Failed, InterruptedException {
+    inFlight.add(operation);
+    if (inFlight.size() == max) {
+      deliverOldest();
     }
   }
 
-  /** Waits for all that is left. */
-  void end() throws ChunkInspector.Failed, InterruptedException {
-    while (!underWay.isEmpty()) {
-      handOn();
+  /** Waits for the remaining operations, and delivers their results. */
+  void finish() throws ChunkInspector.Failed, InterruptedException {
+    while (!inFlight.isEmpty()) {
+      deliverOldest();
     }
   }
 
-  private void handOn() throws ChunkInspector.Failed, InterruptedException {
+  private void deliverOldest() throws ChunkInspector.Failed, InterruptedException {
     try {
-      visitor.visit(underWay.remove().get());
+      visitor.visit(inFlight.remove().get());
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     }

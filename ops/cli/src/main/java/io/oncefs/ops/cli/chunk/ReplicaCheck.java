@@ -5,36 +5,36 @@ import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ReplicaLocation;
 
 /**
- * What one replica was found to be.
+ * The result of verifying one replica.
  *
- * @param detail in the server's words; empty if all is well
+ * @param detail the server's message; empty if the replica is intact
  */
 record ReplicaCheck(ReplicaLocation replica, Finding finding, String detail) {
-  /** What it was found to be. */
+  /** The state of a replica. These names are printed. */
   enum Finding {
     WHOLE,
-    /** It does not read well. */
+    /** It cannot be read, or fails its checksums. */
     DAMAGED,
-    /** It reads well but is not what was decided. */
+    /** It is readable, but does not match the seal decision. */
     DIFFERENT,
     MISSING,
     /** Its server does not answer. */
     SILENT;
 
-    /** Whether the replica is to be replaced. */
+    /** Returns whether the replica must be replaced. */
     boolean isBad() {
       return this == DAMAGED || this == DIFFERENT || this == MISSING;
     }
   }
 
-  boolean isWhole() {
+  boolean isIntact() {
     return finding == Finding.WHOLE;
   }
 
   /**
-   * Says what an answer means.
+   * Interprets a server's reply.
    *
-   * @param reply to {@link io.oncefs.protocol.ChunkRequest.Verify}
+   * @param reply the reply to {@link io.oncefs.protocol.ChunkRequest.Verify}
    */
   static ReplicaCheck of(ReplicaLocation replica, ChunkReply reply) {
     if (reply instanceof ChunkReply.Done) {

@@ -17,59 +17,64 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Has servers read sealed replicas, those of one chunk side by side. A server refuses none of these
- * questions and works on all it has in turn: with many at once, the answers would come so late that
- * it seems silent. So it gets another one only when it has answered the one before the last. For
- * one thread.
+ * Asks servers to verify sealed replicas, those of one chunk in parallel. A server queues these
+ * requests without limit, so too many at once would time out. Each server therefore has at most two
+ * in flight. This class is not thread-safe.
  */
 final class ReplicaChecks {
-  /** As many as the loops that a server reads with, unless it is set otherwise. */
-  private static final int AT_ONE_SERVER = 2;
+  /** Matches the default number of a server's read loops. */
+  private static final int IN_FLIGHT_PER_SERVER = 2;
 
   private final BiFunction<ReplicaLocation, ChunkRequest, CompletableFuture<ChunkReply>> servers;
-  private final Map<StoreId, Deque<CompletableFuture<?>>> lastOnes = new HashMap<>();
+  private final Map<StoreId, Deque<CompletableFuture<?>>> latestByStore = new HashMap<>();
 
   /**
-   * @param servers asks one; a future of this never fails
+   * @param servers sends a request to a replica's server; its futures never fail
    */
   ReplicaChecks(BiFunction<ReplicaLocation, ChunkRequest, CompletableFuture<ChunkReply>> servers) {
     this.servers = servers;
   }
 
-  /** What each replica is found to be, in their order; none of an open chunk is read. */
-  CompletableFuture<List<ReplicaCheck>> begin(ChunkInfo chunk) {
+  /**
+   * Starts to verify each replica, and yields the results in replica order. An open chunk has none.
+   */
+  CompletableFuture<List<ReplicaCheck>> start(ChunkInfo chunk) {
     Position sealedAt = chunk.sealedAt();
     if (sealedAt == null) {
       return CompletableFuture.completedFuture(List.of());
     }
-    ChunkRequest question = new ChunkRequest.Verify(chunk.description().chunk(), sealedAt);
+    ChunkRequest request = new ChunkRequest.Verify(chunk.description().chunk(), sealedAt);
     List<CompletableFuture<ReplicaCheck>> checks =
-        chunk.description().replicas().stream().map(each -> begin(each, question)).toList();
+        chunk.description().replicas().stream().map(each -> start(each, request)).toList();
     return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
         .thenApply(all -> checks.stream().map(CompletableFuture::join).toList());
   }
 
-  /** The same; waits for it. */
+  /** Verifies each replica, and waits for the results. */
   List<ReplicaCheck> of(ChunkInfo chunk) throws InterruptedException {
     try {
-      return begin(chunk).get();
+      return start(chunk).get();
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     }
   }
 
-  private CompletableFuture<ReplicaCheck> begin(ReplicaLocation replica, ChunkRequest question) {
-    Deque<CompletableFuture<?>> last = lastOnes.computeIfAbsent(replica.store(), first -> idle());
+  private CompletableFuture<ReplicaCheck> start(ReplicaLocation replica, ChunkRequest request) {
+    Deque<CompletableFuture<?>> latest =
+        latestByStore.computeIfAbsent(replica.store(), store -> idle());
     CompletableFuture<ReplicaCheck> check =
-        last.remove()
-            .thenCompose(answered -> servers.apply(replica, question))
+        latest
+            .remove()
+            .thenCompose(previous -> servers.apply(replica, request))
             .thenApply(reply -> ReplicaCheck.of(replica, reply));
-    last.add(check);
+    latest.add(check);
     return check;
   }
 
   private static Deque<CompletableFuture<?>> idle() {
     return new ArrayDeque<>(
-        Stream.generate(() -> CompletableFuture.completedFuture("")).limit(AT_ONE_SERVER).toList());
+        Stream.generate(() -> CompletableFuture.completedFuture(""))
+            .limit(IN_FLIGHT_PER_SERVER)
+            .toList());
   }
 }

@@ -3,7 +3,7 @@ package io.oncefs.ops.cli.chunk;
 import io.oncefs.client.core.Failure;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
-import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
+import io.oncefs.ops.cli.chunk.ChunkFindings.FaultyChunk;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.ops.cluster.ChunkInspector.Failed;
 import io.oncefs.protocol.ChunkInfo;
@@ -19,58 +19,58 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has every replica of every sealed chunk in a tree read. That takes hours, and the tree changes
- * meanwhile: what was deleted or moved since it was listed is no damage.
+ * Verifies every replica of every sealed chunk in a tree. That can take hours, during which the
+ * tree changes. Whatever was deleted or moved after it was listed does not count as damage.
  */
 final class TreeCheck {
-  /** So many are read or wait for their servers: enough to keep some dozens of these at work. */
-  private static final int CHUNKS_AT_ONCE = 64;
+  /** The number of chunks in flight, which is enough to keep a few dozen servers busy. */
+  private static final int CHUNKS_IN_FLIGHT = 64;
 
-  private final ChunkInspector inquiry;
+  private final ChunkInspector inspector;
   private final boolean report;
   private final ReplicaChecks checks;
   private final ChunkFindings findings = new ChunkFindings();
   private final Deque<String> directories = new ArrayDeque<>();
-  private final OrderedResults<CheckedChunk> underWay =
-      new OrderedResults<>(CHUNKS_AT_ONCE, this::judge);
+  private final OrderedResults<CheckedChunk> inFlight =
+      new OrderedResults<>(CHUNKS_IN_FLIGHT, this::evaluate);
 
   /** The ids of the chunks that were read, as a sparse bit set, because there may be millions. */
   private final Map<Long, Long> read = new HashMap<>();
 
   private final Map<ChunkId, CheckedChunk> damaged = new HashMap<>();
   private long files;
-  private long passedOver;
+  private long skippedDirectories;
 
   /**
-   * @param report whether the masters are told of bad replicas, and so replace them
+   * @param report whether to report bad replicas to the masters, which then replace them
    */
-  TreeCheck(ChunkInspector inquiry, boolean report) {
-    this.inquiry = inquiry;
+  TreeCheck(ChunkInspector inspector, boolean report) {
+    this.inspector = inspector;
     this.report = report;
-    this.checks = new ReplicaChecks(inquiry::begin);
+    this.checks = new ReplicaChecks(inspector::callAsync);
   }
 
-  /** Looks at all that lies at a path or below it. */
+  /** Checks a file, or everything below a directory. */
   void run(String path) throws Failed, InterruptedException {
-    visit(inquiry.stat(path));
+    visit(inspector.stat(path));
     while (!directories.isEmpty()) {
       String next = directories.pop();
-      if (!isThere(() -> inquiry.forEachEntry(next, this::visit))) {
-        passedOver++;
+      if (!runIfExists(() -> inspector.forEachEntry(next, this::visit))) {
+        skippedDirectories++;
       }
     }
-    underWay.end();
+    inFlight.finish();
   }
 
   private void visit(FileStatus each) throws Failed, InterruptedException {
     if (each.directory()) {
       directories.push(each.path());
-    } else if (isThere(() -> inquiry.forEachExtent(each.file(), new Chunks(each)))) {
+    } else if (runIfExists(() -> inspector.forEachExtent(each.file(), new Chunks(each)))) {
       files++;
     }
   }
 
-  /** Has the chunks of one file read. */
+  /** Starts the verification of the chunks of one file. */
   private final class Chunks implements ChunkInspector.ExtentVisitor {
     private final FileStatus file;
     private long end;
@@ -89,13 +89,13 @@ final class TreeCheck {
       end = chunk.end();
       boolean repeated = !chunk.isOpen() && !markRead(chunk.description().chunk());
       CompletableFuture<List<ReplicaCheck>> results =
-          repeated ? CompletableFuture.completedFuture(List.of()) : checks.begin(chunk);
-      underWay.add(
+          repeated ? CompletableFuture.completedFuture(List.of()) : checks.start(chunk);
+      inFlight.add(
           results.thenApply(replicas -> new CheckedChunk(file, chunk, gap, repeated, replicas)));
     }
   }
 
-  /** Returns whether this is the first time. */
+  /** Marks a chunk as read, and returns whether it was unread before. */
   private boolean markRead(ChunkId chunk) {
     long bit = 1L << (chunk.value() % Long.SIZE);
     long word = read.getOrDefault(chunk.value() / Long.SIZE, 0L);
@@ -103,24 +103,24 @@ final class TreeCheck {
     return (word & bit) == 0;
   }
 
-  private void judge(CheckedChunk listed) throws Failed, InterruptedException {
+  private void evaluate(CheckedChunk listed) throws Failed, InterruptedException {
     CheckedChunk known = listed.repeated() ? withEarlierResults(listed) : listed;
-    CheckedChunk checked = known.isAtGoal() ? known : asOfNow(known);
+    CheckedChunk checked = known.isHealthy() ? known : recheck(known);
     if (checked == null) {
       return;
     }
     ChunkId id = checked.chunk().description().chunk();
-    if (checked.wholeReplicas() < checked.replicas().size()) {
+    if (checked.intactReplicas() < checked.replicas().size()) {
       damaged.put(id, checked);
     }
     for (StoreId each : findings.add(checked)) {
       if (report && !checked.repeated()) {
-        inquiry.report(id, each);
+        inspector.report(id, each);
       }
     }
   }
 
-  /** Results are judged in order, so a chunk that is not known as damaged was found intact. */
+  /** Results are evaluated in order, so a chunk that is not known as damaged was found intact. */
   private CheckedChunk withEarlierResults(CheckedChunk listed) {
     CheckedChunk earlier = damaged.get(listed.chunk().description().chunk());
     if (earlier != null) {
@@ -133,60 +133,60 @@ final class TreeCheck {
             .toList());
   }
 
-  /** Reads the replicas again if they are others by now; null if the chunk has gone. */
-  private @Nullable CheckedChunk asOfNow(CheckedChunk checked) throws Failed, InterruptedException {
-    ChunkInfo now = find(checked.chunk().description().chunk());
-    if (now == null) {
+  /** Verifies the chunk again if its replicas have changed. Returns null if it was deleted. */
+  private @Nullable CheckedChunk recheck(CheckedChunk checked) throws Failed, InterruptedException {
+    ChunkInfo current = find(checked.chunk().description().chunk());
+    if (current == null) {
       return null;
     }
-    return replicas(now).equals(replicas(checked.chunk()))
+    return replicas(current).equals(replicas(checked.chunk()))
         ? checked
-        : checked.with(now, checks.of(now));
+        : checked.with(current, checks.of(current));
   }
 
   private static List<ReplicaLocation> replicas(ChunkInfo chunk) {
     return chunk.description().replicas();
   }
 
-  /** Whether the masters have replaced what was bad, or the chunk has gone. */
-  boolean isMended(Trouble trouble) throws Failed, InterruptedException {
-    ChunkInfo now = find(trouble.chunk());
-    if (now == null) {
+  /** Returns whether the masters have replaced the bad replicas, or the chunk was deleted. */
+  boolean isRepaired(FaultyChunk faulty) throws Failed, InterruptedException {
+    ChunkInfo current = find(faulty.chunk());
+    if (current == null) {
       return true;
     }
-    List<ReplicaLocation> replicas = replicas(now);
-    return !trouble.misplaced()
-        && replicas.size() >= trouble.goal()
-        && replicas.stream().noneMatch(each -> trouble.bad().contains(each.store()))
-        && checks.of(now).stream().allMatch(ReplicaCheck::isWhole);
+    List<ReplicaLocation> replicas = replicas(current);
+    return !faulty.misplaced()
+        && replicas.size() >= faulty.replication()
+        && replicas.stream().noneMatch(each -> faulty.bad().contains(each.store()))
+        && checks.of(current).stream().allMatch(ReplicaCheck::isIntact);
   }
 
-  /** Null if it has gone. */
+  /** Returns the chunk's current description, or null if it was deleted. */
   private @Nullable ChunkInfo find(ChunkId chunk) throws Failed, InterruptedException {
     try {
-      return inquiry.describe(chunk);
+      return inspector.describe(chunk);
     } catch (Failed failed) {
-      requireGone(failed);
+      requireNotFound(failed);
       return null;
     }
   }
 
-  /** Looks at what was there when it was listed. */
-  private interface Look {
+  /** An operation on a path that may have been deleted since it was listed. */
+  private interface Operation {
     void run() throws Failed, InterruptedException;
   }
 
-  private static boolean isThere(Look look) throws Failed, InterruptedException {
+  private static boolean runIfExists(Operation operation) throws Failed, InterruptedException {
     try {
-      look.run();
+      operation.run();
       return true;
     } catch (Failed failed) {
-      requireGone(failed);
+      requireNotFound(failed);
       return false;
     }
   }
 
-  private static void requireGone(Failed failed) throws Failed {
+  private static void requireNotFound(Failed failed) throws Failed {
     Failure.Kind kind = failed.failure().kind();
     if (kind != Failure.Kind.NOT_FOUND && kind != Failure.Kind.NOT_A_DIRECTORY) {
       throw failed;
@@ -201,8 +201,8 @@ final class TreeCheck {
     return files;
   }
 
-  /** Directories that were deleted or moved before they were looked into. */
-  long passedOver() {
-    return passedOver;
+  /** Returns the number of directories that were deleted or moved before they were checked. */
+  long skippedDirectories() {
+    return skippedDirectories;
   }
 }

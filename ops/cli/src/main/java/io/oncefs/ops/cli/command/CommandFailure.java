@@ -2,7 +2,9 @@ package io.oncefs.ops.cli.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** A command ends here: one line that says what is wrong, and the command that helps. */
+/**
+ * Ends a command with an exit code, a one-line message, and optionally a suggested next command.
+ */
 public final class CommandFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -14,9 +16,9 @@ public final class CommandFailure extends Exception {
   }
 
   /**
-   * With a hint.
+   * Creates a failure with a suggestion.
    *
-   * @param next what to run now, or null if nothing in particular helps
+   * @param next the command to run next, or null if there is none
    */
   public CommandFailure(ExitCode code, String message, @Nullable String next) {
     this(code, message, next, null);

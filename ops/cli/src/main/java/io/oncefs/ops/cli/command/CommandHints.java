@@ -48,7 +48,7 @@ final class CommandHints {
       String name = given(running, "--cluster");
       DeploymentHome home =
           directory.isEmpty()
-              ? DeploymentHome.usual(name.isEmpty() ? "local" : name, System.getenv())
+              ? DeploymentHome.inDefaultLocation(name.isEmpty() ? "local" : name, System.getenv())
               : new DeploymentHome(Path.of(directory));
       Path inside = home.configuration();
       Path beside = home.directory().resolveSibling(inside.getFileName());

@@ -14,34 +14,35 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * Turns whatever ended a command into one line, the next command, and an exit code. Failures that
- * the first one suppressed are told behind it, in the same way.
+ * Reports the exception that ended a command as one line, a suggested next command and an exit
+ * code. Its suppressed failures follow in the same form.
  */
 public final class ErrorReport implements IExecutionExceptionHandler, IParameterExceptionHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorReport.class);
 
   @Override
-  public int handleExecutionException(Exception ended, CommandLine command, ParseResult parsed) {
-    return report(ended, command);
+  public int handleExecutionException(
+      Exception exception, CommandLine command, ParseResult parsed) {
+    return report(exception, command);
   }
 
   /** Prints what ended the command; returns its exit code. */
-  public int report(Exception ended, CommandLine command) {
-    CommandFailure failure = FailureMapper.of(ended);
-    LOG.debug("command failed", ended);
-    if (ended instanceof OutputClosed) {
+  public int report(Exception exception, CommandLine command) {
+    CommandFailure failure = FailureMapper.of(exception);
+    LOG.debug("command failed", exception);
+    if (exception instanceof OutputClosed) {
       return failure.code().number();
     }
     PrintWriter err = command.getErr();
     print(failure, command);
-    if (FailureMapper.START_SOME.equals(failure.next()) && asksDefaultMasters(command)) {
+    if (FailureMapper.NO_MASTER_HINT.equals(failure.next()) && usesDefaultMasters(command)) {
       err.println(
           "  no configuration was given (ONCEFS_CONFIG is unset), so the default master addresses"
               + " were used");
     }
     for (Throwable each : failure.getSuppressed()) {
-      if (each instanceof CommandFailure another) {
-        print(another, command);
+      if (each instanceof CommandFailure suppressed) {
+        print(suppressed, command);
       }
     }
     err.flush();
@@ -49,11 +50,11 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
   }
 
   @Override
-  public int handleParseException(ParameterException wrong, String[] arguments) {
-    CommandLine command = wrong.getCommandLine();
+  public int handleParseException(ParameterException invalid, String[] arguments) {
+    CommandLine command = invalid.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println("oncefs: " + Printable.of(oneLine(wrong)));
-    UnmatchedArgumentException.printSuggestions(wrong, err);
+    err.println("oncefs: " + Printable.of(oneLine(invalid)));
+    UnmatchedArgumentException.printSuggestions(invalid, err);
     err.println(
         "  next: " + Hints.here().complete(command.getCommandSpec().qualifiedName() + " --help"));
     err.flush();
@@ -64,7 +65,7 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
     CommandSpec running = command.getCommandSpec();
     command.getErr().println("oncefs: " + CommandHints.printable(oneLine(failure), running));
     String next = failure.next();
-    if (FailureMapper.START_SOME.equals(next) && !asksDefaultMasters(command)) {
+    if (FailureMapper.NO_MASTER_HINT.equals(next) && !usesDefaultMasters(command)) {
       // The masters were named, so advice to start another cluster would mislead.
       next = "check that these masters run and can be reached, and that the timeout is long enough";
     }
@@ -73,7 +74,7 @@ public final class ErrorReport implements IExecutionExceptionHandler, IParameter
     }
   }
 
-  private static boolean asksDefaultMasters(CommandLine command) {
+  private static boolean usesDefaultMasters(CommandLine command) {
     return command.getCommandSpec().mixins().values().stream()
         .map(CommandSpec::userObject)
         .anyMatch(each -> each instanceof MastersOrigin origin && origin.isDefault());

@@ -1,10 +1,10 @@
 package io.oncefs.ops.cli.command;
 
-/** How a command ends, for scripts to branch on. The numbers are a published interface. */
+/** The exit codes of the commands. Scripts depend on the numbers, so they never change. */
 public enum ExitCode {
   OK(0),
   FAILED(1),
-  /** The command line, a path, a configuration or a size breaks a rule; repeating it is useless. */
+  /** An argument, a path, the configuration or a size is invalid. Retrying does not help. */
   USAGE(2),
   NOT_FOUND(3),
   DENIED(4),
@@ -12,13 +12,13 @@ public enum ExitCode {
   EXISTS(5),
   QUOTA_EXCEEDED(6),
   UNHEALTHY(10),
-  /** Not now; trying again is safe and may help. */
+  /** A temporary failure. Retrying is safe and may help. */
   UNAVAILABLE(11),
-  /** It may or may not have happened. */
+  /** The operation may or may not have taken effect. */
   OUTCOME_UNKNOWN(12),
   /**
-   * Who read the output has gone: as if SIGPIPE had ended the process, and as silent unless
-   * something was left half done.
+   * The reader of the output has exited. As with SIGPIPE, nothing is printed unless work was left
+   * unfinished.
    */
   OUTPUT_CLOSED(141);
 

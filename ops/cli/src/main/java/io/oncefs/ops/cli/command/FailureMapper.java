@@ -43,12 +43,12 @@ import java.util.regex.Pattern;
 
 /** Maps an exception to an exit code and a suggested next command. */
 public final class FailureMapper {
-  /** What to run when no master answers. */
-  public static final String START_SOME =
+  /** The suggestion when no master answers. */
+  public static final String NO_MASTER_HINT =
       "set --masters or ONCEFS_MASTERS; to start a cluster: oncefs bootstrap-quorum --local 3";
 
-  /** What to run after a failure of the client, by its exit code. */
-  private static final Map<ExitCode, String> NEXT =
+  /** The suggestion after a failure of the client, by exit code. */
+  private static final Map<ExitCode, String> HINTS =
       Map.of(
           ExitCode.NOT_FOUND, "oncefs ls /",
           ExitCode.QUOTA_EXCEEDED, "oncefs quota show DIR",
@@ -56,13 +56,13 @@ public final class FailureMapper {
           ExitCode.OUTCOME_UNKNOWN, "repeat this command");
 
   /**
-   * After a change of names that may have happened: the same one again would be another, such as
-   * {@code mv --force} of the file that took the moved one's place.
+   * The suggestion after a namespace change that may have taken effect. Repeating it is not safe:
+   * {@code mv --force} could move a file that has taken the first one's place.
    */
-  private static final String LOOK =
+  private static final String CHECK_FIRST_HINT =
       "check whether it happened before you repeat the command: oncefs ls DIR";
 
-  /** In the words of the client. */
+  /** Matches the client's message for an unreachable master. */
   private static final Pattern UNREACHABLE = Pattern.compile("master \\S+: UNREACHABLE");
 
   private static final Map<Class<? extends Exception>, ExitCode> CODES = new LinkedHashMap<>();
@@ -109,48 +109,50 @@ public final class FailureMapper {
 
   private FailureMapper() {}
 
-  /** What ended a command, for people and scripts. */
-  public static CommandFailure of(Exception ended) {
-    if (ended instanceof CommandFailure failure) {
+  /** Converts the exception that ended a command to a failure that can be reported. */
+  public static CommandFailure of(Exception exception) {
+    if (exception instanceof CommandFailure failure) {
       return failure;
     }
-    // What follows from an earlier failure is of its kind.
-    Exception meant =
-        ended instanceof AppenderStopped && ended.getCause() instanceof OnceFsException first
+    // An appender that stopped after an earlier failure gets the exit code of that failure.
+    Exception original =
+        exception instanceof AppenderStopped
+                && exception.getCause() instanceof OnceFsException first
             ? first
-            : ended;
+            : exception;
     ExitCode code =
         CODES.entrySet().stream()
-            .filter(each -> each.getKey().isInstance(meant))
+            .filter(each -> each.getKey().isInstance(original))
             .findFirst()
             .map(Map.Entry::getValue)
-            .orElse(isPortTaken(ended) ? ExitCode.EXISTS : ExitCode.FAILED);
-    if (ended instanceof DeadlineExceeded) {
-      return new CommandFailure(code, message(ended), LOOK, ended);
+            .orElse(isPortTaken(exception) ? ExitCode.EXISTS : ExitCode.FAILED);
+    if (exception instanceof DeadlineExceeded) {
+      return new CommandFailure(code, message(exception), CHECK_FIRST_HINT, exception);
     }
-    if (nobodyAnswers(ended)) {
-      return new CommandFailure(code, message(ended), START_SOME, ended);
+    if (isMasterUnreachable(exception)) {
+      return new CommandFailure(code, message(exception), NO_MASTER_HINT, exception);
     }
-    String next = ended instanceof OnceFsException ? NEXT.get(code) : LocalFailures.next(ended);
-    return new CommandFailure(code, message(ended), next, ended);
+    String next =
+        exception instanceof OnceFsException ? HINTS.get(code) : LocalFailures.next(exception);
+    return new CommandFailure(code, message(exception), next, exception);
   }
 
-  /** Asking for the cluster's health would only end in the same way. */
-  private static boolean nobodyAnswers(Exception ended) {
-    return ended instanceof OnceFsException && UNREACHABLE.matcher(message(ended)).find();
+  /** If no master answers, the usual suggestion to check the cluster's health would fail too. */
+  private static boolean isMasterUnreachable(Exception exception) {
+    return exception instanceof OnceFsException && UNREACHABLE.matcher(message(exception)).find();
   }
 
-  private static boolean isPortTaken(Throwable ended) {
-    Throwable cause = ended.getCause();
+  private static boolean isPortTaken(Throwable exception) {
+    Throwable cause = exception.getCause();
     return cause != null && (cause instanceof BindException || isPortTaken(cause));
   }
 
-  private static String message(Exception ended) {
-    String local = LocalFailures.message(ended);
+  private static String message(Exception exception) {
+    String local = LocalFailures.message(exception);
     if (local != null) {
       return local;
     }
-    String message = ended.getMessage();
-    return message == null ? ended.getClass().getSimpleName() : message;
+    String message = exception.getMessage();
+    return message == null ? exception.getClass().getSimpleName() : message;
   }
 }

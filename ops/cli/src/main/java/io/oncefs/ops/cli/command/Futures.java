@@ -9,16 +9,16 @@ import java.util.concurrent.ExecutionException;
 public final class Futures {
   private Futures() {}
 
-  /** What the future comes to. */
-  public static <T> T of(CompletableFuture<T> future) throws IOException {
+  /** Waits for the future, and returns its result. */
+  public static <T> T await(CompletableFuture<T> future) throws IOException {
     try {
       return future.get();
     } catch (ExecutionException failed) {
-      if (failed.getCause() instanceof IOException known) {
-        throw known;
+      if (failed.getCause() instanceof IOException cause) {
+        throw cause;
       }
       throw new IOException("the client failed unexpectedly", failed.getCause());
-    } catch (InterruptedException stop) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for an append");
     }

@@ -6,7 +6,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows to print. A cell is a number, a boolean, a text or null, and stays what it is until it is
+ * A table to print. A cell is a number, a boolean, a string or null, and keeps its type until it is
  * printed.
  */
 public final class Grid {
@@ -18,9 +18,9 @@ public final class Grid {
   }
 
   /**
-   * No rows yet.
+   * Creates an empty table.
    *
-   * @param columns their names as JSON has them, such as {@code lastContact}
+   * @param columns the column names as JSON fields, such as {@code lastContact}
    */
   public static Grid of(String... columns) {
     return new Grid(List.of(columns));

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows printed as one result, page by page, for those that may be too many to keep. The columns of
- * a table are as wide as the pages so far need.
+ * Prints one result page by page, for results that may not fit in memory. Each table column is as
+ * wide as the pages so far require.
  */
 public final class GridPrinter {
   private static final int PAGE_ROWS = 10_000;
@@ -20,7 +20,7 @@ public final class GridPrinter {
   private final int[] widths;
   private final boolean[] numeric;
   private Grid page;
-  private boolean begun;
+  private boolean started;
   private @Nullable JsonList list;
 
   GridPrinter(Format format, PrintWriter out, List<String> columns) {
@@ -42,7 +42,7 @@ public final class GridPrinter {
 
   /** Whether no row was added. */
   public boolean isEmpty() {
-    return !begun && page.rows().isEmpty();
+    return !started && page.rows().isEmpty();
   }
 
   private void print() {
@@ -56,7 +56,7 @@ public final class GridPrinter {
                       out.println(
                           String.join("\t", row.stream().map(CellFormat::plainText).toList())));
     }
-    begun = true;
+    started = true;
     page = new Grid(columns);
   }
 
@@ -75,7 +75,7 @@ public final class GridPrinter {
   private void table() {
     for (int i = 0; i < widths.length; i++) {
       int column = i;
-      numeric[i] = begun ? numeric[i] : isNumeric(column);
+      numeric[i] = started ? numeric[i] : isNumeric(column);
       widths[i] = Math.max(widths[i], Grid.heading(columns.get(i)).length());
       page.rows()
           .forEach(
@@ -83,7 +83,7 @@ public final class GridPrinter {
                   widths[column] =
                       Math.max(widths[column], CellFormat.text(row.get(column)).length()));
     }
-    if (!begun) {
+    if (!started) {
       line(columns.stream().map(Grid::heading).toList());
     }
     page.rows().forEach(row -> line(row.stream().map(CellFormat::text).toList()));
@@ -107,11 +107,11 @@ public final class GridPrinter {
   }
 
   /**
-   * Prints what is left: the result is complete. One without rows has its heading, or is an empty
-   * list; one that is not ended is no JSON.
+   * Prints the remaining rows and completes the result. An empty result prints its heading, or an
+   * empty JSON list. Without this call, the JSON is incomplete.
    */
   public void end() {
-    if (!begun || !page.rows().isEmpty()) {
+    if (!started || !page.rows().isEmpty()) {
       print();
     }
     if (list != null) {

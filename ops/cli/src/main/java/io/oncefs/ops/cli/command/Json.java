@@ -12,7 +12,10 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.List;
 
-/** What commands print as JSON. Apart, so that tables do not wait for Jackson to be loaded. */
+/**
+ * Serializes the JSON output of commands. It is a separate class so that tables do not load
+ * Jackson.
+ */
 final class Json {
   private static final ObjectMapper MAPPER =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -30,7 +33,7 @@ final class Json {
     }
   }
 
-  /** A list whose elements are written one by one; what it is written to stays open. */
+  /** Starts a list whose elements are written one by one. Closing it leaves the writer open. */
   static SequenceWriter list(Writer to) {
     try {
       return LIST.writeValuesAsArray(to);
@@ -39,7 +42,7 @@ final class Json {
     }
   }
 
-  /** An object on one line. */
+  /** Formats an object on one line. */
   static String line(List<String> names, Object... values) {
     ObjectNode object = MAPPER.createObjectNode();
     for (int i = 0; i < values.length; i++) {

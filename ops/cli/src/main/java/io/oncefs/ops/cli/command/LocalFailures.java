@@ -8,13 +8,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import org.jspecify.annotations.Nullable;
 
-/** The words for failures of this machine's files: the JDK often says no more than the path. */
+/** Describes failures of local files, for which the JDK's message is often only the path. */
 final class LocalFailures {
   private LocalFailures() {}
 
-  /** Null if it is not one of them. */
-  static @Nullable String message(Exception ended) {
-    if (!(ended instanceof FileSystemException failed)) {
+  /** Returns the message, or null if this is not a failure of a local file. */
+  static @Nullable String message(Exception exception) {
+    if (!(exception instanceof FileSystemException failed)) {
       return null;
     }
     String file = failed.getFile();
@@ -34,14 +34,14 @@ final class LocalFailures {
       return "local directory " + file + " is not empty";
     }
     String reason = failed.getReason();
-    // Of a copy or a move, either end may be at fault.
+    // In a copy or a move, either file may be the cause.
     String files = failed.getOtherFile() == null ? file : file + " -> " + failed.getOtherFile();
     return "local file " + files + ": " + (reason == null ? "it cannot be used" : reason);
   }
 
-  /** What to run after it; null if nothing in particular helps. */
-  static @Nullable String next(Exception ended) {
-    if (ended instanceof FileSystemException failed
+  /** Returns the command to suggest, or null if there is none. */
+  static @Nullable String next(Exception exception) {
+    if (exception instanceof FileSystemException failed
         && (failed instanceof AccessDeniedException || failed instanceof NotDirectoryException)) {
       return "ls -ld " + ShellQuote.of(failed.getFile());
     }

@@ -1,7 +1,10 @@
 package io.oncefs.ops.cli.command;
 
-/** The options of a command that say who its masters are. */
+/** Implemented by options that select the masters of a command. */
 public interface MastersOrigin {
-  /** Whether nobody said so, and the defaults stand: worth a word if nobody answers there. */
+  /**
+   * Returns whether the default addresses are used. An error message mentions this if no master
+   * answers.
+   */
   boolean isDefault();
 }

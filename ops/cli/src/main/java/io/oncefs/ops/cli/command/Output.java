@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a result in the form that was asked for. Data only: talk goes to standard error. */
+/** Prints a result in the requested format. It prints only data; messages go to standard error. */
 public final class Output {
   private final Format format;
   private final PrintWriter out;
@@ -15,7 +15,7 @@ public final class Output {
     this.out = out;
   }
 
-  /** The forms of {@code -o}. */
+  /** The values of {@code -o}. */
   public enum Format {
     /** For people. */
     table,
@@ -41,22 +41,22 @@ public final class Output {
 
   /** Prints rows; as JSON a list of objects. */
   public void print(Grid grid) {
-    GridPrinter all = new GridPrinter(format, out, grid.columns());
-    grid.rows().forEach(row -> all.row(row.toArray()));
-    all.end();
+    GridPrinter printer = new GridPrinter(format, out, grid.columns());
+    grid.rows().forEach(row -> printer.row(row.toArray()));
+    printer.end();
   }
 
-  /** Prints one thing with named parts; as JSON an object. */
-  public void print(Map<String, ? extends @Nullable Object> parts) {
+  /** Prints one item with named fields; as JSON an object. */
+  public void print(Map<String, ? extends @Nullable Object> fields) {
     switch (format) {
-      case json -> json(parts);
+      case json -> json(fields);
       case table -> {
-        int width = parts.keySet().stream().mapToInt(String::length).max().orElse(0);
-        parts.forEach(
+        int width = fields.keySet().stream().mapToInt(String::length).max().orElse(0);
+        fields.forEach(
             (name, value) -> out.println(padded(name + ":", width + 2) + CellFormat.text(value)));
       }
       case plain ->
-          parts.forEach((name, value) -> out.println(name + "\t" + CellFormat.plainText(value)));
+          fields.forEach((name, value) -> out.println(name + "\t" + CellFormat.plainText(value)));
     }
     out.flush();
   }

@@ -2,7 +2,9 @@ package io.oncefs.ops.cli.command;
 
 import java.io.IOException;
 
-/** Who read standard output has gone, as {@code head} does once it has seen enough. */
+/**
+ * Signals that the reader of standard output has exited, as {@code head} does when it has enough.
+ */
 public final class OutputClosed extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** The option {@code -o}, and where results and talk go. */
+/** The option {@code -o}, and the destinations of results and messages. */
 public final class OutputOptions {
   @Option(
       names = {"-o", "--output"},
@@ -20,7 +20,7 @@ public final class OutputOptions {
   @Spec(Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
-  /** Where the result goes. */
+  /** Returns the printer of the result. */
   public Output output() {
     return new Output(format, command.commandLine().getOut());
   }
@@ -29,12 +29,12 @@ public final class OutputOptions {
     return format == Format.json;
   }
 
-  /** A remark to the person at the terminal; never part of the result. */
-  public void say(String remark) {
+  /** Prints a message for the user on standard error. It is never part of the result. */
+  public void say(String message) {
     command
         .commandLine()
         .getErr()
-        .println(CommandHints.printable(remark, command.commandLine().getCommandSpec()));
+        .println(CommandHints.printable(message, command.commandLine().getCommandSpec()));
     command.commandLine().getErr().flush();
   }
 }

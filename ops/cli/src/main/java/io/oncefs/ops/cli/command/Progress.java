@@ -6,7 +6,7 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
-/** A bar of bytes on standard error; nothing at all when nobody watches. */
+/** A progress bar on standard error. It prints nothing unless that is a terminal. */
 public final class Progress implements AutoCloseable {
   private static final int MEBIBYTE = 1 << 20;
 
@@ -17,12 +17,12 @@ public final class Progress implements AutoCloseable {
   }
 
   /**
-   * Starts to draw.
+   * Starts a progress bar.
    *
-   * @param total bytes to come, or -1 if that is not known
+   * @param total the expected number of bytes, or -1 if it is unknown
    */
   public static Progress ofBytes(String task, long total) {
-    if (!Terminal.isWatched()) {
+    if (!Terminal.isInteractive()) {
       return new Progress(null);
     }
     boolean colour = System.getenv("NO_COLOR") == null;

@@ -16,7 +16,7 @@ public final class RangeCheck {
     }
   }
 
-  /** The same for each of them; there has to be one. */
+  /** Checks each value, and requires at least one. */
   public static void check(String option, List<Integer> values, long min, long max)
       throws CommandFailure {
     if (values.isEmpty()) {

@@ -6,8 +6,9 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /**
- * Rows of numbers printed as they come, for results too many to keep: as JSON one object a line, so
- * that what a command printed before it failed can be read; as a table with columns of one width.
+ * Prints rows of numbers as they are produced, for results that may not fit in memory. JSON has one
+ * object per line, so the output of a command that fails is still readable. A table has columns of
+ * a fixed width.
  */
 public final class RowPrinter implements AutoCloseable {
   private static final int WIDTH = 14;
@@ -15,7 +16,7 @@ public final class RowPrinter implements AutoCloseable {
   private final Format format;
   private final PrintWriter out;
   private final List<String> columns;
-  private boolean any;
+  private boolean started;
 
   RowPrinter(Format format, PrintWriter out, List<String> columns) {
     this.format = format;
@@ -24,7 +25,7 @@ public final class RowPrinter implements AutoCloseable {
   }
 
   private void heading() {
-    if (!any) {
+    if (!started) {
       columns.forEach(each -> out.print(padded(Grid.heading(each))));
       out.println();
     }
@@ -44,15 +45,14 @@ public final class RowPrinter implements AutoCloseable {
           out.println(String.join("\t", List.of(cells).stream().map(Object::toString).toList()));
       case json -> out.println(Json.line(columns, cells));
     }
-    any = true;
+    started = true;
   }
 
-  /** Fails if a row did not get out: printing itself never does. */
+  /** Fails if a row could not be written. The printing methods never throw. */
   public void requireWritten() throws IOException {
     StandardOutput.requireWritten(out);
   }
 
-  /** Nothing that was printed waits in a buffer after this. */
   public void flush() {
     out.flush();
   }

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 public final class ShellQuote {
   private ShellQuote() {}
 
-  /** Of a path of this machine. */
+  /** Quotes a local path. */
   public static String of(Path path) {
     return of(path.toString());
   }
 
-  /** As it is if a shell would take it so, else in quotes. */
+  /** Returns the word, in quotes if the shell needs them. */
   public static String of(String word) {
     return ShellWord.of(word);
   }

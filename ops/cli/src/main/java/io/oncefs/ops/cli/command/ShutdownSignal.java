@@ -11,12 +11,12 @@ public final class ShutdownSignal {
   private ShutdownSignal() {}
 
   /**
-   * Returns when the process is asked to end, or with what happened first. The process waits for
-   * the caller to clean up.
+   * Waits until the process is asked to stop, or the event completes. Returns the event's result if
+   * it came first. The process does not exit until the caller has cleaned up.
    *
-   * @param ended counted down by the caller when that is done
+   * @param cleanedUp counted down by the caller after it has cleaned up
    */
-  public static <T> Optional<T> or(CompletableFuture<T> happens, CountDownLatch ended)
+  public static <T> Optional<T> awaitOr(CompletableFuture<T> event, CountDownLatch cleanedUp)
       throws InterruptedException {
     CompletableFuture<Optional<T>> either = new CompletableFuture<>();
     Threads.atExit(
@@ -24,12 +24,13 @@ public final class ShutdownSignal {
         () -> {
           either.complete(Optional.empty());
           try {
-            ended.await();
-          } catch (InterruptedException hurried) {
+            cleanedUp.await();
+          } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
           }
         });
-    CompletableFuture<Void> unused = happens.thenAccept(what -> either.complete(Optional.of(what)));
+    CompletableFuture<Void> unused =
+        event.thenAccept(result -> either.complete(Optional.of(result)));
     try {
       return either.get();
     } catch (ExecutionException impossible) {

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard output as bytes; closing it is nobody's business. It remembers what could not be
- * written, which the JDK's printers keep to themselves.
+ * Standard output as a byte stream, which is never closed. It records a failed write, which the
+ * JDK's printers would hide.
  */
 public final class StandardOutput extends OutputStream {
   private static final Path DEVICE = Path.of("/dev/fd/1");
@@ -26,36 +26,36 @@ public final class StandardOutput extends OutputStream {
     this(new FileOutputStream(FileDescriptor.out));
   }
 
-  /** With something else in its place. */
+  /** Writes to another stream instead, for tests. */
   public StandardOutput(OutputStream out) {
     this.out = out;
   }
 
-  /** Whether that is a name of it, as {@code /dev/stdout} is. */
+  /** Returns whether the path refers to standard output, as {@code /dev/stdout} does. */
   public static boolean isAt(Path name) throws IOException {
     return Files.exists(name) && Files.exists(DEVICE) && Files.isSameFile(name, DEVICE);
   }
 
-  /** Why something is missing from the output; empty if nothing is. */
+  /** Returns the failure of a write, or empty if all succeeded. */
   public Optional<IOException> failure() {
     return Optional.ofNullable(failure);
   }
 
-  /** Prints text to it, and holds no whole line back. */
+  /** Returns a printer for this stream that flushes after each line. */
   public PrintWriter printer() {
     return new Printer(this);
   }
 
   /**
-   * Fails if something that was printed did not get out.
+   * Fails if something that was printed could not be written.
    *
-   * @throws OutputClosed if it is a {@link #printer} that nobody reads any more
+   * @throws OutputClosed if the writer is a {@link #printer} whose reader has exited
    */
   static void requireWritten(PrintWriter printed) throws IOException {
     if (printed.checkError()) {
-      Optional<IOException> why =
-          printed instanceof Printer ours ? ours.bytes.failure() : Optional.empty();
-      throw why.orElseGet(() -> new IOException("the output cannot be written"));
+      Optional<IOException> cause =
+          printed instanceof Printer own ? own.bytes.failure() : Optional.empty();
+      throw cause.orElseGet(() -> new IOException("the output cannot be written"));
     }
   }
 

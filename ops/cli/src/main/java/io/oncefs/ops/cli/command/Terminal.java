@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Whether a person is watching. */
+/** Detects whether the command runs in a terminal. */
 public final class Terminal {
   private Terminal() {}
 
   /**
-   * Whether standard error is a terminal: only then progress is drawn. Java cannot say, Linux can;
-   * elsewhere the answer is no.
+   * Returns whether standard error is a terminal. Java has no API for this, so it works only on
+   * Linux, and returns false elsewhere.
    */
-  public static boolean isWatched() {
+  public static boolean isInteractive() {
     Path standardError = Path.of("/proc/self/fd/2");
     try {
       String target = Files.readSymbolicLink(standardError).toString();

@@ -39,21 +39,22 @@ public final class ConfigOptions {
 
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-  /** Loads and validates what the options, the environment and the file say. */
+  /** Loads and validates the configuration from the options, the environment and the file. */
   public Settings load(Section used) throws CommandFailure {
     return load(used, Map.of());
   }
 
   /**
-   * The same with what dedicated options of a command say.
+   * Loads the configuration with overrides from a command's own options.
    *
-   * @param given keys that win over everything else
+   * @param overrides keys that take precedence over all other sources
    */
-  public Settings load(Section used, Map<String, String> given) throws CommandFailure {
+  public Settings load(Section used, Map<String, String> overrides) throws CommandFailure {
     Map<String, String> all = new HashMap<>(defined);
-    all.putAll(given);
+    all.putAll(overrides);
     Settings settings =
-        SettingsLoader.load(file == null ? usual(System.getenv()) : file, all, System.getenv());
+        SettingsLoader.load(
+            file == null ? defaultFile(System.getenv()) : file, all, System.getenv());
     settings.check(used, this::warn);
     if (used == Section.CLIENT || used == Section.SHARED) {
       settings.useCredentials();
@@ -92,14 +93,15 @@ public final class ConfigOptions {
     }
   }
 
-  /** Validates the file of servers that are about to start, and tells of doubtful values. */
-  public static void check(Path file, Section used, Consumer<String> say) throws CommandFailure {
+  /** Validates the file of servers that are about to start, and warns about doubtful values. */
+  public static void check(Path file, Section used, Consumer<String> warnings)
+      throws CommandFailure {
     Settings settings = SettingsLoader.load(file, Map.of(), System.getenv());
-    settings.check(used, warning -> say.accept("warning: " + warning));
+    settings.check(used, warning -> warnings.accept("warning: " + warning));
     settings.useCredentials();
   }
 
-  private static @Nullable Path usual(Map<String, String> environment) {
+  private static @Nullable Path defaultFile(Map<String, String> environment) {
     String named = environment.get("ONCEFS_CONFIG");
     if (named != null && !named.isEmpty()) {
       return Path.of(named);
@@ -109,7 +111,7 @@ public final class ConfigOptions {
         home == null || home.isEmpty()
             ? UserHome.resolve(environment, ".config", "oncefs/oncefs.conf")
             : Path.of(home);
-    Path usual = base.resolve("oncefs").resolve("oncefs.conf");
-    return Files.isRegularFile(usual) ? usual : null;
+    Path defaultFile = base.resolve("oncefs").resolve("oncefs.conf");
+    return Files.isRegularFile(defaultFile) ? defaultFile : null;
   }
 }

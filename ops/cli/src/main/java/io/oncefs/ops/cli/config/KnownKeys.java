@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** The keys that the modules' {@code reference.conf} files list: no other key means anything. */
+/** The valid configuration keys, which the modules' {@code reference.conf} files list. */
 final class KnownKeys {
   private static final String ROOT = "oncefs";
 
@@ -31,7 +31,8 @@ final class KnownKeys {
   }
 
   /**
-   * The variable that sets a key: {@code oncefs.master.data-dir} is {@code ONCEFS_MASTER_DATA_DIR}.
+   * Returns a key's environment variable, such as {@code ONCEFS_MASTER_DATA_DIR} for {@code
+   * oncefs.master.data-dir}.
    */
   static String variable(String key) {
     return key.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
@@ -71,16 +72,16 @@ final class KnownKeys {
         continue;
       }
       String lower = key.toLowerCase(Locale.ROOT);
-      List<String> meant =
+      List<String> intended =
           keys.keySet().stream()
               .filter(known -> known.endsWith("." + lower) || distance(known, lower) <= 2)
               .toList();
-      if (!meant.isEmpty()
-          && meant.stream().map(values::get).allMatch(v -> v != null && Settings.isDefault(v))) {
-        String problem = "this key has no effect; write " + String.join(" or ", meant);
-        // Going on would send the command to whichever cluster has the default ports.
+      if (!intended.isEmpty()
+          && intended.stream().map(values::get).allMatch(v -> v != null && Settings.isDefault(v))) {
+        String problem = "this key has no effect; write " + String.join(" or ", intended);
+        // Continuing would send the command to whichever cluster has the default ports.
         boolean otherMasters =
-            meant.contains(Settings.MASTERS)
+            intended.contains(Settings.MASTERS)
                 && !effective
                     .getString(Settings.MASTERS)
                     .startsWith(String.valueOf(each.getValue().unwrapped()));
@@ -110,7 +111,7 @@ final class KnownKeys {
         "oncefs config explain " + nearest);
   }
 
-  /** Levenshtein's: how many letters to add, drop or replace. */
+  /** Returns the Levenshtein distance between two strings. */
   static int distance(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j < row.length; j++) {

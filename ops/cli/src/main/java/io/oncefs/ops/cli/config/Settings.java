@@ -43,10 +43,10 @@ public final class Settings {
   private final boolean mastersOverruleCluster;
 
   /**
-   * As the loader laid them over each other.
+   * Wraps the merged configuration.
    *
-   * @param mastersOverruleCluster whether the masters are named by a stronger source than the
-   *     cluster is
+   * @param mastersOverruleCluster whether the masters come from a source of higher precedence than
+   *     the cluster id
    */
   Settings(Config config, List<Finding> findings, boolean mastersOverruleCluster) {
     this.config = config;
@@ -63,11 +63,11 @@ public final class Settings {
   void check(Section used, Consumer<String> warn) throws CommandFailure {
     CommandFailure first = null;
     for (Finding each : findings) {
-      boolean matters = uses(used, each.key());
-      if (each.error() != matters) {
+      boolean isUsed = uses(used, each.key());
+      if (each.error() != isUsed) {
         warn.accept(each.message());
       }
-      if (!each.error() || !matters) {
+      if (!each.error() || !isUsed) {
         continue;
       }
       CommandFailure failure =
@@ -95,15 +95,15 @@ public final class Settings {
     return section.uses(key) && !ignored;
   }
 
-  /** One key as it stands. */
+  /** The effective value of one key, and its source. */
   public record Value(String key, String value, String origin) {}
 
-  /** host:port of every master, comma separated. */
+  /** Returns the masters' addresses as host:port, separated by commas. */
   public String masters() throws CommandFailure {
     return text(MASTERS);
   }
 
-  /** The cluster that the masters have to be of; empty if it is whichever they are of. */
+  /** Returns the cluster that the masters must belong to, or empty if any is accepted. */
   public Optional<ClusterId> expectedCluster() throws CommandFailure {
     String id = text(CLUSTER);
     if (id.isEmpty() || mastersOverruleCluster) {
@@ -116,18 +116,18 @@ public final class Settings {
     return value.origin().description().contains("reference.conf");
   }
 
-  /** Whether nobody said who they are. */
+  /** Returns whether no source sets the masters' addresses. */
   public boolean mastersAreDefault() {
     return isDefault(config.getValue(MASTERS));
   }
 
-  /** What a change over the admin HTTP has to show; empty if none is set. */
+  /** Returns the token that authorizes changes over the admin HTTP port; empty if none is set. */
   public String adminToken() throws CommandFailure {
     return text("oncefs.admin-token");
   }
 
   /**
-   * More flags for the Java VM of servers.
+   * Returns the additional JVM flags of a kind of server.
    *
    * @param kind {@code master}, {@code chunkserver} or {@code gateway}
    */
@@ -148,22 +148,19 @@ public final class Settings {
     }
   }
 
-  /** What a master is started with. */
   public MasterConfig master() throws CommandFailure {
     return read(() -> MasterConfig.of(config, BuildVersion.current()));
   }
 
-  /** What a chunkserver is started with. */
   public ChunkConfig chunkserver() throws CommandFailure {
     return read(() -> ChunkConfig.of(config));
   }
 
-  /** What each disk of a chunkserver is started with. */
+  /** Returns the configuration of each disk of a chunkserver. */
   public List<ChunkConfig> disks() throws CommandFailure {
     return read(daemon()::disks);
   }
 
-  /** What a gateway is started with. */
   public GatewaySettings gateway() throws CommandFailure {
     return read(() -> GatewaySettings.of(config));
   }
@@ -174,12 +171,12 @@ public final class Settings {
     ConfigFactory.invalidateCaches();
   }
 
-  /** The settings of a server's process. */
+  /** Returns the settings of a server's process. */
   public DaemonSettings daemon() {
     return new DaemonSettings(config);
   }
 
-  /** Logging as a server does it, to where {@code oncefs.log.file} says. */
+  /** Starts a server's logging, to {@code oncefs.log.file} or else to standard output. */
   public void startLogging() throws CommandFailure {
     DaemonLogging.use(daemon());
     String file = text("oncefs.log.file");
@@ -193,19 +190,19 @@ public final class Settings {
   private <T> T read(Supplier<T> typed) throws CommandFailure {
     try {
       return typed.get();
-    } catch (ConfigException wrong) {
-      throw failure(wrong);
-    } catch (IllegalArgumentException wrong) {
+    } catch (ConfigException invalid) {
+      throw failure(invalid);
+    } catch (IllegalArgumentException invalid) {
       throw new CommandFailure(
-          ExitCode.USAGE, "configuration: " + wrong.getMessage(), "oncefs config print", wrong);
+          ExitCode.USAGE, "configuration: " + invalid.getMessage(), "oncefs config print", invalid);
     }
   }
 
   /**
-   * A client of that cluster; the caller closes it. The client library looks for its settings in
-   * the system's properties, so what was set for it stands there meanwhile.
+   * Connects a client, which the caller closes. The client library reads its settings from system
+   * properties, so they are set for the duration of this call.
    *
-   * @param stalled hears why the client waits for long; must not block
+   * @param stalled receives the reason for a long wait; must not block
    */
   public OnceFs connect(Consumer<String> stalled) throws CommandFailure {
     String masters = masters();
@@ -240,7 +237,7 @@ public final class Settings {
     return changed;
   }
 
-  /** Every key with its value and where that came from; secrets are shown as stars. */
+  /** Returns every key with its value and source. Secrets are masked. */
   public List<Value> values() {
     List<Value> values = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> each : Validated.leaves(config).entrySet()) {
@@ -253,29 +250,29 @@ public final class Settings {
     return values;
   }
 
-  /** What is known of one key: the words of its {@code reference.conf} above all. */
+  /** Describes one key: its comment in {@code reference.conf}, its value, default and variable. */
   public Map<String, String> explain(String key) throws CommandFailure {
     Config reference = ConfigFactory.defaultReferenceUnresolved();
     KnownKeys.of(reference).check(key, "given as an argument");
-    ConfigValue standard = Validated.leaves(reference).get(key);
-    Map<String, String> parts = new LinkedHashMap<>();
+    ConfigValue defaultValue = Validated.leaves(reference).get(key);
+    Map<String, String> fields = new LinkedHashMap<>();
     for (Value each : values()) {
-      if (each.key().equals(key) && standard != null) {
+      if (each.key().equals(key) && defaultValue != null) {
         String meaning =
             String.join(
-                " ", standard.origin().comments().stream().map(line -> line.strip()).toList());
-        parts.put("key", key);
-        parts.put("meaning", meaning);
-        parts.put("value", each.value());
-        parts.put("origin", each.origin());
-        parts.put("default", standard.render(ConfigRenderOptions.concise()));
-        parts.put("variable", KnownKeys.variable(key));
+                " ", defaultValue.origin().comments().stream().map(line -> line.strip()).toList());
+        fields.put("key", key);
+        fields.put("meaning", meaning);
+        fields.put("value", each.value());
+        fields.put("origin", each.origin());
+        fields.put("default", defaultValue.render(ConfigRenderOptions.concise()));
+        fields.put("variable", KnownKeys.variable(key));
       }
     }
-    return parts;
+    return fields;
   }
 
-  /** The same as text, one key a line. */
+  /** Renders {@link #values} as text, one key per line. */
   public String render() {
     StringBuilder text = new StringBuilder();
     for (Value each : values()) {
@@ -293,7 +290,8 @@ public final class Settings {
     return read(() -> config.getString(key));
   }
 
-  static CommandFailure failure(ConfigException wrong) {
-    return new CommandFailure(ExitCode.USAGE, "configuration: " + wrong.getMessage(), null, wrong);
+  static CommandFailure failure(ConfigException invalid) {
+    return new CommandFailure(
+        ExitCode.USAGE, "configuration: " + invalid.getMessage(), null, invalid);
   }
 }

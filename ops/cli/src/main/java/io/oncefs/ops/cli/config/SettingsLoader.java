@@ -22,8 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays the sources of configuration over each other: what is defined on the command line wins over
- * the environment, that over the file, and that over the {@code reference.conf} of the modules.
+ * Merges the sources of configuration. In order of precedence, they are the command line, the
+ * environment, the file, and the modules' {@code reference.conf}.
  */
 public final class SettingsLoader {
   private SettingsLoader() {}
@@ -33,7 +33,7 @@ public final class SettingsLoader {
    *
    * @param file null for none
    * @param defined keys given as {@code -Dkey=value}
-   * @throws CommandFailure for a file that cannot be read and for a key that nobody reads
+   * @throws CommandFailure for a file that cannot be read and for an unknown key
    */
   public static Settings load(
       @Nullable Path file, Map<String, String> defined, Map<String, String> environment)
@@ -61,14 +61,14 @@ public final class SettingsLoader {
       return new Settings(
           checked.config(),
           findings,
-          strongest(sources, Settings.MASTERS) < strongest(sources, Settings.CLUSTER));
-    } catch (ConfigException wrong) {
-      throw Settings.failure(wrong);
+          firstSourceOf(sources, Settings.MASTERS) < firstSourceOf(sources, Settings.CLUSTER));
+    } catch (ConfigException invalid) {
+      throw Settings.failure(invalid);
     }
   }
 
-  /** The place of the first source that has the key. */
-  private static long strongest(List<Config> sources, String key) {
+  /** Returns the index of the first source that has the key. */
+  private static long firstSourceOf(List<Config> sources, String key) {
     return sources.stream().takeWhile(each -> !Validated.leaves(each).containsKey(key)).count();
   }
 

@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code chunkserver}. */
+/** {@code chunkserver}: runs a chunkserver in the foreground. */
 @Command(
     name = "chunkserver",
     mixinStandardHelpOptions = true,
@@ -56,7 +56,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     Settings settings = configuration.load(Section.CHUNKSERVER);
     settings.startLogging();
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch cleanedUp = new CountDownLatch(1);
     CompletableFuture<String> rejection = new CompletableFuture<>();
     List<ChunkConfig> disks = settings.disks();
     ProcessShares.divide(settings.daemon(), disks.size());
@@ -84,7 +84,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
                   : ", http://")
               + server.httpAddress()
               + "/");
-      Optional<String> refused = ShutdownSignal.or(rejection, ended);
+      Optional<String> refused = ShutdownSignal.awaitOr(rejection, cleanedUp);
       if (refused.isPresent()) {
         throw new CommandFailure(
             ExitCode.DENIED,
@@ -92,7 +92,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
             "check oncefs.masters and oncefs.chunkserver.dir: oncefs config print");
       }
     } finally {
-      ended.countDown();
+      cleanedUp.countDown();
     }
     return 0;
   }
@@ -141,9 +141,12 @@ public final class ChunkserverCommand implements Callable<Integer> {
             return !found.isEmpty();
           });
       return found.get(0);
-    } catch (Await.TookTooLong late) {
+    } catch (Await.TimedOut timeout) {
       throw new CommandFailure(
-          ExitCode.UNAVAILABLE, String.valueOf(late.getMessage()), "oncefs raft status", late);
+          ExitCode.UNAVAILABLE,
+          String.valueOf(timeout.getMessage()),
+          "oncefs raft status",
+          timeout);
     }
   }
 }

@@ -26,14 +26,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code format}. */
+/** {@code format}: creates the data directory of a new server. */
 @Command(
     name = "format",
     mixinStandardHelpOptions = true,
     description =
         "Creates the data directory of a new server. The directory must be empty or absent.")
 public final class FormatCommand {
-  /** Which cluster it is for. */
+  /** The options that select a new or an existing cluster. */
   static final class Membership {
     @Option(names = "--cluster", paramLabel = "ID", description = "The id of an existing cluster.")
     private @Nullable String cluster;
@@ -95,20 +95,20 @@ public final class FormatCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "--self " + self + " is not among --masters " + quorum.line());
     }
-    MasterIdentity made =
+    MasterIdentity identity =
         MasterStorage.format(
             directory,
             quorum.members(),
             quorum.member(self),
             new RealHost(new HaltOnFault()).entropy().nextId());
-    Map<String, Object> parts = new LinkedHashMap<>();
-    parts.put("cluster", made.cluster().toString());
-    parts.put("master", made.node().value());
-    parts.put("directory", directory.toString());
-    options.output().print(parts);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster", identity.cluster().toString());
+    fields.put("master", identity.node().value());
+    fields.put("directory", directory.toString());
+    options.output().print(fields);
     options.say(
         "next: oncefs master -Doncefs.cluster="
-            + made.cluster()
+            + identity.cluster()
             + " -Doncefs.masters="
             + ShellQuote.of(quorum.line())
             + " -Doncefs.master.address="
@@ -138,11 +138,11 @@ public final class FormatCommand {
       @Mixin OutputOptions options)
       throws IOException, CommandFailure {
     StoreId store = ChunkStores.format(directory, parse(cluster));
-    Map<String, Object> parts = new LinkedHashMap<>();
-    parts.put("cluster", cluster);
-    parts.put("store", store.toString());
-    parts.put("directory", directory.toString());
-    options.output().print(parts);
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("cluster", cluster);
+    fields.put("store", store.toString());
+    fields.put("directory", directory.toString());
+    options.output().print(fields);
     options.say(
         "for a disk of an existing chunkserver, list it in oncefs.chunkserver.dirs and restart that"
             + " server; for a new chunkserver:");

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code gateway}. */
+/** {@code gateway}: runs an S3 gateway in the foreground. */
 @Command(
     name = "gateway",
     mixinStandardHelpOptions = true,
@@ -54,17 +54,17 @@ public final class GatewayCommand implements Callable<Integer> {
                         ExitCode.FAILED, "lib/gateway is missing: unpack the distribution again"));
     settings.startLogging();
     settings.useClientSettings();
-    List<String> known = MasterList.parse(settings.masters());
+    List<String> masterAddresses = MasterList.parse(settings.masters());
     AdminGuard guard =
         new AdminGuard(
             settings.adminToken(),
-            caller -> known.stream().anyMatch(each -> Quorum.isAt(each, caller)));
-    CountDownLatch ended = new CountDownLatch(1);
+            caller -> masterAddresses.stream().anyMatch(each -> Quorum.isAt(each, caller)));
+    CountDownLatch cleanedUp = new CountDownLatch(1);
     try (Gateway gateway = provider.start(settings.gateway(), settings.render(), guard)) {
       options.say("gateway on " + gateway.endpoint() + ", admin port " + gateway.httpAddress());
-      ShutdownSignal.or(new CompletableFuture<>(), ended);
+      ShutdownSignal.awaitOr(new CompletableFuture<>(), cleanedUp);
     } finally {
-      ended.countDown();
+      cleanedUp.countDown();
     }
     return 0;
   }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code master}. */
+/** {@code master}: runs a master in the foreground. */
 @Command(
     name = "master",
     mixinStandardHelpOptions = true,
@@ -34,7 +34,7 @@ public final class MasterCommand implements Callable<Integer> {
   @Mixin private ConfigOptions configuration = new ConfigOptions();
   @Mixin private OutputOptions options = new OutputOptions();
 
-  /** As last read. */
+  /** The masters' addresses, as last read from the configuration. */
   private List<String> masters = List.of();
 
   @Override
@@ -43,7 +43,7 @@ public final class MasterCommand implements Callable<Integer> {
     settings.startLogging();
     ProcessShares.divide(settings.daemon(), 1);
     masters = settings.master().masters();
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch cleanedUp = new CountDownLatch(1);
     try (RunningMaster master =
         RunningMaster.start(
             settings.master(),
@@ -62,24 +62,24 @@ public final class MasterCommand implements Callable<Integer> {
                   : ", http://")
               + master.httpAddress()
               + "/");
-      ShutdownSignal.or(new CompletableFuture<>(), ended);
+      ShutdownSignal.awaitOr(new CompletableFuture<>(), cleanedUp);
       master.handOver();
     } finally {
-      ended.countDown();
+      cleanedUp.countDown();
     }
     return 0;
   }
 
-  /** Takes changes with the token; where none is set, from the machines of masters. */
+  /** Returns a guard that requires the token or, if none is set, a caller on a master's host. */
   AdminGuard guard(String token) {
-    return new AdminGuard(token, this::isOfAMaster);
+    return new AdminGuard(token, this::isMasterHost);
   }
 
   /**
-   * As the configuration says now: whoever is to have a new master is added to it while the others
-   * run, and the new one asks them to be let in. While it cannot be read, as it said before.
+   * Reloads the configuration, because a new master is added to it while the others are running,
+   * and then asks them to join. Uses the previous list while the configuration is unreadable.
    */
-  private synchronized boolean isOfAMaster(InetAddress caller) {
+  private synchronized boolean isMasterHost(InetAddress caller) {
     try {
       masters = configuration.load(Section.MASTER).master().masters();
     } catch (CommandFailure | IllegalArgumentException unreadable) {

@@ -182,7 +182,7 @@ public final class DoctorCommand implements Callable<Integer> {
       throws InterruptedException {
     String problem;
     try {
-      JsonNode stores = quorum.ask(Route.SERVERS.path()).values().iterator().next();
+      JsonNode stores = quorum.fetch(Route.SERVERS.path()).values().iterator().next();
       if (stores.isArray()) {
         return chunkservers(stores);
       }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.Spec.Target;
 
-/** Which cluster a command talks to. */
+/** The options that select the cluster of a command. */
 public final class ClusterOptions implements MastersOrigin {
   @Option(
       names = {"-m", "--masters"},
@@ -49,12 +49,15 @@ public final class ClusterOptions implements MastersOrigin {
   @Spec(Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
-  /** host:port of the masters, comma separated; fails if they are of another cluster. */
+  /**
+   * Returns the masters' addresses, separated by commas. Fails if they belong to another cluster
+   * than the configured one.
+   */
   public String masters() throws CommandFailure {
     return checkedSettings(Section.SHARED).masters();
   }
 
-  /** What a change over the admin HTTP has to show; empty if none is set. */
+  /** Returns the token that authorizes changes over the admin HTTP port; empty if none is set. */
   public String adminToken() throws CommandFailure {
     return settings(Section.SHARED).adminToken();
   }
@@ -78,19 +81,23 @@ public final class ClusterOptions implements MastersOrigin {
     return settings;
   }
 
-  /** Another cluster may have the ports of one that was stopped, and no client would notice. */
+  /**
+   * Verifies the cluster id, because another cluster may have taken over the ports of a stopped
+   * one.
+   */
   private Settings checkedSettings(Section used) throws CommandFailure {
     Settings settings = settings(used);
     Optional<ClusterId> expected = settings.expectedCluster();
     if (expected.isPresent()) {
-      requireOf(expected.get(), MasterList.parse(settings.masters()));
+      requireCluster(expected.get(), MasterList.parse(settings.masters()));
     }
     return settings;
   }
 
-  private static void requireOf(ClusterId expected, List<String> addresses) throws CommandFailure {
-    try (MasterProbe ask = new MasterProbe()) {
-      for (Map.Entry<String, ClusterId> each : ask.clusters(addresses).entrySet()) {
+  private static void requireCluster(ClusterId expected, List<String> addresses)
+      throws CommandFailure {
+    try (MasterProbe probe = new MasterProbe()) {
+      for (Map.Entry<String, ClusterId> each : probe.clusters(addresses).entrySet()) {
         if (!each.getValue().equals(expected)) {
           throw new CommandFailure(
               ExitCode.DENIED,
@@ -117,15 +124,15 @@ public final class ClusterOptions implements MastersOrigin {
   }
 
   /**
-   * The same for a command that would create a file at a missing path, so a path that ends with a
-   * slash must exist.
+   * Connects for a command that would create a file at a missing path. A path that ends with a
+   * slash must therefore exist.
    */
   public OnceFs connectToCreate() throws CommandFailure {
     return connect(true);
   }
 
   private OnceFs connect(boolean creates) throws CommandFailure {
-    OnceFs fs = checkedSettings(Section.CLIENT).connect(this::sayWhyItWaits);
+    OnceFs fs = checkedSettings(Section.CLIENT).connect(this::reportStall);
     try {
       for (String typed : UriMasters.typedPaths(command)) {
         if (ClusterPath.namesDirectory(typed)) {
@@ -152,13 +159,15 @@ public final class ClusterOptions implements MastersOrigin {
     }
   }
 
-  /** Asks its masters what the client has no need of, and single servers; the caller closes it. */
-  public ChunkInspector inquire() throws CommandFailure {
-    return ChunkInspector.connect(MasterList.parse(masters()), this::sayWhyItWaits);
+  /** Returns an inspector for administrative requests to the masters, which the caller closes. */
+  public ChunkInspector inspector() throws CommandFailure {
+    return ChunkInspector.connect(MasterList.parse(masters()), this::reportStall);
   }
 
-  /** Like {@link #inquire}, for a command that has chunkservers inspect their replicas. */
-  public ChunkInspector inquireOfReplicas() throws CommandFailure {
+  /**
+   * Like {@link #inspector}, but also checks that the caller may inspect replicas on chunkservers.
+   */
+  public ChunkInspector replicaInspector() throws CommandFailure {
     String addresses = masters();
     Credentials credentials = Credentials.processDefault();
     if (credentials.requiresTls() && !credentials.hasRole(CallContext.Role.ADMIN)) {
@@ -167,19 +176,19 @@ public final class ClusterOptions implements MastersOrigin {
           "inspecting replicas needs an administrator's certificate; a bearer token is not enough",
           "oncefs whoami");
     }
-    return ChunkInspector.connect(MasterList.parse(addresses), this::sayWhyItWaits);
+    return ChunkInspector.connect(MasterList.parse(addresses), this::reportStall);
   }
 
-  /** On a thread of its own: a terminal that was stopped must not stop the client, too. */
-  private void sayWhyItWaits(String problem) {
+  /** Prints on a separate thread, so that a suspended terminal does not block the client. */
+  private void reportStall(String problem) {
     Threads.start("waiting", () -> report(problem, command.commandLine()));
   }
 
   private static void report(String problem, CommandLine line) {
     new ErrorReport()
         .report(new Unavailable("waiting, and will continue automatically: " + problem), line);
-    if (Terminal.isWatched()) {
-      // A bar of progress is drawn again over the line above.
+    if (Terminal.isInteractive()) {
+      // The progress bar redraws the previous line, which would erase the message.
       line.getErr().println();
     }
   }

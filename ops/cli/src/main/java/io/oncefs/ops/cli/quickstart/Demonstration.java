@@ -8,7 +8,7 @@ import io.oncefs.ops.cli.command.Futures;
 import io.oncefs.ops.cli.command.OutputOptions;
 import io.oncefs.ops.cli.command.Progress;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.history.Anomaly;
 import io.oncefs.ops.history.Attempt;
@@ -30,7 +30,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/** Puts real data in, gets it out, and kills a master on the way; notes what came out. */
+/**
+ * Runs the quickstart's checks: it writes real data, reads it back, and kills the leader during
+ * appends.
+ */
 final class Demonstration {
   static final String DIRECTORY = "/quickstart";
 
@@ -46,13 +49,13 @@ final class Demonstration {
   private static final int NUMBERED_WRITERS = 2;
   private static final long NUMBERED_RECORDS = 20_000;
   private static final long MEMORY_MAX = 3L << 30;
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final LocalCluster cluster;
   private final OnceFs fs;
   private final Clock clock;
   private final OutputOptions options;
-  private final QuickstartChecks findings = new QuickstartChecks();
+  private final QuickstartChecks checks = new QuickstartChecks();
 
   Demonstration(LocalCluster cluster, OnceFs fs, Clock clock, OutputOptions options) {
     this.cluster = cluster;
@@ -61,18 +64,18 @@ final class Demonstration {
     this.options = options;
   }
 
-  QuickstartChecks run() throws IOException, InterruptedException, TookTooLong {
+  QuickstartChecks run() throws IOException, InterruptedException, TimedOut {
     putAndReadBack();
     appendText();
     killTheLeader();
     ResidentMemory.bytes()
         .ifPresent(
             bytes ->
-                findings.add(
+                checks.add(
                     "total memory",
                     bytes < MEMORY_MAX,
                     (bytes >> 20) + " MiB resident: 3 masters, 3 chunkservers, this client"));
-    return findings;
+    return checks;
   }
 
   private void putAndReadBack() throws IOException {
@@ -92,49 +95,52 @@ final class Demonstration {
       }
       appender.flush();
     }
-    findings.add("put " + LARGE, fs.length(LARGE) == size, rate(size, start));
+    checks.add("put " + LARGE, fs.length(LARGE) == size, rate(size, start));
     start = clock.nanos();
     compare(LARGE, HexFormat.of().formatHex(written.digest()), size, start);
   }
 
-  /** Each line by a named writer; then all again with the same numbers, as after a crash. */
+  /**
+   * Appends each line as a named writer, and then again with the same sequence numbers, as after a
+   * crash.
+   */
   private void appendText() throws IOException {
     List<byte[]> lines = RealFiles.text();
     options.say("appending " + lines.size() + " lines of the licence to " + TEXT + ", twice");
     MessageDigest expected = sha256();
     lines.forEach(expected::update);
     List<AppendResult> first = append(lines);
-    List<AppendResult> again = append(lines);
+    List<AppendResult> repeated = append(lines);
     long start = clock.nanos();
     long bytes = lines.stream().mapToLong(line -> line.length).sum();
     compare(TEXT, HexFormat.of().formatHex(expected.digest()), bytes, start);
     boolean same = true;
     for (int i = 0; i < lines.size(); i++) {
       same &=
-          again.get(i).duplicate()
+          repeated.get(i).duplicate()
               && !first.get(i).duplicate()
-              && again.get(i).offset() == first.get(i).offset();
+              && repeated.get(i).offset() == first.get(i).offset();
     }
-    findings.add("the same appends again", same, "added nothing, returned the original offsets");
+    checks.add("the same appends again", same, "added nothing, returned the original offsets");
   }
 
   private List<AppendResult> append(List<byte[]> lines) throws IOException {
-    List<CompletableFuture<AppendResult>> asked = new ArrayList<>();
+    List<CompletableFuture<AppendResult>> futures = new ArrayList<>();
     List<AppendResult> results = new ArrayList<>();
     try (Appender appender = fs.appender(TEXT).writer(WRITER).open()) {
       long sequence = 0;
       for (byte[] each : lines) {
         sequence++;
-        asked.add(appender.appendAsync(sequence, each));
+        futures.add(appender.appendAsync(sequence, each));
       }
-      for (CompletableFuture<AppendResult> each : asked) {
-        results.add(Futures.of(each));
+      for (CompletableFuture<AppendResult> each : futures) {
+        results.add(Futures.await(each));
       }
     }
     return results;
   }
 
-  private void killTheLeader() throws IOException, InterruptedException, TookTooLong {
+  private void killTheLeader() throws IOException, InterruptedException, TimedOut {
     options.say("appending numbered records to " + NUMBERED + " from two writers");
     NumberedAppends appends =
         new NumberedAppends(
@@ -145,12 +151,12 @@ final class Demonstration {
             .start();
     Await.until(
         "the first appends",
-        LIMIT,
+        TIMEOUT,
         () -> appends.acknowledged() > NUMBERED_RECORDS / 10 || appends.hasFailed());
     long transfer = prepareTransfer();
     int leader = cluster.leader();
     appends.resetPause();
-    // Before the kill: that returns late, and appenders and the other masters do not wait for it.
+    // Start the clock before the kill, because the election may begin before that call returns.
     long start = clock.nanos();
     cluster.killMaster(leader);
     options.say("killed the leading master " + cluster.masterAddresses().get(leader));
@@ -162,19 +168,19 @@ final class Demonstration {
       anomalies = HistoryChecker.check(history, content);
     }
     anomalies.forEach(each -> options.say(each.toString()));
-    findings.add(
+    checks.add(
         "appends while the leader died",
         anomalies.isEmpty() && history.size() == NUMBERED_RECORDS,
         history.size() + " acknowledged, all there once and in order");
-    findings.add("longest append pause", true, appends.longestPause().toMillis() + " ms");
-    findings.add(
+    checks.add("longest append pause", true, appends.longestPause().toMillis() + " ms");
+    checks.add(
         "another master leads",
         next != leader,
         cluster.masterAddresses().get(next) + " after " + elected + " ms");
     commitTransfer(transfer);
     cluster.startMaster(leader);
     cluster.awaitReady();
-    findings.add("the killed master is back", true, cluster.masterAddresses().get(leader));
+    checks.add("the killed master is back", true, cluster.masterAddresses().get(leader));
   }
 
   private long prepareTransfer() throws IOException {
@@ -187,11 +193,11 @@ final class Demonstration {
     }
   }
 
-  /** Commits it twice under the new leader. */
+  /** Commits the transaction twice under the new leader, and checks that it takes effect once. */
   private void commitTransfer(long id) throws IOException {
     boolean once = accountsHave(0);
     once &= !fs.transactions().commit(id).duplicate() && fs.transactions().commit(id).duplicate();
-    findings.add(
+    checks.add(
         "transaction across the failover",
         once && accountsHave(TRANSFER.length),
         "prepared before the kill, committed after it, in both files once");
@@ -212,7 +218,7 @@ final class Demonstration {
       }
     }
     String found = HexFormat.of().formatHex(read.digest());
-    findings.add(
+    checks.add(
         "read " + path + " back",
         found.equals(expected) && length == size,
         "sha256 " + found.substring(0, 16) + "..., " + rate(length, start));
@@ -227,8 +233,8 @@ final class Demonstration {
   private static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException everyJdkHasIt) {
-      throw new IllegalStateException(everyJdkHasIt);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
     }
   }
 }

@@ -5,15 +5,15 @@ import io.oncefs.ops.cli.command.Grid;
 /** Collects the quickstart's checks and their results. */
 final class QuickstartChecks {
   private final Grid grid = Grid.of("checked", "right", "detail");
-  private boolean allRight = true;
+  private boolean allPassed = true;
 
-  void add(String checked, boolean right, String detail) {
-    grid.row(checked, right ? "yes" : "NO", detail);
-    allRight &= right;
+  void add(String checked, boolean passed, String detail) {
+    grid.row(checked, passed ? "yes" : "NO", detail);
+    allPassed &= passed;
   }
 
-  boolean allRight() {
-    return allRight;
+  boolean allPassed() {
+    return allPassed;
   }
 
   Grid grid() {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quickstart}. */
+/** {@code quickstart}: starts a demonstration cluster and verifies it. */
 @Command(
     name = "quickstart",
     mixinStandardHelpOptions = true,
@@ -88,12 +88,12 @@ public final class QuickstartCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     DeploymentHome home =
         directory == null
-            ? DeploymentHome.usual(NAME, System.getenv())
+            ? DeploymentHome.inDefaultLocation(NAME, System.getenv())
             : new DeploymentHome(directory);
     if (port != null) {
       RangeCheck.check("--port", port, 1, HostPort.PORT_MAX + 1 - PORTS);
     }
-    boolean before = claim(home);
+    boolean existing = claim(home);
     Path lock = home.directory().resolve(NAME);
     try (FileChannel marker =
         FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -103,21 +103,21 @@ public final class QuickstartCommand implements Callable<Integer> {
             "a quickstart is already running in " + home.directory(),
             "oncefs raft status --config " + ShellQuote.of(home.configuration()));
       }
-      return run(home, before);
+      return run(home, existing);
     }
   }
 
-  /** Whether an earlier quickstart left its data here; refuses anything that is not one's. */
+  /** Returns whether the directory holds an earlier quickstart. Fails if it holds anything else. */
   private static boolean claim(DeploymentHome home) throws IOException, CommandFailure {
-    Path own = home.directory();
-    if (Files.exists(own.resolve(NAME))) {
+    Path root = home.directory();
+    if (Files.exists(root.resolve(NAME))) {
       return true;
     }
-    List<Path> entries = Files.isDirectory(own) ? DataDirectory.entries(own) : List.of();
+    List<Path> entries = Files.isDirectory(root) ? DataDirectory.entries(root) : List.of();
     if (!entries.isEmpty()) {
       throw new CommandFailure(
           ExitCode.EXISTS,
-          own
+          root
               + " is not empty and is not a quickstart directory: it contains "
               + entries.get(0).getFileName(),
           "choose an empty or new directory: oncefs quickstart --dir DIR");
@@ -126,7 +126,7 @@ public final class QuickstartCommand implements Callable<Integer> {
     return false;
   }
 
-  private int run(DeploymentHome home, boolean before) throws Exception {
+  private int run(DeploymentHome home, boolean existing) throws Exception {
     Loopback servers = port == null ? Loopback.of(MASTERS, CHUNKSERVERS) : serversAt(port, home);
     if (secure && Files.exists(home.configuration()) && !DeploymentTls.exists(home)) {
       throw new CommandFailure(
@@ -141,10 +141,10 @@ public final class QuickstartCommand implements Callable<Integer> {
     Path log = home.log(NAME);
     DaemonLogging.toFile(log);
     options.say(
-        (before ? "starting again on the data in " : "starting 3 masters and 3 chunkservers in ")
+        (existing ? "starting again on the data in " : "starting 3 masters and 3 chunkservers in ")
             + home.directory());
     Clock clock = new RealHost(new HaltOnFault()).clock();
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch cleanedUp = new CountDownLatch(1);
     long start = clock.nanos();
     try (LocalCluster cluster = LocalCluster.start(home, servers, Map.of());
         OnceFs fs = OnceFs.connect(cluster.masters());
@@ -152,21 +152,21 @@ public final class QuickstartCommand implements Callable<Integer> {
             QuickstartGateway.start(
                 cluster.masters(), port == null ? null : port + GATEWAY_OFFSET)) {
       options.say(String.format(Locale.ROOT, "up after %.1f s", (clock.nanos() - start) / 1e9));
-      removeWhatAnEarlierRunLeft(fs);
-      QuickstartChecks findings = new Demonstration(cluster, fs, clock, options).run();
+      deleteEarlierFiles(fs);
+      QuickstartChecks checks = new Demonstration(cluster, fs, clock, options).run();
       options.say("");
-      options.output().print(findings.grid());
+      options.output().print(checks.grid());
       endpoints(cluster, gateway, home, log);
       if (!exit) {
         if (gateway != null) {
           options.say("  " + gateway.command(fs));
         }
         options.say("stays up until you press Ctrl-C");
-        ShutdownSignal.or(new CompletableFuture<>(), ended);
+        ShutdownSignal.awaitOr(new CompletableFuture<>(), cleanedUp);
       }
-      return (findings.allRight() ? ExitCode.OK : ExitCode.FAILED).number();
+      return (checks.allPassed() ? ExitCode.OK : ExitCode.FAILED).number();
     } finally {
-      ended.countDown();
+      cleanedUp.countDown();
     }
   }
 
@@ -194,11 +194,11 @@ public final class QuickstartCommand implements Callable<Integer> {
     return servers;
   }
 
-  private static void removeWhatAnEarlierRunLeft(OnceFs fs) throws OnceFsException {
+  private static void deleteEarlierFiles(OnceFs fs) throws OnceFsException {
     try {
       fs.delete(Demonstration.DIRECTORY, true);
-    } catch (NotFound nothing) {
-      // The first run.
+    } catch (NotFound absent) {
+      // This is the first run.
     }
   }
 

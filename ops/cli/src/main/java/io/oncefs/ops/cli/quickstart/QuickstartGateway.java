@@ -43,7 +43,7 @@ final class QuickstartGateway implements AutoCloseable {
     TlsSettings tls = Credentials.processDefault().settings();
     GatewaySettings settings =
         GatewaySettings.onLoopback(
-            masters, tls, port != null ? port : new Ports().freeRow(GatewaySettings.PORTS));
+            masters, tls, port != null ? port : new Ports().freeRange(GatewaySettings.PORTS));
     return new QuickstartGateway(
         provider.start(settings, "the defaults\n", new AdminGuard("", caller -> false)), tls);
   }

@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Input that every machine with a JDK has. */
+/** Supplies sample data that every machine with a JDK has. */
 final class RealFiles {
   private static final Pattern LINE_END = Pattern.compile("(?<=\n)");
 
   private RealFiles() {}
 
-  /** The JDK's class library, over 100 MB in one file; of an unusual JDK its largest file. */
+  /** Returns the JDK's class library, a file of over 100 MB, or else the JDK's largest file. */
   static Path large() throws IOException {
     Path home = Path.of(System.getProperty("java.home"));
     Path modules = home.resolve("lib").resolve("modules");
@@ -41,7 +41,7 @@ final class RealFiles {
     }
   }
 
-  /** The lines of the licence of OnceFS, each with its end. */
+  /** Returns the lines of the OnceFS licence, each with its newline. */
   static List<byte[]> text() throws IOException {
     try (InputStream in = RealFiles.class.getResourceAsStream("/META-INF/LICENSE")) {
       if (in == null) {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** How much memory this process really holds, where Linux tells. */
+/** Reads the resident memory of this process, on Linux only. */
 final class ResidentMemory {
   private static final String PREFIX = "VmRSS:";
   private static final int KIBIBYTE = 1024;
@@ -18,7 +18,7 @@ final class ResidentMemory {
           .filter(line -> line.startsWith(PREFIX))
           .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")) * KIBIBYTE)
           .findFirst();
-    } catch (IOException elsewhere) {
+    } catch (IOException notLinux) {
       return OptionalLong.empty();
     }
   }

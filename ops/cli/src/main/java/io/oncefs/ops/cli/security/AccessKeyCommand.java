@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code access-key}. */
+/** {@code access-key}: manages the access keys of the S3 gateways. */
 @Command(
     name = "access-key",
     mixinStandardHelpOptions = true,

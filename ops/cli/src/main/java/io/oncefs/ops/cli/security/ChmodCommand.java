@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code chmod}. */
+/** {@code chmod}: changes the mode of files and directories. */
 @Command(
     name = "chmod",
     mixinStandardHelpOptions = true,

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code chown}. */
+/** {@code chown}: changes the owner or group of files and directories. */
 @Command(
     name = "chown",
     mixinStandardHelpOptions = true,

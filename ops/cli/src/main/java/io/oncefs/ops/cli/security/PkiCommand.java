@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code pki}. */
+/** {@code pki}: creates a CA and certificates. */
 @Command(
     name = "pki",
     mixinStandardHelpOptions = true,

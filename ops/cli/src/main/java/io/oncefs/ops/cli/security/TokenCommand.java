@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code token}. */
+/** {@code token}: manages bearer tokens. */
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,

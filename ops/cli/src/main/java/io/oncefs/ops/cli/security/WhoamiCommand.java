@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code whoami}. */
+/** {@code whoami}: shows the caller's identity in the cluster. */
 @Command(
     name = "whoami",
     mixinStandardHelpOptions = true,
@@ -23,12 +23,12 @@ public final class WhoamiCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
       Identity me = fs.whoami();
-      Map<String, String> parts = new LinkedHashMap<>();
-      parts.put("user", me.user());
-      parts.put("role", me.role());
-      parts.put("groups", String.join(",", me.groups()));
-      parts.put("method", me.method());
-      options.output().print(parts);
+      Map<String, String> fields = new LinkedHashMap<>();
+      fields.put("user", me.user());
+      fields.put("role", me.role());
+      fields.put("groups", String.join(",", me.groups()));
+      fields.put("method", me.method());
+      options.output().print(fields);
     }
     return 0;
   }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code txn append}. */
+/** {@code txn append}: appends to several files in one transaction. */
 @Command(
     name = "append",
     mixinStandardHelpOptions = true,

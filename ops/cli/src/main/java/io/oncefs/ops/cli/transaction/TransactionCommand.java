@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code txn}. */
+/** {@code txn}: runs, lists and decides transactions. */
 @Command(
     name = "txn",
     mixinStandardHelpOptions = true,

@@ -33,8 +33,8 @@ class QuorumChangesTest {
 
   @BeforeEach
   void lead() throws IOException {
-    leader.says("/raft/status", LEADS.formatted(MasterPorts.http(leader.address())));
-    leader.says("/v1/raft/voters", answers::remove, REFUSED);
+    leader.serve("/raft/status", LEADS.formatted(MasterPorts.http(leader.address())));
+    leader.serve("/v1/raft/voters", answers::remove, REFUSED);
   }
 
   private void replace() throws Exception {

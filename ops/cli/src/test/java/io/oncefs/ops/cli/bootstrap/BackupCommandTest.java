@@ -90,7 +90,7 @@ class BackupCommandTest {
   @ParameterizedTest
   @CsvSource({"401, 4", "403, 4", "503, 11", "202, 11", "200, 11"})
   void itWillNotIfTheMasterAnswersAndTakesNone(int status, int exit) throws IOException {
-    master.says(SNAPSHOT, () -> status, "{\"index\":-1}");
+    master.serve(SNAPSHOT, () -> status, "{\"index\":-1}");
     Ran ran = backup();
     assertEquals(exit, ran.exit(), ran.toString());
     assertFalse(Files.exists(to()));
@@ -99,7 +99,7 @@ class BackupCommandTest {
   @Test
   void oneThatIsUnderWayIsWaitedFor() throws IOException {
     AtomicInteger asked = new AtomicInteger();
-    master.says(SNAPSHOT, () -> asked.incrementAndGet() < 3 ? 202 : 200, "{\"index\":5}");
+    master.serve(SNAPSHOT, () -> asked.incrementAndGet() < 3 ? 202 : 200, "{\"index\":5}");
     Ran ran = backup();
     assertEquals(0, ran.exit(), ran.toString());
     assertEquals(3, asked.get());

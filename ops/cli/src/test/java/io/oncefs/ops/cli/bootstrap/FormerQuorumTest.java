@@ -32,7 +32,7 @@ class FormerQuorumTest {
 
   @BeforeEach
   void makeTwoMasters() throws IOException {
-    String back = "127.0.0.1:" + new Ports().freeRow(MasterPorts.COUNT);
+    String back = "127.0.0.1:" + new Ports().freeRange(MasterPorts.COUNT);
     quorum = new Quorum(quorum.cluster(), List.of(other.address(), back));
     ClusterFile.write(directory.resolve("oncefs.conf"), quorum);
   }
@@ -44,7 +44,7 @@ class FormerQuorumTest {
 
   /** What the other master says of itself. */
   private void runs(Id128 group, String role) throws IOException {
-    other.says(
+    other.serve(
         "/raft/status",
         """
         {"clusterId":"%s","groupId":"%s","role":"%s","leaderReady":%s}\

@@ -35,14 +35,14 @@ class GiveLeadershipAwayTest {
   @BeforeEach
   void lead() throws IOException {
     String address = leader.address();
-    leader.says(
+    leader.serve(
         "/raft/status", LEADS.formatted(MasterPorts.raft(address), MasterPorts.http(address)));
-    leader.says("/v1/raft/transfer", () -> verdict, REFUSED);
+    leader.serve("/v1/raft/transfer", () -> verdict, REFUSED);
   }
 
   private void giveAway() throws Exception {
     QuorumChanges changes = new QuorumChanges(new Masters(leader.address()), "new");
-    RollingRestartCommand.giveLeadershipAway(changes, leader.address(), said::add);
+    RollingRestartCommand.transferLeadership(changes, leader.address(), said::add);
   }
 
   /** A restart is how it gets the new one. */

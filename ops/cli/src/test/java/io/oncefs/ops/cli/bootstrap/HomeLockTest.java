@@ -18,7 +18,7 @@ class HomeLockTest {
   void theSecondIsRefusedAndMayTryAgain() throws Exception {
     Files.createDirectory(directory.resolve("master-9640"));
     String[] stop = {"stop", "--dir", directory.toString()};
-    Ran early = HomeLock.in(new DeploymentHome(directory), () -> Ran.command(stop));
+    Ran early = HomeLock.withLock(new DeploymentHome(directory), () -> Ran.command(stop));
     assertEquals(11, early.exit(), early.toString());
     assertTrue(early.err().contains("next: repeat this command"), early.toString());
     assertEquals(0, Ran.command(stop).exit());

@@ -14,12 +14,12 @@ class IndependentStepsTest {
   void aDiskThatIsFullForOneServerKeepsNoOtherFromStarting() throws Exception {
     IndependentSteps attempts = new IndependentSteps();
     assertFalse(
-        attempts.succeeds(
+        attempts.tryRun(
             () -> {
               throw new FileSystemException("a.pid", null, "No space left on device");
             }));
-    assertTrue(attempts.succeeds(() -> {}));
-    CommandFailure told = assertThrows(CommandFailure.class, attempts::requireAll);
+    assertTrue(attempts.tryRun(() -> {}));
+    CommandFailure told = assertThrows(CommandFailure.class, attempts::throwIfAnyFailed);
     assertEquals("local file a.pid: No space left on device", told.getMessage());
   }
 }

@@ -32,7 +32,7 @@ class LocalChunkserversTest {
     home.prepare();
     for (String each : List.of(EMPTIED, ENDED, NEEDED)) {
       Files.createDirectory(home.data(each));
-      home.noteAddress(each, address(each));
+      home.recordAddress(each, address(each));
     }
     // As the machine went down with it. The other two were stopped before.
     Files.writeString(directory.resolve("run").resolve(NEEDED + ".pid"), "1 1000\n");
@@ -80,7 +80,7 @@ class LocalChunkserversTest {
       Files.delete(directory.resolve(each));
     }
     assertEquals(List.of(EMPTIED, ENDED, NEEDED), servers().lost(), "no master answers");
-    master.says(
+    master.serve(
         "/v1/servers",
         """
         [{"address":"%s","duty":"LEFT"},{"address":"%s"}]\
@@ -90,7 +90,7 @@ class LocalChunkserversTest {
   }
 
   private void assertStartedLast(String servers) throws Exception {
-    master.says("/v1/servers", servers);
+    master.serve("/v1/servers", servers);
     assertEquals(List.of(NEEDED, ENDED, EMPTIED), stopped());
   }
 }

@@ -33,8 +33,8 @@ class LostHostTest {
   @BeforeEach
   void choosePorts() throws IOException {
     Ports ports = new Ports();
-    lost = "127.0.0.1:" + ports.freeRow(MasterPorts.COUNT);
-    other = "127.0.0.1:" + ports.freeRow(MasterPorts.COUNT);
+    lost = "127.0.0.1:" + ports.freeRange(MasterPorts.COUNT);
+    other = "127.0.0.1:" + ports.freeRange(MasterPorts.COUNT);
   }
 
   private DeploymentHome home() {
@@ -49,10 +49,10 @@ class LostHostTest {
   private void assertIsReplaced(
       BootstrapRequest invitation, LocalMasters local, EarlierQuorum earlier) throws Exception {
     IndependentSteps attempts = new IndependentSteps();
-    earlier.note(home(), invitation);
-    local.lose(earlier, attempts);
+    earlier.restoreClusterFile(home(), invitation);
+    local.markLost(earlier, attempts);
     assertTrue(local.areAllLost());
-    CommandFailure told = assertThrows(CommandFailure.class, attempts::requireAll);
+    CommandFailure told = assertThrows(CommandFailure.class, attempts::throwIfAnyFailed);
     Path data = home().data(Bootstrap.name(lost));
     assertTrue(String.valueOf(told.next()).endsWith("replace-master --dir " + data), told::next);
     MasterLocation place = MasterLocation.of(data, null, null, new OutputOptions());
@@ -79,7 +79,7 @@ class LostHostTest {
       try (MasterElsewhere running = new MasterElsewhere(other, RUNNING)) {
         List<String> others = List.of(running.address());
         NewQuorum quorum = new NewQuorum(home(), invitation, others, masters, PATIENCE, said -> {});
-        assertIsReplaced(invitation, local, quorum.make(local).orElseThrow());
+        assertIsReplaced(invitation, local, quorum.format(local).orElseThrow());
         // Run again it does not start what it made in vain either.
         assertIsReplaced(
             invitation, local(), EarlierQuorum.find(home(), invitation, masters).orElseThrow());

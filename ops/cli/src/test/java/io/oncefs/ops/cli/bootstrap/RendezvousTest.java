@@ -34,8 +34,8 @@ class RendezvousTest {
   @BeforeEach
   void choosePorts() throws IOException {
     Ports ports = new Ports();
-    one = "127.0.0.1:" + ports.freeRow(3);
-    two = "127.0.0.1:" + ports.freeRow(3);
+    one = "127.0.0.1:" + ports.freeRange(3);
+    two = "127.0.0.1:" + ports.freeRange(3);
     invitation = new BootstrapRequest("logs", List.of(one, two));
   }
 
@@ -77,7 +77,7 @@ class RendezvousTest {
         Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
       BootstrapRequest other = new BootstrapRequest("events", invitation.masters());
       assertEquals(Optional.empty(), Rendezvous.chosen(other, List.of(one)));
-      assertFalse(first.isInVain());
+      assertFalse(first.hasConflict());
     }
   }
 
@@ -87,7 +87,7 @@ class RendezvousTest {
         Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters);
         Rendezvous second = Rendezvous.open(invitation, OTHER, List.of(two), masters)) {
       assertEquals(List.of(one), second.missing(List.of(one)));
-      assertTrue(second.isInVain());
+      assertTrue(second.hasConflict());
       CommandFailure refused = assertThrows(CommandFailure.class, second::requireAgreement);
       assertTrue(String.valueOf(refused.getMessage()).contains(CHOSEN.toString()));
       assertEquals(List.of(two), first.missing(List.of(two)));

@@ -61,7 +61,7 @@ class ScriptedDisksTest {
           home.configuration(),
           "oncefs.chunkserver { reserve = 4MiB, dirs = \"" + second + "," + unformatted + "\" }\n",
           StandardOpenOption.APPEND);
-      int port = new Ports().freeRow(9);
+      int port = new Ports().freeRange(9);
       try {
         assertEquals(0, script("add-chunkserver", "--port", String.valueOf(port)).exit());
         awaitOutput("(" + unformatted + ") failed", "cluster", "health");

@@ -20,7 +20,7 @@ class OrderedResultsTest {
     first.complete("first");
     window.add(CompletableFuture.completedFuture("third"));
     assertEquals(List.of("first"), taken);
-    window.end();
+    window.finish();
     assertEquals(List.of("first", "second", "third"), taken);
   }
 }

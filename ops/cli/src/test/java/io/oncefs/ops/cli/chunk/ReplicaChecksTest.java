@@ -64,7 +64,7 @@ class ReplicaChecksTest {
   void allReplicasOfSomeChunksAreReadAtOnceAndNoServerHasMoreThanTwo() {
     List<CompletableFuture<List<ReplicaCheck>>> found =
         Stream.of(chunk(1, 1, 2), chunk(2, 1, 2), chunk(3, 1, 2), chunk(4, 3, 4))
-            .map(checks::begin)
+            .map(checks::start)
             .toList();
     assertEquals(
         List.of(
@@ -83,7 +83,7 @@ class ReplicaChecksTest {
 
   @Test
   void whatIsFoundIsToldInTheOrderOfTheReplicas() {
-    CompletableFuture<List<ReplicaCheck>> found = checks.begin(chunk(1, 1, 2, 3));
+    CompletableFuture<List<ReplicaCheck>> found = checks.start(chunk(1, 1, 2, 3));
     asked.get(2).answer().complete(new Refused(Refused.Code.CORRUPT, 0, "damaged"));
     asked.get(1).answer().complete(new Refused(Refused.Code.NOT_HERE, 0, "nothing"));
     assertFalse(found.isDone());

@@ -14,7 +14,7 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.Id128;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.ops.cli.chunk.ChunkFindings.Trouble;
+import io.oncefs.ops.cli.chunk.ChunkFindings.FaultyChunk;
 import io.oncefs.ops.cluster.ChunkInspector;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
@@ -192,7 +192,7 @@ class TreeCheckTest {
     check.run("/");
     assertEquals(List.of(), problems());
     assertEquals(2, check.files());
-    assertEquals(1, check.passedOver());
+    assertEquals(1, check.skippedDirectories());
   }
 
   @Test
@@ -220,10 +220,10 @@ class TreeCheckTest {
     file("/f", 0);
     missing.add("cs1 chunk-1");
     check.run("/f");
-    Trouble trouble = check.findings().troubles().get(0);
-    assertFalse(check.isMended(trouble));
+    FaultyChunk trouble = check.findings().faulty().get(0);
+    assertFalse(check.isRepaired(trouble));
     chunks.clear();
-    assertTrue(check.isMended(trouble));
+    assertTrue(check.isRepaired(trouble));
   }
 
   @Test
@@ -258,6 +258,6 @@ class TreeCheckTest {
     missing.add("cs2 chunk-4");
     check.run("/f");
     assertEquals(List.of("/f 2 GAP", "/f 4 MISSING", "/f 4 UNDER_GOAL"), problems());
-    assertEquals(2, check.findings().troubles().size());
+    assertEquals(2, check.findings().faulty().size());
   }
 }

@@ -33,7 +33,7 @@ class ErrorReportTest {
     @Override
     public Integer call() throws CommandFailure {
       throw new CommandFailure(
-          ExitCode.UNAVAILABLE, "default: " + masters.isDefault(), FailureMapper.START_SOME);
+          ExitCode.UNAVAILABLE, "default: " + masters.isDefault(), FailureMapper.NO_MASTER_HINT);
     }
   }
 

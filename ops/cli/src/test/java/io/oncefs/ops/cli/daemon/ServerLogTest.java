@@ -27,7 +27,7 @@ class ServerLogTest {
 
   @Test
   void aServerLogsJsonAndChangesItsLevelWhileItRuns() throws Exception {
-    int port = new Ports().freeRow(6);
+    int port = new Ports().freeRange(6);
     String http = "127.0.0.1:" + (port + 2);
     Path log = directory.resolve("log");
     ChunkStores.format(directory.resolve("store"), new ClusterId(new Id128(1, 1)));

@@ -133,7 +133,7 @@ class DoctorTest {
 
   @Test
   void itWorksBeforeAnyServerRuns() throws Exception {
-    String master = "127.0.0.1:" + new Ports().freeRow(3);
+    String master = "127.0.0.1:" + new Ports().freeRange(3);
     Ran ran = Ran.command("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
     assertEquals(10, ran.exit(), ran.err());
     assertEquals(List.of("chunkservers", "file-system", "ports"), found(ran, "FAIL"));
@@ -148,7 +148,7 @@ class DoctorTest {
             "/version", query -> HttpResponse.json(200, Map.of("kind", "chunkserver", "timeMs", 0)),
             "/v1/disks", query -> HttpResponse.json(200, List.of(Map.of("failure", "gone"))),
             "/metrics", query -> late.join());
-    try (AdminServer server = AdminServer.start("127.0.0.1", new Ports().freeRow(2), pages)) {
+    try (AdminServer server = AdminServer.start("127.0.0.1", new Ports().freeRange(2), pages)) {
       String http = "127.0.0.1:" + server.port();
       List<String> found =
           new ServerChecks(new AdminClient(), new RealHost(new HaltOnFault()).clock())

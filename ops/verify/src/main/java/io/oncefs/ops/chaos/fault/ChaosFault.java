@@ -1,7 +1,7 @@
 package io.oncefs.ops.chaos.fault;
 
 import io.oncefs.ops.chaos.testbed.Requirement;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import java.io.IOException;
 import java.util.Set;
 
@@ -31,6 +31,6 @@ public record ChaosFault(
   /** Does it and takes it back; whatever it throws, it has taken back what it could. */
   @FunctionalInterface
   public interface Action {
-    void strike(FaultContext stage) throws IOException, InterruptedException, TookTooLong;
+    void strike(FaultContext stage) throws IOException, InterruptedException, TimedOut;
   }
 }

@@ -1,7 +1,7 @@
 package io.oncefs.ops.chaos.fault;
 
 import io.oncefs.ops.chaos.fault.ChaosFault.Span;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ final class CorruptionFaults {
   }
 
   private static void damage(FaultContext stage, Harm harm)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     ServerProcess victim = victim(stage);
     victim.kill();
     Path data = stage.cluster().data(victim);
@@ -94,8 +94,7 @@ final class CorruptionFaults {
     return left + " bytes left of " + size;
   }
 
-  private static void lose(FaultContext stage)
-      throws IOException, InterruptedException, TookTooLong {
+  private static void lose(FaultContext stage) throws IOException, InterruptedException, TimedOut {
     ServerProcess victim = victim(stage);
     stage.say("kill -9 " + victim.name() + ", its disk is empty");
     victim.kill();

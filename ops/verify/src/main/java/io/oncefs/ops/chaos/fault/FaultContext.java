@@ -2,7 +2,7 @@ package io.oncefs.ops.chaos.fault;
 
 import io.oncefs.ops.chaos.testbed.Namespaces;
 import io.oncefs.ops.chaos.testbed.Testbed;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.testcluster.ProcessCluster;
 import io.oncefs.runtime.real.Threads;
@@ -93,12 +93,12 @@ public final class FaultContext {
   }
 
   /** The master that leads. */
-  ServerProcess leader() throws InterruptedException, TookTooLong {
+  ServerProcess leader() throws InterruptedException, TimedOut {
     return cluster.master(cluster.leader());
   }
 
   /** The masters that do not. */
-  List<ServerProcess> followers() throws InterruptedException, TookTooLong {
+  List<ServerProcess> followers() throws InterruptedException, TimedOut {
     List<ServerProcess> followers = new ArrayList<>(masters());
     followers.remove(leader());
     return followers;
@@ -114,17 +114,17 @@ public final class FaultContext {
   }
 
   /** The chunkserver that leads the tail of the file. */
-  ServerProcess primary() throws IOException, InterruptedException, TookTooLong {
+  ServerProcess primary() throws IOException, InterruptedException, TimedOut {
     return replicas().get(0);
   }
 
   /** One that holds a replica of the tail and does not lead it. */
-  ServerProcess replica() throws IOException, InterruptedException, TookTooLong {
+  ServerProcess replica() throws IOException, InterruptedException, TimedOut {
     return replicas().get(1);
   }
 
   /** The chunkservers of the tail, the primary first. */
-  List<ServerProcess> replicas() throws IOException, InterruptedException, TookTooLong {
+  List<ServerProcess> replicas() throws IOException, InterruptedException, TimedOut {
     return cluster.replicasOf(file).stream().map(cluster::chunkserver).toList();
   }
 }

@@ -5,7 +5,7 @@ import io.oncefs.client.OnceFs;
 import io.oncefs.ops.chaos.fault.ChaosFault.Span;
 import io.oncefs.ops.chaos.testbed.Requirement;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import io.oncefs.ops.http.AdminClient;
 import io.oncefs.ops.http.MasterPorts;
@@ -52,7 +52,7 @@ final class Outages {
   }
 
   private static void vanish(FaultContext stage)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     ServerProcess follower = stage.followers().get(0);
     ServerProcess primary = stage.primary();
     long returned = absent(stage, List.of(follower, primary), ABSENCE);
@@ -93,7 +93,7 @@ final class Outages {
 
   /** The clients are suspended, because their timeouts are shorter than the outage. */
   private static void loseQuorum(FaultContext stage)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     List<ServerProcess> majority = List.of(stage.leader(), stage.followers().get(0));
     stage.suspendClients(true);
     try {
@@ -143,7 +143,7 @@ final class Outages {
 
   private static void within(
       FaultContext stage, String what, long sinceNanos, Duration limit, Await.Condition condition)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     Await.until(what, limit, condition);
     long millis = Duration.ofNanos(CLOCK.nanos() - sinceNanos).toMillis();
     String measured = "waited " + millis + " ms for " + what;

@@ -3,7 +3,7 @@ package io.oncefs.ops.chaos.fault;
 import io.oncefs.ops.chaos.fault.ChaosFault.Span;
 import io.oncefs.ops.chaos.testbed.Namespaces;
 import io.oncefs.ops.chaos.testbed.Requirement;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -175,8 +175,7 @@ final class PartitionFaults {
         });
   }
 
-  private static void slow(FaultContext stage)
-      throws IOException, InterruptedException, TookTooLong {
+  private static void slow(FaultContext stage) throws IOException, InterruptedException, TimedOut {
     Namespaces network = stage.network();
     String server = stage.primary().name();
     stage.say("1 Mbit/s at " + server);

@@ -1,7 +1,7 @@
 package io.oncefs.ops.chaos.fault;
 
 import io.oncefs.ops.chaos.fault.ChaosFault.Span;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -160,7 +160,7 @@ final class ProcessFaults {
   }
 
   private static void loseQuorum(FaultContext stage)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     List<ServerProcess> two = List.of(stage.leader(), stage.followers().get(0));
     for (ServerProcess each : two) {
       stage.say("kill -9 " + each.name());
@@ -188,8 +188,7 @@ final class ProcessFaults {
     }
   }
 
-  private static void roll(FaultContext stage)
-      throws IOException, InterruptedException, TookTooLong {
+  private static void roll(FaultContext stage) throws IOException, InterruptedException, TimedOut {
     for (ServerProcess each : stage.cluster().all()) {
       stage.say("restart " + each.name());
       each.close();

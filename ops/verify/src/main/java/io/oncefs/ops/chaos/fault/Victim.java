@@ -1,9 +1,9 @@
 package io.oncefs.ops.chaos.fault;
 
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import java.io.IOException;
 
 /** Selects the server that a fault hits, by its role at that moment. */
 interface Victim<T> {
-  T of(FaultContext stage) throws IOException, InterruptedException, TookTooLong;
+  T of(FaultContext stage) throws IOException, InterruptedException, TimedOut;
 }

@@ -4,7 +4,7 @@ import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.ops.chaos.load.NamedWriter.Pace;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.runtime.Clock;
 import io.oncefs.runtime.real.Threads;
 import java.io.IOException;
@@ -105,7 +105,7 @@ public final class Load {
   }
 
   /** Waits until every client has succeeded with something it asked for after this call. */
-  public void awaitProgress(Duration limit) throws TookTooLong, InterruptedException {
+  public void awaitProgress(Duration limit) throws TimedOut, InterruptedException {
     long since = clock.nanos();
     for (Client each : clients) {
       Await.until(each.name() + " to get on", limit, () -> each.progressNanos() - since > 0);

@@ -2,7 +2,7 @@ package io.oncefs.ops.chaos.testbed;
 
 import io.oncefs.ops.chaos.proxy.ProxyFault;
 import io.oncefs.ops.cluster.Await;
-import io.oncefs.ops.cluster.Await.TookTooLong;
+import io.oncefs.ops.cluster.Await.TimedOut;
 import io.oncefs.ops.cluster.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ public final class ProxyRedirect {
       Duration delay,
       long seed,
       Path log)
-      throws IOException, InterruptedException, TookTooLong {
+      throws IOException, InterruptedException, TimedOut {
     List<String> command = new ArrayList<>(network.enter(server));
     command.addAll(
         JavaCommand.sameClassPath(
@@ -74,7 +74,7 @@ public final class ProxyRedirect {
           () -> Files.readString(log).contains(READY));
       network.detour(server, port, LISTEN);
       return sign;
-    } catch (IOException | InterruptedException | TookTooLong failed) {
+    } catch (IOException | InterruptedException | TimedOut failed) {
       sign.remove();
       throw failed;
     }

@@ -164,7 +164,7 @@ public final class Testbed implements ServerEnvironment {
   }
 
   @Override
-  public void furnish(String server, Path data) throws IOException, InterruptedException {
+  public void prepareDirectory(String server, Path data) throws IOException, InterruptedException {
     Files.createDirectories(directory);
     if (isClockSettable(server)) {
       clocks.set(server, "+0");

@@ -137,7 +137,7 @@ class FaultProxyTest {
 
   private Socket connect(ServerSocket server, ProxyFault harm, long seed) throws Exception {
     InetAddress here = InetAddress.getLoopbackAddress();
-    int port = new Ports().freeRow(1);
+    int port = new Ports().freeRange(1);
     FaultProxy detour =
         new FaultProxy(
             new InetSocketAddress(here, server.getLocalPort()), harm, DELAY, clock, seed);

@@ -40,7 +40,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code append}. */
+/** {@code append}: appends a local file or standard input exactly once. */
 @Command(
     name = "append",
     mixinStandardHelpOptions = true,
@@ -160,17 +160,17 @@ public final class AppendCommand implements Callable<Integer> {
           "oncefs append " + ShellQuote.of(path) + " --writer NAME --sequence " + sequence);
     }
     if (sequence != null) {
-      // Before the writer is opened: that ends the incarnation of it that may be at work.
+      // Check first, because opening the writer fences any appender that is using it.
       RangeCheck.check("--sequence", sequence, 1, Appender.SEQUENCE_MAX);
     }
     try (InputStream in = Streams.source(local)) {
       LineRecords records = lines ? new LineRecords(in, sequence != null) : null;
-      // Before the file is made: what one append cannot hold shall not leave an empty one.
-      byte[] first = records == null ? whole(in) : records.next();
+      // Read first, so that oversized input does not leave an empty file behind.
+      byte[] first = records == null ? readSingleRecord(in) : records.next();
       try (OnceFs fs = cluster.connectToCreate();
           Appender appender = open(fs);
           RowPrinter rows = options.output().rows("sequence", "offset", "length", "duplicate")) {
-        printAll(AppendFeed.start(after(first, records), sending(appender)), rows);
+        printAll(AppendFeed.start(prepend(first, records), sender(appender)), rows);
       }
     }
     return 0;
@@ -200,21 +200,20 @@ public final class AppendCommand implements Callable<Integer> {
     }
   }
 
-  private static AppendFeed.Records after(byte @Nullable [] first, @Nullable LineRecords more) {
-    Iterator<byte[]> begun =
-        first == null ? Collections.emptyIterator() : List.of(first).iterator();
-    return () -> begun.hasNext() ? begun.next() : more == null ? null : more.next();
+  private static AppendFeed.Records prepend(byte @Nullable [] first, @Nullable LineRecords rest) {
+    Iterator<byte[]> head = first == null ? Collections.emptyIterator() : List.of(first).iterator();
+    return () -> head.hasNext() ? head.next() : rest == null ? null : rest.next();
   }
 
   private void printAll(AppendFeed feed, RowPrinter rows) throws IOException, CommandFailure {
     AppendReport report = new AppendReport(rows);
     try {
       report.printAll(feed);
-    } catch (IOException | CommandFailure cut) {
+    } catch (IOException | CommandFailure failure) {
       if (sequence == null) {
-        throw report.notRepeatable(cut, path);
+        throw report.notRepeatable(failure, path);
       }
-      throw cut;
+      throw failure;
     }
     if (report.truncated() > 0) {
       options.say(
@@ -237,7 +236,7 @@ public final class AppendCommand implements Callable<Integer> {
     return (writer == null ? builder : builder.writer(writer)).open();
   }
 
-  private AppendFeed.Sending sending(Appender appender) {
+  private AppendFeed.Sender sender(Appender appender) {
     if (ifLength != null) {
       AppendCondition condition = AppendCondition.ifLength(ifLength);
       long number = sequence == null ? appender.lastSequence() + 1 : sequence;
@@ -246,7 +245,7 @@ public final class AppendCommand implements Callable<Integer> {
     return sequence == null ? appender::appendAsync : new SequencedSender(appender, sequence);
   }
 
-  private byte[] whole(InputStream in) throws IOException, CommandFailure {
+  private byte[] readSingleRecord(InputStream in) throws IOException, CommandFailure {
     byte[] bytes = in.readNBytes(Limits.RECORD_BYTES_MAX + 1);
     if (bytes.length > Limits.RECORD_BYTES_MAX) {
       throw new CommandFailure(
@@ -256,7 +255,8 @@ public final class AppendCommand implements Callable<Integer> {
               + " --help");
     }
     if (bytes.length == 0 && sequence != null) {
-      // Who was to write them may have failed: an empty record would keep their sequence for good.
+      // The producer of the input may have failed, and an empty record would use up the sequence
+      // number.
       throw new CommandFailure(
           ExitCode.EXISTS,
           "the input is empty: nothing was appended, and sequence " + sequence + " is still unused",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code cp}. */
+/** {@code cp}: copies files and directories within the cluster. */
 @Command(
     name = "cp",
     mixinStandardHelpOptions = true,
@@ -61,13 +61,13 @@ public final class CopyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Operands operands = Operands.of(first, rest);
-    TreeCopy.Options how = trees.with(force);
+    TreeCopy.Options copyOptions = trees.with(force);
     NewFile newFile = creation.newFile();
     try (OnceFs fs = cluster.connect()) {
       ClusterTree tree =
           new ClusterTree(
               fs, newFile, !copyData && newFile.equals(NewFile.DEFAULT), new CopiedPermissions(fs));
-      new TreeCopy(tree, tree, how, options::say)
+      new TreeCopy(tree, tree, copyOptions, options::say)
           .run(operands.expandForCopy(fs), operands.target(), options.output());
     }
     return 0;

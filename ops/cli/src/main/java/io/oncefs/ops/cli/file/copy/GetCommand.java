@@ -36,7 +36,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code get}. */
+/** {@code get}: copies files from the cluster to the local disk. */
 @Command(
     name = "get",
     mixinStandardHelpOptions = true,
@@ -77,7 +77,7 @@ public final class GetCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Operands operands = Operands.of(path, rest.isEmpty() ? List.of(".") : rest);
-    TreeCopy.Options how = trees.with(force);
+    TreeCopy.Options copyOptions = trees.with(force);
     local = rest.isEmpty() ? null : operands.target();
     try (OnceFs fs = cluster.connect()) {
       List<String> sources = operands.expandForCopy(fs);
@@ -89,7 +89,7 @@ public final class GetCommand implements Callable<Integer> {
         new TreeCopy(
                 new ClusterTree(fs, NewFile.DEFAULT, false),
                 new LocalTree(false),
-                how,
+                copyOptions,
                 options::say)
             .run(sources, operands.target(), options.output());
         return 0;
@@ -101,12 +101,12 @@ public final class GetCommand implements Callable<Integer> {
         return 0;
       }
       if (Files.isDirectory(target)) {
-        // The source comes first: if it is a directory too, that is the mistake.
+        // If the source is a directory too, report that error instead.
         fs.length(path);
         throw new CommandFailure(ExitCode.USAGE, "local " + target + " is a directory");
       }
       if (Files.exists(target) && !Files.isRegularFile(target)) {
-        // A device or a pipe: it is written to, never replaced.
+        // A device or a pipe is written to, and never replaced.
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.WRITE)) {
           options.output().print(copy(fs, out));
         }
@@ -167,7 +167,10 @@ public final class GetCommand implements Callable<Integer> {
     }
   }
 
-  /** The stream ends where its file did when it was opened; the path may lead to another by now. */
+  /**
+   * Copies the file as it was when opened. The path may refer to another file by then, so the stat
+   * only sizes the progress bar.
+   */
   private Map<String, Object> copy(OnceFs fs, OutputStream out) throws IOException {
     MessageDigest digest = Streams.sha256();
     Map<String, Object> result = new LinkedHashMap<>();

@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code put}. */
+/** {@code put}: copies local files into the cluster. */
 @Command(
     name = "put",
     mixinStandardHelpOptions = true,
@@ -96,7 +96,7 @@ public final class PutCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Operands operands = Operands.of(local, rest);
-    TreeCopy.Options how = trees.with(force);
+    TreeCopy.Options copyOptions = trees.with(force);
     NewFile newFile = creation.newFile();
     path = operands.target();
     if (!trees.recursive() && operands.sources().size() == 1) {
@@ -109,7 +109,10 @@ public final class PutCommand implements Callable<Integer> {
     }
     try (OnceFs fs = cluster.connect()) {
       new TreeCopy(
-              new LocalTree(!keepLinks), new ClusterTree(fs, newFile, false), how, options::say)
+              new LocalTree(!keepLinks),
+              new ClusterTree(fs, newFile, false),
+              copyOptions,
+              options::say)
           .run(operands.sources(), path, options.output());
     }
     return 0;
@@ -127,7 +130,7 @@ public final class PutCommand implements Callable<Integer> {
           ExitCode.USAGE,
           "--force and --writer cannot be combined: --force replaces the file, and --writer resumes"
               + " it",
-          anew());
+          overwriteCommand());
     }
     try (InputStream in = Streams.source(local);
         OnceFs fs = cluster.connect()) {
@@ -137,12 +140,14 @@ public final class PutCommand implements Callable<Integer> {
           Destination.resolve(
               fs, path, piped ? null : String.valueOf(Path.of(local).getFileName()));
       if (writer == null) {
-        requireFree(fs);
+        requireAvailableTarget(fs);
       }
       Upload upload;
       try (Progress progress = Progress.ofBytes("put " + path, size)) {
         upload =
-            writer == null ? whole(fs, in, newFile, progress) : resumed(fs, in, writer, progress);
+            writer == null
+                ? uploadAtomically(fs, in, newFile, progress)
+                : uploadResumably(fs, in, writer, progress);
       }
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("path", path);
@@ -151,39 +156,39 @@ public final class PutCommand implements Callable<Integer> {
       result.put("resumedAt", upload.resumedAt());
       result.put("sha256", upload.sha256());
       options.output().print(result);
-      sayWhatIsLeftBehind(fs);
+      reportAbandonedUploads(fs);
     }
   }
 
-  private void sayWhatIsLeftBehind(OnceFs fs) {
+  private void reportAbandonedUploads(OnceFs fs) {
     try {
-      AbandonedUploads.in(fs, path).say(options);
-    } catch (NotFound taken) {
-      // Whoever waited for the file has it: the next upload says what is left there.
+      AbandonedUploads.beside(fs, path).report(options);
+    } catch (NotFound moved) {
+      // A consumer has already moved the file. The next upload reports any abandoned ones.
       return;
-    } catch (OnceFsException unknown) {
-      options.say("copied, but could not check for abandoned uploads: " + unknown.getMessage());
+    } catch (OnceFsException failure) {
+      options.say("copied, but could not check for abandoned uploads: " + failure.getMessage());
     }
   }
 
-  private void requireFree(OnceFs fs) throws OnceFsException, CommandFailure {
+  private void requireAvailableTarget(OnceFs fs) throws OnceFsException, CommandFailure {
     try {
       if (fs.stat(path).directory()) {
         throw new CommandFailure(ExitCode.USAGE, path + " is a directory");
       }
       if (!force) {
-        throw new CommandFailure(ExitCode.EXISTS, path + " exists", anew());
+        throw new CommandFailure(ExitCode.EXISTS, path + " exists", overwriteCommand());
       }
-    } catch (NotFound asItShouldBe) {
+    } catch (NotFound expected) {
       return;
     }
   }
 
-  private String anew() {
+  private String overwriteCommand() {
     return "oncefs put --force " + ShellQuote.of(local) + " " + ShellQuote.of(path);
   }
 
-  private String elsewhere(String name) {
+  private String newPathCommand(String name) {
     return "oncefs put --writer "
         + ShellQuote.of(name)
         + " "
@@ -192,33 +197,36 @@ public final class PutCommand implements Callable<Integer> {
         + ShellQuote.of(path + ".new");
   }
 
-  private Upload resumed(OnceFs fs, InputStream in, String name, Progress progress)
+  private Upload uploadResumably(OnceFs fs, InputStream in, String name, Progress progress)
       throws IOException, CommandFailure {
     creation.prepare(fs, path);
     try (Appender appender = fs.appender(path).writer(name).open();
         UploadedPrefix stored =
             UploadedPrefix.of(
-                fs, path, appender, new UploadedPrefix.Next(anew(), elsewhere(name)))) {
+                fs,
+                path,
+                appender,
+                new UploadedPrefix.Remedies(overwriteCommand(), newPathCommand(name)))) {
       Upload upload = Upload.stream(appender, in, stored, progress);
       upload.requireLength(fs, path, stored);
       return upload;
     }
   }
 
-  /** Under another name until it is complete, so that nobody ever sees half a file. */
-  private Upload whole(OnceFs fs, InputStream in, NewFile newFile, Progress progress)
+  /** Uploads under a temporary name and then renames, so that no reader sees a partial file. */
+  private Upload uploadAtomically(OnceFs fs, InputStream in, NewFile newFile, Progress progress)
       throws IOException, CommandFailure {
-    TemporaryUpload unfinished = TemporaryUpload.create(fs, path, newFile, options::say);
+    TemporaryUpload temporary = TemporaryUpload.create(fs, path, newFile, options::say);
     try {
-      Upload upload = Upload.fill(fs, unfinished.path(), in, progress);
+      Upload upload = Upload.fill(fs, temporary.path(), in, progress);
       if (isUnderQuota(fs, path)) {
         // This seals the last chunk, which the quota would otherwise charge at its capacity.
-        fs.truncate(unfinished.path(), upload.length());
+        fs.truncate(temporary.path(), upload.length());
       }
-      unfinished.complete(force);
+      temporary.complete(force);
       return upload;
     } catch (IOException | CommandFailure | RuntimeException failed) {
-      unfinished.discard(failed);
+      temporary.discard(failed);
       throw failed;
     }
   }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code attr}. */
+/** {@code attr}: manages the attributes of a file or directory. */
 @Command(
     name = "attr",
     mixinStandardHelpOptions = true,

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code clone}. */
+/** {@code clone}: creates a copy of a file that shares its chunks. */
 @Command(
     name = "clone",
     mixinStandardHelpOptions = true,

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code concat}. */
+/** {@code concat}: moves the contents of files to the end of another. */
 @Command(
     name = "concat",
     mixinStandardHelpOptions = true,

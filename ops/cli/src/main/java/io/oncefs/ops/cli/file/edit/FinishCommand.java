@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code finish}. */
+/** {@code finish}: makes files final. */
 @Command(
     name = "finish",
     mixinStandardHelpOptions = true,

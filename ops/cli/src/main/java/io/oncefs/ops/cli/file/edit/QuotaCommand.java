@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quota}. */
+/** {@code quota}: manages the limits of directory trees. */
 @Command(
     name = "quota",
     mixinStandardHelpOptions = true,

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code retention}. */
+/** {@code retention}: manages the maximum age and size of files. */
 @Command(
     name = "retention",
     mixinStandardHelpOptions = true,
@@ -92,12 +92,13 @@ public final class RetentionCommand {
     try (OnceFs fs = cluster.connect()) {
       Optional<RetentionInfo> found = fs.retention(path);
       Retention limits = found.map(RetentionInfo::retention).orElse(Retention.FOREVER);
-      Map<String, @Nullable Object> parts = new LinkedHashMap<>();
-      parts.put("path", path);
-      parts.put("maxAgeMs", limits.maxAge().isZero() ? null : limits.maxAge().toMillis());
-      parts.put("maxBytes", limits.maxBytes() == 0 ? null : sizes.cell(limits.maxBytes(), options));
-      parts.put("setAt", found.map(RetentionInfo::path).orElse(null));
-      options.output().print(parts);
+      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+      fields.put("path", path);
+      fields.put("maxAgeMs", limits.maxAge().isZero() ? null : limits.maxAge().toMillis());
+      fields.put(
+          "maxBytes", limits.maxBytes() == 0 ? null : sizes.cell(limits.maxBytes(), options));
+      fields.put("setAt", found.map(RetentionInfo::path).orElse(null));
+      options.output().print(fields);
     }
     return 0;
   }

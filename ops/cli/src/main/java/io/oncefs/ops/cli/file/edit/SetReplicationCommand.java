@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code setrep}. */
+/** {@code setrep}: changes the replication factor of files. */
 @Command(
     name = "setrep",
     mixinStandardHelpOptions = true,
@@ -107,12 +107,12 @@ public final class SetReplicationCommand implements Callable<Integer> {
             }
             return files.isEmpty();
           });
-    } catch (Await.TookTooLong late) {
+    } catch (Await.TimedOut timeout) {
       throw new CommandFailure(
           ExitCode.UNHEALTHY,
-          late.getMessage() + "; the setting is kept",
+          timeout.getMessage() + "; the setting is kept",
           "oncefs cluster health",
-          late);
+          timeout);
     }
   }
 

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code snapshot}. */
+/** {@code snapshot}: manages read-only copies of directory trees. */
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,

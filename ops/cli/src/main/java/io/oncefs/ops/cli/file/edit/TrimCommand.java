@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code trim}. */
+/** {@code trim}: drops the beginning of a file. */
 @Command(
     name = "trim",
     mixinStandardHelpOptions = true,

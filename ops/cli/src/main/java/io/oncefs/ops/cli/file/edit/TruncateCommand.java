@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code truncate}. */
+/** {@code truncate}: shortens a file. */
 @Command(
     name = "truncate",
     mixinStandardHelpOptions = true,

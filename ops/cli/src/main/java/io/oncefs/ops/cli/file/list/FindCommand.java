@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code find}. */
+/** {@code find}: prints the paths in a tree that pass the given tests. */
 @Command(
     name = "find",
     mixinStandardHelpOptions = true,
@@ -124,11 +124,11 @@ public final class FindCommand implements Callable<Integer> {
     List<Predicate<FileInfo>> tests = tests();
     GridPrinter json = options.output().pages("type", "length", "modified", "path");
     PathFailures failures = new PathFailures();
-    InexactLengths unknown = new InexactLengths();
+    InexactLengths inexact = new InexactLengths();
     TreeWalk.Visitor visitor =
         (each, depth) -> {
           if (!size.isEmpty()) {
-            unknown.look(each);
+            inexact.check(each);
           }
           if (depth >= depthMin && tests.stream().allMatch(test -> test.test(each))) {
             print(each, json);
@@ -143,7 +143,7 @@ public final class FindCommand implements Callable<Integer> {
       json.end();
     }
     command.commandLine().getOut().flush();
-    unknown.say(options);
+    inexact.report(options);
     failures.throwIfAny();
     return 0;
   }

@@ -11,16 +11,16 @@ final class InexactLengths {
   private @Nullable String first;
   private int count;
 
-  /** Remembers the file if it is one of them. */
-  void look(FileInfo file) {
+  /** Records the file if its length is inexact. */
+  void check(FileInfo file) {
     if (!file.lengthExact()) {
       first = first == null ? file.path() : first;
       count++;
     }
   }
 
-  /** Names them, unless there are none. */
-  void say(OutputOptions options) {
+  /** Prints a warning if any file was recorded. */
+  void report(OutputOptions options) {
     if (first != null) {
       options.say(
           "the length of "

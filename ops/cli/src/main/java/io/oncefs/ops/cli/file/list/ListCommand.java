@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ls}. */
+/** {@code ls}: lists files and directories. */
 @Command(
     name = "ls",
     mixinStandardHelpOptions = true,
@@ -56,7 +56,7 @@ public final class ListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    InexactLengths unknown = new InexactLengths();
+    InexactLengths inexact = new InexactLengths();
     PathFailures failures = new PathFailures();
     GridPrinter rows = options.output().pages(columns());
     int depthMax = itself ? 0 : recursive ? Integer.MAX_VALUE : 1;
@@ -64,7 +64,7 @@ public final class ListCommand implements Callable<Integer> {
         (each, depth) -> {
           if (depth > 0 || itself || !each.directory()) {
             rows.row(cells(each));
-            unknown.look(each);
+            inexact.check(each);
           }
         };
     try (OnceFs fs = cluster.connect()) {
@@ -76,7 +76,7 @@ public final class ListCommand implements Callable<Integer> {
         rows.end();
       }
     }
-    unknown.say(options);
+    inexact.report(options);
     failures.throwIfAny();
     return 0;
   }

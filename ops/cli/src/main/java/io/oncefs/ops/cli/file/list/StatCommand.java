@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code stat}. */
+/** {@code stat}: shows the metadata of files and directories. */
 @Command(
     name = "stat",
     mixinStandardHelpOptions = true,
@@ -63,29 +63,29 @@ public final class StatCommand implements Callable<Integer> {
   }
 
   private void print(OnceFs fs, FileInfo info) throws OnceFsException {
-    Map<String, @Nullable Object> parts = new LinkedHashMap<>();
-    parts.put("path", info.path());
-    parts.put("type", info.directory() ? "dir" : "file");
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("path", info.path());
+    fields.put("type", info.directory() ? "dir" : "file");
     if (!info.directory()) {
-      parts.put("length", sizes.cell(info.length(), options));
-      parts.put("chunks", info.chunks());
-      parts.put("replication", info.replication());
+      fields.put("length", sizes.cell(info.length(), options));
+      fields.put("chunks", info.chunks());
+      fields.put("replication", info.replication());
     }
-    parts.put("created", Instant.ofEpochMilli(info.createdMillis()).toString());
-    parts.put("modified", Instant.ofEpochMilli(info.modifiedMillis()).toString());
-    parts.put("id", info.id());
+    fields.put("created", Instant.ofEpochMilli(info.createdMillis()).toString());
+    fields.put("modified", Instant.ofEpochMilli(info.modifiedMillis()).toString());
+    fields.put("id", info.id());
     if (!info.directory()) {
-      parts.put("chunkBytes", sizes.cell(info.chunkBytes(), options));
-      parts.put("firstOffset", sizes.cell(info.firstOffset(), options));
-      parts.put("finished", info.finished());
+      fields.put("chunkBytes", sizes.cell(info.chunkBytes(), options));
+      fields.put("firstOffset", sizes.cell(info.firstOffset(), options));
+      fields.put("finished", info.finished());
     }
-    parts.put("inSnapshot", info.inSnapshot());
+    fields.put("inSnapshot", info.inSnapshot());
     if (Credentials.processDefault().connectsWithTls()) {
       FilePermissions permissions = fs.permissions(info.path());
-      parts.put("owner", permissions.owner().isEmpty() ? null : permissions.owner());
-      parts.put("group", permissions.group().isEmpty() ? null : permissions.group());
-      parts.put("mode", String.format(Locale.ROOT, "%04o", permissions.mode()));
+      fields.put("owner", permissions.owner().isEmpty() ? null : permissions.owner());
+      fields.put("group", permissions.group().isEmpty() ? null : permissions.group());
+      fields.put("mode", String.format(Locale.ROOT, "%04o", permissions.mode()));
     }
-    options.output().print(parts);
+    options.output().print(fields);
   }
 }

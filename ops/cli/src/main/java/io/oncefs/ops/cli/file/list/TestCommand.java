@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code test}. */
+/** {@code test}: tests a path, and reports the result as its exit code. */
 @Command(
     name = "test",
     mixinStandardHelpOptions = true,

@@ -10,12 +10,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** What lies at and below a path. */
+/** Counts the files, directories, bytes and chunks at and below a path. */
 public final class Usage {
-  /** The last one is next: so those along one way down wait, not a whole level of the tree. */
-  private final Deque<String> waiting = new ArrayDeque<>();
+  /** A stack, so that the walk is depth first and never holds a whole level of the tree. */
+  private final Deque<String> pending = new ArrayDeque<>();
 
-  private final Consumer<FileInfo> seen;
+  private final Consumer<FileInfo> onFile;
   private long files;
   private long directories;
   private long bytes;
@@ -23,17 +23,17 @@ public final class Usage {
 
   private long tooDeep;
 
-  public Usage(Consumer<FileInfo> seen) {
-    this.seen = seen;
+  public Usage(Consumer<FileInfo> onFile) {
+    this.onFile = onFile;
   }
 
   /**
-   * Walks the tree.
+   * Walks a tree.
    *
-   * @param seen hears of every file
+   * @param onFile called for every file
    */
-  static Usage of(OnceFs fs, FileInfo top, Consumer<FileInfo> seen) throws OnceFsException {
-    Usage usage = new Usage(seen);
+  static Usage of(OnceFs fs, FileInfo top, Consumer<FileInfo> onFile) throws OnceFsException {
+    Usage usage = new Usage(onFile);
     usage.add(fs, top);
     return usage;
   }
@@ -41,10 +41,10 @@ public final class Usage {
   /** Walks another tree and adds it to the totals. */
   public void add(OnceFs fs, FileInfo top) throws OnceFsException {
     count(top);
-    while (!waiting.isEmpty()) {
+    while (!pending.isEmpty()) {
       try {
-        fs.forEachEntry(waiting.pop(), this::count);
-      } catch (InvalidArgument noPath) {
+        fs.forEachEntry(pending.pop(), this::count);
+      } catch (InvalidArgument pathTooLong) {
         tooDeep++;
       }
     }
@@ -53,9 +53,9 @@ public final class Usage {
   private void count(FileInfo each) {
     if (each.directory()) {
       directories++;
-      waiting.push(each.path());
+      pending.push(each.path());
     } else {
-      seen.accept(each);
+      onFile.accept(each);
       files++;
       bytes += ReadableBytes.of(each);
       chunks += each.chunks();
@@ -79,15 +79,15 @@ public final class Usage {
   }
 
   /**
-   * Directories that no path leads to, because their tree was moved down; what is in them is not
-   * counted.
+   * Returns the number of directories that a move has put beyond the path length limit. Their
+   * contents are not counted.
    */
   public long tooDeep() {
     return tooDeep;
   }
 
-  /** Empty, or what to tell who asked: that not everything was counted. */
-  public String remark() {
+  /** Returns a warning if some directories could not be counted, or else an empty string. */
+  public String warning() {
     return tooDeep == 0
         ? ""
         : Counted.of(tooDeep, "directory is", "directories are")

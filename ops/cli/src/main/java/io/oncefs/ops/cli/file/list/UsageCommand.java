@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code du}. */
+/** {@code du}: shows the space that a tree uses. */
 @Command(
     name = "du",
     mixinStandardHelpOptions = true,
@@ -53,8 +53,8 @@ public final class UsageCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     try (OnceFs fs = cluster.connect()) {
       Grid grid = Grid.of("bytes", "files", "directories", "chunks", "path");
-      AbandonedUploads left = AbandonedUploads.byThisClock();
-      InexactLengths unknown = new InexactLengths();
+      AbandonedUploads abandoned = AbandonedUploads.byLocalClock();
+      InexactLengths inexact = new InexactLengths();
       for (String path : Globs.expand(fs, paths)) {
         FileInfo top = fs.stat(path);
         QuotaInfo quota =
@@ -78,11 +78,11 @@ public final class UsageCommand implements Callable<Integer> {
                 fs,
                 top,
                 file -> {
-                  left.look(file);
-                  unknown.look(file);
+                  abandoned.check(file);
+                  inexact.check(file);
                 });
         if (usage.tooDeep() > 0) {
-          options.say(path + ": " + usage.remark());
+          options.say(path + ": " + usage.warning());
         }
         grid.row(
             sizes.cell(usage.bytes(), options),
@@ -92,8 +92,8 @@ public final class UsageCommand implements Callable<Integer> {
             path);
       }
       options.output().print(grid);
-      unknown.say(options);
-      left.say(options);
+      inexact.report(options);
+      abandoned.report(options);
     }
     return 0;
   }

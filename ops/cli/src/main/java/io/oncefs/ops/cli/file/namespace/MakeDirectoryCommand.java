@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code mkdir}. */
+/** {@code mkdir}: creates directories. */
 @Command(
     name = "mkdir",
     mixinStandardHelpOptions = true,

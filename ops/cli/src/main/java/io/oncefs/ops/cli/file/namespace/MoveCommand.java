@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code mv}. */
+/** {@code mv}: moves or renames files and directories. */
 @Command(
     name = "mv",
     mixinStandardHelpOptions = true,

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code rm}. */
+/** {@code rm}: moves files and directories to the trash. */
 @Command(
     name = "rm",
     mixinStandardHelpOptions = true,
@@ -114,7 +114,7 @@ public final class RemoveCommand implements Callable<Integer> {
               + Counted.of(usage.bytes(), "byte")
               + ") and "
               + Counted.of(usage.directories(), "directory", "directories")
-              + (usage.tooDeep() > 0 ? " (" + usage.remark() + ")" : "")
+              + (usage.tooDeep() > 0 ? " (" + usage.warning() + ")" : "")
               + "; nothing was removed (a removed tree stays in the trash for a while)",
           condition.isGiven()
               ? "add --yes"

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code touch}. */
+/** {@code touch}: creates empty files, or updates their modification time. */
 @Command(
     name = "touch",
     mixinStandardHelpOptions = true,

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code trash}: what was deleted and still takes space. */
+/** {@code trash}: frees the space of deleted files. */
 @Command(
     name = "trash",
     mixinStandardHelpOptions = true,
@@ -46,32 +46,32 @@ public final class TrashCommand {
       throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
       if (!yes) {
-        showWhatWouldGo(fs, path);
+        requireNothingToRemove(fs, path);
       }
-      long gone = yes ? fs.emptyTrash(path) : 0;
+      long removed = yes ? fs.emptyTrash(path) : 0;
       options.say(
-          gone == 0
+          removed == 0
               ? "the trash holds nothing that was deleted at or below " + path
-              : Counted.of(gone, "deletion")
+              : Counted.of(removed, "deletion")
                   + " permanently removed; the space will be freed soon");
     }
     return ExitCode.OK.number();
   }
 
-  /** Returns only if there is nothing. */
-  private static void showWhatWouldGo(OnceFs fs, String path)
+  /** Fails with a summary of what would be removed, unless that is nothing. */
+  private static void requireNothingToRemove(OnceFs fs, String path)
       throws CommandFailure, OnceFsException {
-    Deleted there = new Deleted();
-    fs.forEachDeleted(path, there);
-    if (there.files + there.directories > 0) {
+    Totals totals = new Totals();
+    fs.forEachDeleted(path, totals);
+    if (totals.files + totals.directories > 0) {
       throw new CommandFailure(
           ExitCode.USAGE,
           "this would permanently remove "
-              + Counted.of(there.files, "deleted file")
+              + Counted.of(totals.files, "deleted file")
               + " ("
-              + Counted.of(there.bytes, "byte")
+              + Counted.of(totals.bytes, "byte")
               + ") and "
-              + Counted.of(there.directories, "deleted directory", "deleted directories")
+              + Counted.of(totals.directories, "deleted directory", "deleted directories")
               + ", including all contents; nothing was done",
           path.equals("/")
               ? "oncefs trash empty --yes"
@@ -79,8 +79,8 @@ public final class TrashCommand {
     }
   }
 
-  /** Counts what was deleted. */
-  private static final class Deleted implements Consumer<DeletedInfo> {
+  /** Sums the entries of the trash. */
+  private static final class Totals implements Consumer<DeletedInfo> {
     private long files;
     private long directories;
     private long bytes;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code undelete}. */
+/** {@code undelete}: restores a file or directory from the trash. */
 @Command(
     name = "undelete",
     mixinStandardHelpOptions = true,
@@ -50,18 +50,18 @@ public final class UndeleteCommand implements Callable<Integer> {
     if (list != path.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "give a path, or --list", "oncefs undelete --list");
     }
-    return list ? show() : takeBack();
+    return list ? listTrash() : restore();
   }
 
-  private int takeBack() throws CommandFailure, OnceFsException {
+  private int restore() throws CommandFailure, OnceFsException {
     try (OnceFs fs = cluster.connect()) {
-      FileInfo back = fs.undelete(path, to.isEmpty() ? path : to);
-      options.say("restored " + back.path());
+      FileInfo restored = fs.undelete(path, to.isEmpty() ? path : to);
+      options.say("restored " + restored.path());
     }
     return ExitCode.OK.number();
   }
 
-  private int show() throws CommandFailure, OnceFsException {
+  private int listTrash() throws CommandFailure, OnceFsException {
     GridPrinter rows = options.output().pages("path", "kind", "length", "deleted", "leftSeconds");
     try (OnceFs fs = cluster.connect()) {
       fs.forEachDeleted(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code cat}. */
+/** {@code cat}: writes files to standard output. */
 @Command(
     name = "cat",
     mixinStandardHelpOptions = true,

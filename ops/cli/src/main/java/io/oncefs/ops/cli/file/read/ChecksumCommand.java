@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code checksum}. */
+/** {@code checksum}: prints the SHA-256 checksums of files. */
 @Command(
     name = "checksum",
     mixinStandardHelpOptions = true,

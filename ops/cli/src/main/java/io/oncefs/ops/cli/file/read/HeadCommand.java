@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code head}. */
+/** {@code head}: writes the beginning of a file to standard output. */
 @Command(
     name = "head",
     mixinStandardHelpOptions = true,

@@ -3,7 +3,7 @@ package io.oncefs.ops.cli.file.read;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Passes on what comes behind so many bytes, and then so many lines. */
+/** Drops a number of bytes and then a number of lines, and forwards the rest. */
 final class SkippingOutput extends OutputStream {
   private final OutputStream out;
   private long bytes;

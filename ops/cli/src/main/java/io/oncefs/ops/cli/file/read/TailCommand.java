@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tail}. */
+/** {@code tail}: writes the end of a file to standard output, and optionally follows it. */
 @Command(
     name = "tail",
     mixinStandardHelpOptions = true,
@@ -61,49 +61,54 @@ public final class TailCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    TailRange wanted = bytes == null ? lines : bytes;
-    if (wanted.number() < 0) {
+    TailRange range = bytes == null ? lines : bytes;
+    if (range.number() < 0) {
       throw new CommandFailure(
-          ExitCode.USAGE, "tail takes a number of 0 or more, not " + wanted.number());
+          ExitCode.USAGE, "tail takes a number of 0 or more, not " + range.number());
     }
     try (OnceFs fs = cluster.connect();
         ReadChannel channel = fs.channel(Globs.one(fs, path))) {
       long length = channel.size();
       // A new channel is at the first byte that was not trimmed.
       long first = channel.position();
-      long from = begin(wanted, channel, first, length);
-      OutputStream out = output(wanted, from - first);
+      long from = startOffset(range, channel, first, length);
+      OutputStream out = output(range, from - first);
       if (!follow) {
         copy(channel, from, length, out);
         return 0;
       }
       try (InputStream in = channel.tail(from)) {
-        pass(in, out);
+        copyUntilFinished(in, out);
       }
     }
     return 0;
   }
 
-  /** Where reading begins. */
-  private long begin(TailRange wanted, SeekableByteChannel channel, long first, long length)
+  /** Returns the offset at which reading begins. */
+  private long startOffset(TailRange range, SeekableByteChannel channel, long first, long length)
       throws IOException {
     if (bytes == null) {
-      return wanted.fromStart() ? first : LastLines.begin(channel, first, length, wanted.number());
+      return range.fromStart()
+          ? first
+          : LastLines.startOffset(channel, first, length, range.number());
     }
-    return wanted.fromStart()
-        ? first + Math.min(length - first, wanted.before())
-        : Math.max(first, length - wanted.number());
+    return range.fromStart()
+        ? first + Math.min(length - first, range.skipCount())
+        : Math.max(first, length - range.number());
   }
 
-  /** What is wanted may begin behind where reading does, and even where the file does not reach. */
-  private OutputStream output(TailRange wanted, long skipped) {
+  /**
+   * Returns an output that skips to the requested start, which may lie beyond the current end of
+   * the file.
+   */
+  private OutputStream output(TailRange range, long skipped) {
     OutputStream out = new StandardOutput();
-    if (!wanted.fromStart()) {
+    if (!range.fromStart()) {
       return out;
     }
     return bytes == null
-        ? new SkippingOutput(out, 0, wanted.before())
-        : new SkippingOutput(out, wanted.before() - skipped, 0);
+        ? new SkippingOutput(out, 0, range.skipCount())
+        : new SkippingOutput(out, range.skipCount() - skipped, 0);
   }
 
   private static void copy(SeekableByteChannel channel, long from, long end, OutputStream out)
@@ -119,8 +124,11 @@ public final class TailCommand implements Callable<Integer> {
     }
   }
 
-  /** Copies until the file is finished, however long that takes: the client says why it waits. */
-  private static void pass(InputStream in, OutputStream out) throws IOException {
+  /**
+   * Copies until the file is finished, and retries temporary failures forever. The client reports
+   * long waits.
+   */
+  private static void copyUntilFinished(InputStream in, OutputStream out) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
     while (true) {
       try {

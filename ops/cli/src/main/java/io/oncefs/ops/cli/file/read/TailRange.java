@@ -15,8 +15,8 @@ record TailRange(long number, boolean fromStart) {
     return new TailRange(number, false);
   }
 
-  /** How many there are before it; only if it counts from the start. */
-  long before() {
+  /** Returns the number of lines or bytes to skip. Applies only if {@link #fromStart} is true. */
+  long skipCount() {
     return Math.max(0, number - 1);
   }
 
@@ -25,13 +25,13 @@ record TailRange(long number, boolean fromStart) {
     return (fromStart ? "+" : "") + number;
   }
 
-  /** Understands the two notations of tail(1). */
+  /** Parses the two notations of tail(1), N and +N. */
   static final class Converter implements ITypeConverter<TailRange> {
     @Override
     public TailRange convert(String text) {
       try {
         return new TailRange(Long.parseLong(text), text.startsWith("+"));
-      } catch (NumberFormatException noNumber) {
+      } catch (NumberFormatException malformed) {
         throw new TypeConversionException("'" + text + "' is not N or +N");
       }
     }

@@ -21,10 +21,10 @@ public final class AbandonedUploads {
   private static final Pattern NAME =
       Pattern.compile(Pattern.quote(TemporaryUpload.PREFIX) + "[0-9a-f]{1,16}");
 
-  /** An upload that is younger may still be under way. */
+  /** A younger upload may still be in progress. */
   private static final long AGE_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  private static final int LOOK_MAX = 100;
+  private static final int LISTED_MAX = 100;
 
   private final List<String> paths = new ArrayList<>();
   private final long nowMillis;
@@ -33,36 +33,42 @@ public final class AbandonedUploads {
     this.nowMillis = nowMillis;
   }
 
-  /** Nothing yet; ages go by the clock of this machine, which may not be that of the masters. */
-  public static AbandonedUploads byThisClock() {
+  /**
+   * Creates an empty collector that measures ages by the local clock, which may differ from the
+   * masters'.
+   */
+  public static AbandonedUploads byLocalClock() {
     return new AbandonedUploads(new RealHost(new HaltOnFault()).clock().wallMillis());
   }
 
-  /** Nothing yet; ages go by the masters' clocks, as of an upload that has just ended. */
+  /**
+   * Creates an empty collector that measures ages by the masters' clock, taken from a file that was
+   * just uploaded.
+   */
   static AbandonedUploads asOf(FileInfo uploaded) {
     return new AbandonedUploads(uploaded.modifiedMillis());
   }
 
   /**
-   * What stands in the directory of a path to which a file was just uploaded.
+   * Collects the abandoned uploads in the directory of a file that was just uploaded.
    *
-   * @throws NotFound if that file was taken away by now: nothing else tells the masters' time
+   * @throws NotFound if that file, which supplies the masters' time, has been moved or deleted
    */
-  public static AbandonedUploads in(OnceFs fs, String path) throws OnceFsException {
+  public static AbandonedUploads beside(OnceFs fs, String path) throws OnceFsException {
     String directory = TemporaryUpload.directory(path);
     String listed = directory.length() > 1 ? directory.substring(0, directory.length() - 1) : "/";
-    // What follows there by name is seldom one of them; and to list a file that grows takes a call.
+    // List one entry first. Usually there is no upload, and listing a growing file costs a call.
     List<FileInfo> first = fs.list(listed, TemporaryUpload.PREFIX, 1);
     if (first.isEmpty() || !first.get(0).name().startsWith(TemporaryUpload.PREFIX)) {
-      return byThisClock();
+      return byLocalClock();
     }
-    AbandonedUploads left = asOf(fs.stat(path));
-    fs.list(listed, TemporaryUpload.PREFIX, LOOK_MAX).forEach(left::look);
-    return left;
+    AbandonedUploads abandoned = asOf(fs.stat(path));
+    fs.list(listed, TemporaryUpload.PREFIX, LISTED_MAX).forEach(abandoned::check);
+    return abandoned;
   }
 
-  /** Remembers the file if it is one of them. */
-  public void look(FileInfo file) {
+  /** Records the file if it is an abandoned upload. */
+  public void check(FileInfo file) {
     boolean old = nowMillis - file.modifiedMillis() > AGE_MILLIS;
     if (old && !file.directory() && NAME.matcher(file.name()).matches()) {
       paths.add(file.path());
@@ -73,8 +79,8 @@ public final class AbandonedUploads {
     return paths;
   }
 
-  /** Names them, unless there are none. */
-  public void say(OutputOptions options) {
+  /** Prints a warning if any upload was recorded. */
+  public void report(OutputOptions options) {
     if (!paths.isEmpty()) {
       String first = paths.get(0);
       options.say(

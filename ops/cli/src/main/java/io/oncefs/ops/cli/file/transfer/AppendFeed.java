@@ -15,42 +15,44 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends records on a thread of its own, so that outcomes can be told while the next record is
- * waited for.
+ * Reads and sends records on its own thread, so that the caller can report outcomes while the input
+ * blocks.
  */
 public final class AppendFeed {
-  /** Outcomes that wait to be told; the appender's own limit is in bytes. */
-  private static final int WAITING_MAX = 10_000;
+  /**
+   * The limit on outcomes that are not yet reported. The appender's own limit counts only bytes.
+   */
+  private static final int UNREPORTED_MAX = 10_000;
 
   private final Records records;
-  private final Sending sending;
-  private final Semaphore room = new Semaphore(WAITING_MAX);
+  private final Sender sender;
+  private final Semaphore permits = new Semaphore(UNREPORTED_MAX);
 
-  /** In the order they were sent; behind the last one an empty element. */
+  /** The outcomes in the order of sending. An empty element marks the end. */
   private final BlockingQueue<Optional<CompletableFuture<AppendResult>>> sent =
       new LinkedBlockingQueue<>();
 
-  private volatile @Nullable Exception cut;
-  private boolean ended;
+  private volatile @Nullable Exception failure;
+  private boolean stopped;
 
-  private AppendFeed(Records records, Sending sending) {
+  private AppendFeed(Records records, Sender sender) {
     this.records = records;
-    this.sending = sending;
+    this.sender = sender;
   }
 
-  /** Where records come from. */
+  /** The source of the records. */
   public interface Records {
-    /** The next one, or null; may take any time. */
+    /** Returns the next record, or null at the end. It may block indefinitely. */
     byte @Nullable [] next() throws IOException, CommandFailure;
   }
 
-  /** Where they go. */
-  public interface Sending {
+  /** Appends one record. */
+  public interface Sender {
     CompletableFuture<AppendResult> send(byte[] each) throws IOException;
   }
 
-  public static AppendFeed start(Records records, Sending sending) {
-    AppendFeed feed = new AppendFeed(records, sending);
+  public static AppendFeed start(Records records, Sender sender) {
+    AppendFeed feed = new AppendFeed(records, sender);
     Threads.start("append", feed::run);
     return feed;
   }
@@ -59,30 +61,30 @@ public final class AppendFeed {
     try {
       byte[] each = records.next();
       while (each != null && send(each)) {
-        room.acquire();
+        permits.acquire();
         each = records.next();
       }
     } catch (IOException | CommandFailure | RuntimeException failed) {
-      cut = failed;
-    } catch (InterruptedException stop) {
-      cut = new InterruptedIOException("interrupted while appending");
+      failure = failed;
+    } catch (InterruptedException interrupted) {
+      failure = new InterruptedIOException("interrupted while appending");
     }
     sent.add(Optional.empty());
   }
 
   private synchronized boolean send(byte[] each) throws IOException {
-    if (!ended) {
-      sent.add(Optional.of(sending.send(each)));
+    if (!stopped) {
+      sent.add(Optional.of(sender.send(each)));
     }
-    return !ended;
+    return !stopped;
   }
 
   /**
-   * The outcome to be of the next record; null after the last one.
+   * Returns the future outcome of the next record, or null after the last one.
    *
-   * @param idle is run before this waits
-   * @throws IOException what kept further records from being sent
-   * @throws CommandFailure likewise
+   * @param idle runs before this method blocks
+   * @throws IOException if reading or sending a record failed
+   * @throws CommandFailure if the input is invalid
    */
   @Nullable CompletableFuture<AppendResult> next(Runnable idle) throws IOException, CommandFailure {
     if (sent.isEmpty()) {
@@ -90,19 +92,19 @@ public final class AppendFeed {
     }
     try {
       Optional<CompletableFuture<AppendResult>> next = sent.take();
-      room.release();
+      permits.release();
       if (next.isEmpty()) {
-        throwCut();
+        rethrowFailure();
       }
       return next.orElse(null);
-    } catch (InterruptedException stop) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for more to append");
     }
   }
 
-  private void throwCut() throws IOException, CommandFailure {
-    Exception failed = cut;
+  private void rethrowFailure() throws IOException, CommandFailure {
+    Exception failed = failure;
     if (failed instanceof IOException known) {
       throw known;
     } else if (failed instanceof CommandFailure known) {
@@ -112,11 +114,11 @@ public final class AppendFeed {
     }
   }
 
-  /** Sends nothing more; returns what was sent and not told yet. */
-  synchronized List<CompletableFuture<AppendResult>> end() {
-    ended = true;
+  /** Stops sending, and returns the outcomes that {@link #next} has not returned yet. */
+  synchronized List<CompletableFuture<AppendResult>> stopSending() {
+    stopped = true;
     List<Optional<CompletableFuture<AppendResult>>> rest = new ArrayList<>();
-    room.release(sent.drainTo(rest));
+    permits.release(sent.drainTo(rest));
     return rest.stream().flatMap(Optional::stream).toList();
   }
 }

@@ -12,10 +12,13 @@ import io.oncefs.ops.cli.command.ShellQuote;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** Prints what became of each append, and counts it for who would begin again. */
+/**
+ * Prints the outcome of each append, and counts the outcomes to warn a user who might repeat the
+ * command.
+ */
 public final class AppendReport {
   private final RowPrinter rows;
-  private long made;
+  private long committed;
   private long inDoubt;
   private long truncated;
 
@@ -24,11 +27,12 @@ public final class AppendReport {
   }
 
   /**
-   * Prints the outcomes of all that is sent; nothing more is sent once they cannot be printed.
+   * Prints the outcome of every record. The first failure, also one of printing, stops the feed.
+   * Records that were already sent are still printed, because a user who does not see a committed
+   * record would append it again.
    *
-   * @throws IOException the first failure; what was sent before it came has an outcome too, each of
-   *     its own, and is printed: who does not hear of one that is on record would append it again
-   * @throws CommandFailure likewise
+   * @throws IOException the first failure
+   * @throws CommandFailure if the input is invalid
    */
   public void printAll(AppendFeed feed) throws IOException, CommandFailure {
     try {
@@ -38,15 +42,15 @@ public final class AppendReport {
         rows.requireWritten();
         each = feed.next(rows::flush);
       }
-    } catch (IOException | CommandFailure cut) {
-      for (CompletableFuture<AppendResult> each : feed.end()) {
+    } catch (IOException | CommandFailure cause) {
+      for (CompletableFuture<AppendResult> each : feed.stopSending()) {
         try {
           print(each);
         } catch (IOException failed) {
-          cut.addSuppressed(failed);
+          cause.addSuppressed(failed);
         }
       }
-      throw cut;
+      throw cause;
     }
   }
 
@@ -60,8 +64,8 @@ public final class AppendReport {
       rows.flush();
     }
     try {
-      AppendResult result = Futures.of(outcome);
-      made++;
+      AppendResult result = Futures.await(outcome);
+      committed++;
       truncated += result.truncated() ? 1 : 0;
       rows.row(result.sequence(), result.offset(), result.length(), result.duplicate());
     } catch (IOException failed) {
@@ -73,24 +77,24 @@ public final class AppendReport {
   }
 
   /**
-   * What to say of a failure if the appends had no sequences of their own: then the command run
-   * again makes all of them once more.
+   * Describes a failure of appends without explicit sequence numbers, which repeating the command
+   * would append again.
    */
-  public CommandFailure notRepeatable(Exception cut, String path) {
-    CommandFailure known = FailureMapper.of(cut);
-    if (made + inDoubt == 0) {
-      return known;
+  public CommandFailure notRepeatable(Exception cause, String path) {
+    CommandFailure mapped = FailureMapper.of(cause);
+    if (committed + inDoubt == 0) {
+      return mapped;
     }
-    // To try again is what a script must not do now.
-    ExitCode code = known.code() == ExitCode.UNAVAILABLE ? ExitCode.FAILED : known.code();
+    // The exit code must not invite a script to retry.
+    ExitCode code = mapped.code() == ExitCode.UNAVAILABLE ? ExitCode.FAILED : mapped.code();
     return new CommandFailure(
         inDoubt > 0 ? ExitCode.OUTCOME_UNKNOWN : code,
-        known.getMessage()
+        mapped.getMessage()
             + "; appends committed: "
-            + made
+            + committed
             + (inDoubt > 0 ? ", with unknown outcome: " + inDoubt : "")
             + "; without --sequence, repeating the command appends them again",
         "oncefs tail " + ShellQuote.of(path),
-        cut);
+        cause);
   }
 }

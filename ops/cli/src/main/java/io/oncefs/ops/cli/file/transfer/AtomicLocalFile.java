@@ -40,71 +40,79 @@ public final class AtomicLocalFile implements AutoCloseable {
     this.channel = FileChannel.open(part, Set.of(CREATE_NEW, WRITE), attributes);
   }
 
-  /** Empty so far. If the target is a link to a file, that file is meant. */
+  /**
+   * Creates an empty temporary file. If the target is a link, the file that it points to is
+   * replaced.
+   */
   public static AtomicLocalFile begin(Path target) throws IOException {
-    // Nobody else's: the same file may be fetched to the same place by two at once. And without the
-    // target's name, which may be as long as names can be.
+    // The name is random, because two processes may fetch to the same target. It omits the target's
+    // name, which may already have the maximum length.
     long random = new RealHost(new HaltOnFault()).entropy().nextLong();
     AtomicLocalFile file = begin(target, "get-" + Long.toHexString(random) + ".part");
     file.part.toFile().deleteOnExit();
     return file;
   }
 
-  /** The same under a given temporary name, which the caller cleans up if the process ends. */
+  /**
+   * Creates the temporary file under a given name. The caller removes it if the process exits
+   * early.
+   */
   public static AtomicLocalFile begin(Path target, String partName) throws IOException {
     return Files.exists(target)
         ? new AtomicLocalFile(target.toRealPath(), partName, PRIVATE)
         : new AtomicLocalFile(target, partName);
   }
 
-  /** Takes its bytes; not to be closed. */
+  /** Returns the stream for the content. The caller must not close it. */
   public OutputStream out() {
     return Channels.newOutputStream(channel);
   }
 
   /**
-   * Gives it its name.
+   * Moves the file to its target, which must not exist.
    *
-   * @throws java.nio.file.FileAlreadyExistsException if another file has that by now
+   * @throws java.nio.file.FileAlreadyExistsException if the target has been created meanwhile
    */
   public void create() throws IOException {
     channel.force(true);
     try {
-      // A rename would replace what is there.
+      // Use a hard link, because a rename would replace an existing target.
       Files.createLink(target, part);
       Files.delete(part);
-    } catch (FileSystemException | UnsupportedOperationException takenOrNoLinks) {
-      // This looks first, and renames an instant later.
+    } catch (FileSystemException | UnsupportedOperationException existsOrUnsupported) {
+      // Files.move checks that the target is absent, but not atomically.
       Files.move(part, target);
     }
     DurableFiles.forceParent(target);
   }
 
-  /** Gives it its name, and the owner and permissions of a file that has that now. */
+  /**
+   * Moves the file to its target, and keeps the owner and permissions of a file that it replaces.
+   */
   public void replace() throws IOException {
     if (Files.exists(target)) {
-      resemble(Files.readAttributes(target, PosixFileAttributes.class));
+      copyPermissions(Files.readAttributes(target, PosixFileAttributes.class));
     }
     channel.force(true);
     DurableFiles.publish(part, target);
   }
 
-  private void resemble(PosixFileAttributes old) throws IOException {
-    PosixFileAttributeView fresh =
+  private void copyPermissions(PosixFileAttributes old) throws IOException {
+    PosixFileAttributeView view =
         Files.getFileAttributeView(part, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-    // Some file systems have the same for all files, and refuse to set any.
-    if (!fresh.readAttributes().permissions().equals(old.permissions())) {
-      fresh.setPermissions(old.permissions());
+    // Some file systems have fixed permissions, and refuse any attempt to set them.
+    if (!view.readAttributes().permissions().equals(old.permissions())) {
+      view.setPermissions(old.permissions());
     }
     try {
-      fresh.setGroup(old.group());
-      fresh.setOwner(old.owner());
+      view.setGroup(old.group());
+      view.setOwner(old.owner());
     } catch (FileSystemException notRoot) {
       LOG.debug("could not preserve the owner of {}", target, notRoot);
     }
   }
 
-  /** Removes it unless it got its name. */
+  /** Deletes the temporary file, unless it was moved to its target. */
   @Override
   public void close() throws IOException {
     try (channel) {

@@ -9,22 +9,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Takes lines off a stream as they are: bytes up to and with the line feed. */
+/** Splits a stream into lines of raw bytes, each including its newline. */
 public final class LineRecords {
   private final InputStream in;
-  private final boolean onlyWhole;
+  private final boolean requireNewline;
   private long number;
 
   /**
-   * @param onlyWhole refuse a last line without a line feed: more of it may come, and the record it
-   *     became would never be the line
+   * @param requireNewline whether to reject an unterminated last line, which may be incomplete
    */
-  public LineRecords(InputStream in, boolean onlyWhole) {
+  public LineRecords(InputStream in, boolean requireNewline) {
     this.in = new BufferedInputStream(in, 1 << 16);
-    this.onlyWhole = onlyWhole;
+    this.requireNewline = requireNewline;
   }
 
-  /** The next line with its end, or null; the last one may have none. */
+  /**
+   * Returns the next line with its newline, or null at the end. The last line may have no newline.
+   */
   public byte @Nullable [] next() throws IOException, CommandFailure {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     number++;
@@ -44,7 +45,7 @@ public final class LineRecords {
             "to copy a whole file, see oncefs put --help");
       }
     }
-    if (onlyWhole && line.size() > 0) {
+    if (requireNewline && line.size() > 0) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           "line " + number + " has no newline yet: not appended",

@@ -9,30 +9,30 @@ import java.util.concurrent.CompletableFuture;
  * Sends records with consecutive sequence numbers. An earlier run may already have committed some
  * of them.
  */
-public final class SequencedSender implements AppendFeed.Sending {
+public final class SequencedSender implements AppendFeed.Sender {
   private final Appender appender;
   private final long first;
-  private final long recorded;
+  private final long lastCommitted;
   private long next;
 
   /**
-   * @param appender just opened
-   * @param first the first record's sequence
+   * @param appender an appender that was just opened
+   * @param first the first record's sequence number
    */
   public SequencedSender(Appender appender, long first) {
     this.appender = appender;
     this.first = first;
-    this.recorded = appender.lastSequence();
+    this.lastCommitted = appender.lastSequence();
     this.next = first;
   }
 
   /**
-   * Nothing new goes out before all repetitions were found to be some: a refused one means that
-   * these are other records than those of the earlier run, or others stand before them.
+   * Waits until all repeated records are confirmed as duplicates before it sends the first new one.
+   * A rejection means that the input differs from that of the earlier run.
    */
   @Override
   public CompletableFuture<AppendResult> send(byte[] each) throws IOException {
-    if (next == recorded + 1 && next > first) {
+    if (next == lastCommitted + 1 && next > first) {
       appender.flush();
     }
     return appender.appendAsync(next++, each);

@@ -12,7 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Moving bytes between streams. */
+/** Opens, copies and digests streams. */
 public final class Streams {
   public static final String STANDARD = "-";
 
@@ -20,7 +20,7 @@ public final class Streams {
 
   private Streams() {}
 
-  /** A local file, or standard input for {@code -}. */
+  /** Opens a local file, or standard input for {@code -}. */
   public static InputStream source(String local) throws IOException, CommandFailure {
     if (local.equals(STANDARD)) {
       return System.in;
@@ -45,8 +45,8 @@ public final class Streams {
   public static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException everyJdkHasIt) {
-      throw new IllegalStateException(everyJdkHasIt);
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
     }
   }
 
@@ -54,7 +54,7 @@ public final class Streams {
     return HexFormat.of().formatHex(digest.digest());
   }
 
-  /** Copies up to so many bytes; returns how many there were. */
+  /** Copies at most {@code max} bytes, and returns how many were copied. */
   public static long copy(
       InputStream in, OutputStream out, long max, MessageDigest digest, Progress progress)
       throws IOException {

@@ -27,41 +27,41 @@ import java.util.function.Consumer;
  * it behind, and {@link AbandonedUploads} reports it once it is a day old.
  */
 public final class TemporaryUpload {
-  /** What the names of such files begin with. */
+  /** The prefix of the temporary names. */
   public static final String PREFIX = ".put-";
 
-  private static final long GOODBYE_SECONDS = 5;
+  private static final long CLEANUP_SECONDS = 5;
 
   private final OnceFs fs;
   private final String path;
   private final String target;
-  private final Consumer<String> say;
-  private boolean there;
+  private final Consumer<String> messages;
+  private boolean mayExist;
 
-  /** Whether the masters were asked to give it its name: they may have, whatever was heard. */
+  /** Whether the rename was requested. It may then have taken effect, whatever the reply was. */
   private volatile boolean completing;
 
   private boolean interrupted;
 
-  private TemporaryUpload(OnceFs fs, String path, String target, Consumer<String> say) {
+  private TemporaryUpload(OnceFs fs, String path, String target, Consumer<String> messages) {
     this.fs = fs;
     this.path = path;
     this.target = target;
-    this.say = say;
+    this.messages = messages;
   }
 
   /**
-   * An empty file under a name nobody else uses, in the directory of what it is to become.
+   * Creates an empty file with a unique name in the target's directory.
    *
-   * @param say hears what became of it if the process is asked to end
+   * @param messages receives the outcome if the process is asked to stop
    */
   public static TemporaryUpload create(
-      OnceFs fs, String target, NewFile newFile, Consumer<String> say)
+      OnceFs fs, String target, NewFile newFile, Consumer<String> messages)
       throws OnceFsException, InterruptedIOException {
     long random = new RealHost(new HaltOnFault()).entropy().nextLong();
     String path = directory(target) + PREFIX + String.format(Locale.ROOT, "%016x", random);
-    TemporaryUpload file = new TemporaryUpload(fs, path, target, say);
-    Threads.atExit("goodbye-put", file::sayGoodbye);
+    TemporaryUpload file = new TemporaryUpload(fs, path, target, messages);
+    Threads.atExit("goodbye-put", file::cleanUpAtExit);
     file.create(newFile);
     return file;
   }
@@ -71,21 +71,23 @@ public final class TemporaryUpload {
   }
 
   private synchronized void create(NewFile newFile) throws OnceFsException, InterruptedIOException {
-    requireGoingOn();
+    requireNotInterrupted();
     List<FilePermissions> replaced = NewFile.permissionsAt(fs, target).stream().toList();
-    there = true;
+    mayExist = true;
     try {
       newFile.create(fs, path, replaced);
     } catch (ReadOnly | QuotaExceeded | InvalidArgument | LimitExceeded | NotADirectory refused) {
-      there = false;
+      mayExist = false;
       throw refused;
     }
   }
 
-  /** Takes its name in one step, and the permissions of a file that it replaces. */
+  /**
+   * Renames the file to its target atomically. It takes the permissions of a file that it replaces.
+   */
   public synchronized void complete(boolean replace)
       throws OnceFsException, InterruptedIOException {
-    requireGoingOn();
+    requireNotInterrupted();
     Optional<FilePermissions> replaced =
         replace ? NewFile.permissionsAt(fs, target) : Optional.empty();
     completing = true;
@@ -97,10 +99,10 @@ public final class TemporaryUpload {
     } else {
       fs.rename(path, target);
     }
-    there = false;
+    mayExist = false;
   }
 
-  /** Removes it, if it can, after a failure that matters more. */
+  /** Deletes the file after a failure. A failure to delete is added to that one as suppressed. */
   public synchronized void discard(Exception failed) {
     try {
       remove();
@@ -109,44 +111,44 @@ public final class TemporaryUpload {
     }
   }
 
-  /** Whether it is certain that it did not take its name, and never will. */
+  /** Deletes the file. Returns whether it is certain that it was not renamed, and never will be. */
   private boolean remove() throws OnceFsException {
     boolean certain = true;
-    if (there) {
+    if (mayExist) {
       try {
         fs.delete(path, false);
       } catch (NotFound gone) {
         certain = !completing;
       }
-      there = false;
+      mayExist = false;
     }
     return certain;
   }
 
-  private void requireGoingOn() throws InterruptedIOException {
+  private void requireNotInterrupted() throws InterruptedIOException {
     if (interrupted) {
       throw new InterruptedIOException("interrupted; nothing was written to " + target);
     }
   }
 
-  /** The process ends; it waits for this, but not for ever. */
-  void sayGoodbye() {
+  /** Deletes the file as the process exits, and waits a few seconds at most. */
+  void cleanUpAtExit() {
     CountDownLatch done = new CountDownLatch(1);
-    Threads.start("remove-unfinished", () -> end(done));
+    Threads.start("remove-unfinished", () -> abort(done));
     try {
-      if (!done.await(GOODBYE_SECONDS, TimeUnit.SECONDS)) {
-        say.accept("oncefs: " + leftBehind() + "; next: oncefs rm " + ShellQuote.of(path));
+      if (!done.await(CLEANUP_SECONDS, TimeUnit.SECONDS)) {
+        messages.accept("oncefs: " + leftBehind() + "; next: oncefs rm " + ShellQuote.of(path));
       }
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interruption) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private synchronized void end(CountDownLatch done) {
+  private synchronized void abort(CountDownLatch done) {
     interrupted = true;
     try {
-      if (there) {
-        say.accept(
+      if (mayExist) {
+        messages.accept(
             remove()
                 ? "oncefs: interrupted; nothing was written to " + target
                 : "oncefs: interrupted; "
@@ -155,7 +157,7 @@ public final class TemporaryUpload {
                     + ShellQuote.of(target));
       }
     } catch (OnceFsException failed) {
-      say.accept("oncefs: " + leftBehind() + ": " + failed.getMessage());
+      messages.accept("oncefs: " + leftBehind() + ": " + failed.getMessage());
     } finally {
       done.countDown();
     }
@@ -171,7 +173,7 @@ public final class TemporaryUpload {
         : path + " is left behind";
   }
 
-  /** With its slash. */
+  /** Returns the parent directory of a path, with a trailing slash. */
   static String directory(String path) {
     return path.substring(0, path.lastIndexOf('/') + 1);
   }

@@ -17,10 +17,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that went into a file as records of equal size, whose sequence says where they stand.
+ * The result of uploading a stream as records of equal size, so that a record's sequence number
+ * determines its offset.
  *
- * @param records how many the stream made
- * @param resumedAt bytes that were there already
+ * @param records the number of records in the stream
+ * @param resumedAt the number of bytes that an earlier run had stored
  */
 public record Upload(long length, long records, long resumedAt, String sha256) {
   private static final int RECORD_BYTES_MAX = 1 << 20;
@@ -30,13 +31,13 @@ public record Upload(long length, long records, long resumedAt, String sha256) {
     return (int) Math.min(RECORD_BYTES_MAX, file.chunkBytes());
   }
 
-  /** Fills an empty file that nobody else writes to. */
+  /** Fills an empty file that has no other writer. */
   public static Upload fill(OnceFs fs, String path, InputStream in, Progress progress)
       throws IOException, CommandFailure {
     try (Appender appender = fs.appender(path).open();
-        UploadedPrefix nothing = UploadedPrefix.nothing(fs.stat(path))) {
-      Upload upload = stream(appender, in, nothing, progress);
-      upload.requireLength(fs, path, nothing);
+        UploadedPrefix noPrefix = UploadedPrefix.empty(fs.stat(path))) {
+      Upload upload = stream(appender, in, noPrefix, progress);
+      upload.requireLength(fs, path, noPrefix);
       return upload;
     }
   }
@@ -46,14 +47,15 @@ public record Upload(long length, long records, long resumedAt, String sha256) {
       throws OnceFsException, CommandFailure {
     long actual = fs.length(path);
     if (actual != length) {
-      throw stored.othersAppend(actual);
+      throw stored.concurrentWriter(actual);
     }
   }
 
   /**
-   * Appends the whole stream; records that an earlier run of the writer left are passed over.
+   * Appends the whole stream, and skips the records that an earlier run of the writer stored.
    *
-   * @throws CommandFailure if the stream does not begin with them, or another appends to the file
+   * @throws CommandFailure if the stream does not begin with them, or another writer appends to the
+   *     file
    */
   public static Upload stream(
       Appender appender, InputStream in, UploadedPrefix stored, Progress progress)
@@ -87,17 +89,17 @@ public record Upload(long length, long records, long resumedAt, String sha256) {
     return new Upload(length, sequence, resumedAt, Streams.hex(digest));
   }
 
-  /** Only where the stored part ends: a file that has grown since is not the writer's alone. */
+  /** Appends only if the file still ends at the stored prefix. Otherwise it has another writer. */
   private static void sendFirst(Appender appender, long offset, byte[] bytes, UploadedPrefix stored)
       throws IOException, CommandFailure {
     try {
       appender.append(bytes, AppendCondition.ifLength(offset));
     } catch (PreconditionFailed grown) {
-      throw stored.othersAppend(grown.length());
+      throw stored.concurrentWriter(grown.length());
     }
   }
 
-  /** What fails is thrown by the flush at the end; noticing it here only ends the reading early. */
+  /** The final flush throws any failure. Recording it here only stops the reading early. */
   private static void send(
       Appender appender,
       long sequence,

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class UploadedPrefix implements AutoCloseable {
   private final String path;
   private final String writer;
-  private final @Nullable Next next;
+  private final @Nullable Remedies remedies;
   private final long records;
   private final int recordBytes;
   private final long length;
@@ -29,36 +29,41 @@ public final class UploadedPrefix implements AutoCloseable {
   private long compared;
 
   private UploadedPrefix(
-      FileInfo file, String writer, @Nullable Next next, long records, InputStream content) {
+      FileInfo file,
+      String writer,
+      @Nullable Remedies remedies,
+      long records,
+      InputStream content) {
     this.path = file.path();
     this.recordBytes = Upload.recordBytes(file);
     this.writer = writer;
-    this.next = next;
+    this.remedies = remedies;
     this.records = records;
     this.length = file.length();
     this.content = content;
   }
 
   /**
-   * Commands that help if the upload cannot go on.
+   * The commands to suggest if the upload cannot be resumed.
    *
-   * @param anew puts what is there in the trash: for what the writer itself has put there
-   * @param elsewhere leaves it alone
+   * @param overwrite moves the stored file to the trash; suggested only if this writer wrote all of
+   *     it
+   * @param useNewPath leaves the stored file alone
    */
-  public record Next(String anew, String elsewhere) {}
+  public record Remedies(String overwrite, String useNewPath) {}
 
-  /** Of a file that was just made. */
-  static UploadedPrefix nothing(FileInfo file) {
+  /** Returns the empty prefix of a new file. */
+  static UploadedPrefix empty(FileInfo file) {
     return new UploadedPrefix(file, "", null, 0, InputStream.nullInputStream());
   }
 
   /**
-   * Looks at the file.
+   * Checks that the file holds exactly the writer's records, and opens it for comparison.
    *
-   * @param appender just opened, as the upload's writer: nothing of earlier runs comes in any more
-   * @throws CommandFailure if there is more in the file than their records, or something else
+   * @param appender just opened as the upload's writer, which has fenced all earlier runs
+   * @throws CommandFailure if the file holds anything else
    */
-  public static UploadedPrefix of(OnceFs fs, String path, Appender appender, Next next)
+  public static UploadedPrefix of(OnceFs fs, String path, Appender appender, Remedies remedies)
       throws IOException, CommandFailure {
     long records = appender.lastSequence();
     FileInfo file = fs.stat(path);
@@ -67,9 +72,9 @@ public final class UploadedPrefix implements AutoCloseable {
       throw new CommandFailure(
           ExitCode.EXISTS,
           path + " is trimmed, so the stored part cannot be verified",
-          next.elsewhere());
+          remedies.useNewPath());
     }
-    if (length != uploaded(appender, records, Upload.recordBytes(file))) {
+    if (length != uploadedLength(appender, records, Upload.recordBytes(file))) {
       throw new CommandFailure(
           ExitCode.EXISTS,
           path
@@ -80,13 +85,13 @@ public final class UploadedPrefix implements AutoCloseable {
               + " uploaded ("
               + Counted.of(records, "record")
               + ")",
-          next.elsewhere());
+          remedies.useNewPath());
     }
-    return new UploadedPrefix(file, appender.writer(), next, records, fs.open(path));
+    return new UploadedPrefix(file, appender.writer(), remedies, records, fs.open(path));
   }
 
-  /** The bytes of so many records of an upload; -1 if others stand between them. */
-  private static long uploaded(Appender appender, long records, int recordBytes)
+  /** Returns the length of the uploaded records, or -1 if other data lies between them. */
+  private static long uploadedLength(Appender appender, long records, int recordBytes)
       throws IOException {
     if (records == 0) {
       return 0;
@@ -105,7 +110,7 @@ public final class UploadedPrefix implements AutoCloseable {
     return records;
   }
 
-  /** The next record of the local file must be the stored one. */
+  /** Fails unless the next record of the local file equals the stored one. */
   void requireSame(byte[] local, int localLength) throws IOException, CommandFailure {
     int expected = (int) Math.min(recordBytes, length - compared);
     byte[] stored = content.readNBytes(expected);
@@ -118,7 +123,7 @@ public final class UploadedPrefix implements AutoCloseable {
     compared += localLength;
   }
 
-  /** The local file has ended. */
+  /** Called at the end of the local file. Fails if the stored file is longer. */
   void requireNoMore() throws CommandFailure {
     if (compared < length) {
       throw differs(
@@ -126,18 +131,18 @@ public final class UploadedPrefix implements AutoCloseable {
     }
   }
 
-  /** Another appended since the look. */
-  public CommandFailure othersAppend(long lengthNow) {
+  /** Returns the failure for a file to which another writer has appended. */
+  public CommandFailure concurrentWriter(long currentLength) {
     return new CommandFailure(
         ExitCode.EXISTS,
         path
             + " has "
-            + Counted.of(lengthNow, "byte")
+            + Counted.of(currentLength, "byte")
             + ", which does not match this upload: another writer is appending to it",
-        next == null ? null : next.elsewhere());
+        remedies == null ? null : remedies.useNewPath());
   }
 
-  private CommandFailure differs(long offset, String how) {
+  private CommandFailure differs(long offset, String detail) {
     return new CommandFailure(
         ExitCode.EXISTS,
         String.format(
@@ -146,8 +151,8 @@ public final class UploadedPrefix implements AutoCloseable {
             path,
             writer,
             offset,
-            how.isEmpty() ? "" : ", " + how),
-        next == null ? null : next.anew());
+            detail.isEmpty() ? "" : ", " + detail),
+        remedies == null ? null : remedies.overwrite());
   }
 
   @Override

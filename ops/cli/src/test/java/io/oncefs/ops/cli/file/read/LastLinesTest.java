@@ -16,7 +16,7 @@ class LastLinesTest {
   private long begin(String content, long lines) throws IOException {
     Path file = Files.writeString(directory.resolve("f"), content, UTF_8);
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
-      return LastLines.begin(channel, 0, channel.size(), lines);
+      return LastLines.startOffset(channel, 0, channel.size(), lines);
     }
   }
 

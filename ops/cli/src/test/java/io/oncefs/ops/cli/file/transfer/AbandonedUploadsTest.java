@@ -14,10 +14,10 @@ class AbandonedUploadsTest {
   @Test
   void onlyFilesWithTheNameOfAnUploadThatAreOldByTheMastersClocksAreNamed() {
     AbandonedUploads left = AbandonedUploads.asOf(file("/d/new", NOW));
-    left.look(file("/d/.put-0123456789abcdef", YESTERDAY));
-    left.look(file("/d/.put-0123456789abcdee", NOW));
-    left.look(file("/d/.put-off", YESTERDAY));
-    left.look(file("/d/log", YESTERDAY));
+    left.check(file("/d/.put-0123456789abcdef", YESTERDAY));
+    left.check(file("/d/.put-0123456789abcdee", NOW));
+    left.check(file("/d/.put-off", YESTERDAY));
+    left.check(file("/d/log", YESTERDAY));
     assertEquals(List.of("/d/.put-0123456789abcdef"), left.paths());
   }
 

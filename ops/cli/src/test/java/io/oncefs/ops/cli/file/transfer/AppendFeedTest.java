@@ -75,7 +75,7 @@ class AppendFeedTest {
     while (!typed.isEmpty()) {
       Thread.onSpinWait();
     }
-    List<CompletableFuture<AppendResult>> rest = feed.end();
+    List<CompletableFuture<AppendResult>> rest = feed.stopSending();
     typed.addAll(List.of("c", "d"));
     assertNull(feed.next(() -> {}));
     assertEquals(1 + rest.size(), appends.size());

@@ -22,7 +22,7 @@ class TemporaryUploadTest {
   void beforeItTakesItsNameNothingWasWritten() throws Exception {
     List<String> said = new ArrayList<>();
     TemporaryUpload upload = TemporaryUpload.create(fs, "/early", NewFile.DEFAULT, said::add);
-    upload.sayGoodbye();
+    upload.cleanUpAtExit();
     assertEquals(List.of("oncefs: interrupted; nothing was written to /early"), said);
     assertFalse(fs.exists(upload.path()));
   }
@@ -35,7 +35,7 @@ class TemporaryUploadTest {
     TemporaryUpload upload = TemporaryUpload.create(fs, "/late", NewFile.DEFAULT, said::add);
     fs.replace(upload.path(), "/late");
     assertThrows(NotFound.class, () -> upload.complete(true));
-    upload.sayGoodbye();
+    upload.cleanUpAtExit();
     assertEquals(1, said.size());
     assertTrue(said.get(0).contains("not known whether /late was written"), said.get(0));
   }

@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A few chunkservers and a master, without faults or with one at a time. */
+/** Tests a few chunkservers with a fake master, without faults or with one at a time. */
 class ClusterTest {
   private static final long BIG = 1 << 20;
 
@@ -47,7 +47,7 @@ class ClusterTest {
     cluster.afterEachEvent = new Invariants(cluster, writers)::check;
   }
 
-  private TestWriter writes(int perRequest, long goal) {
+  private TestWriter startWriter(int perRequest, long goal) {
     TestWriter writer = new TestWriter(cluster, writers.size(), perRequest, goal);
     writers.add(writer);
     writer.start();
@@ -70,9 +70,9 @@ class ClusterTest {
   }
 
   @Test
-  void whatWasAppendedIsReadBackFromEveryReplica() {
+  void everyReplicaServesTheAppendedBytes() {
     cluster(3, BIG);
-    TestWriter writer = writes(3, 100);
+    TestWriter writer = startWriter(3, 100);
     cluster.until("100 appends", writer::isDone);
 
     assertEquals(1, cluster.master.chunksOf(TestCluster.FILE).size());
@@ -86,11 +86,11 @@ class ClusterTest {
     }
   }
 
-  /** Whoever leads by then may not have heard of it, and nobody may ever read it again. */
+  /** A new leader knows nothing of earlier reports, and the replica may never be read again. */
   @Test
-  void damageIsReportedEveryMinuteWhileItIsThere() {
+  void reportsDamageEveryMinute() {
     cluster(3, BIG);
-    cluster.until("10 appends", writes(1, 10)::isDone);
+    cluster.until("10 appends", startWriter(1, 10)::isDone);
     cluster.afterEachEvent = () -> {};
     TestCluster.Server server = cluster.primary();
     server.disk.disk.damage(tail(), 0);
@@ -102,47 +102,47 @@ class ClusterTest {
   @Test
   void aFullChunkIsFollowedByOneThatKnowsAllWriters() {
     cluster(3, 500);
-    TestWriter writer = writes(1, 100);
+    TestWriter writer = startWriter(1, 100);
     cluster.until("100 appends", writer::isDone);
 
     assertTrue(cluster.master.chunksOf(TestCluster.FILE).size() > 3);
-    assertEquals(0, writer.duplicatesHeard);
-    cluster.master.sealsAsked.forEach(each -> assertEquals(SealReason.CHUNK_FULL, each.reason()));
+    assertEquals(0, writer.duplicates);
+    cluster.master.sealRequests.forEach(each -> assertEquals(SealReason.CHUNK_FULL, each.reason()));
   }
 
   @Test
-  void anAnswerThatIsLostIsGivenAgainToTheRetry() {
+  void aRetryGetsTheLostAnswer() {
     cluster(3, BIG);
-    TestWriter writer = writes(2, 40);
+    TestWriter writer = startWriter(2, 40);
     cluster.until("some appends", () -> writer.lastSequence() >= 10);
     cluster.network.loseAnswersTo("writer0", 3);
     cluster.until("40 appends", writer::isDone);
-    assertTrue(writer.duplicatesHeard >= 2);
+    assertTrue(writer.duplicates >= 2);
   }
 
   @Test
-  void aReplicaThatBreaksEndsTheChunkAndAppendsGoOn() {
+  void aCrashedReplicaSealsTheChunkAndAppendsContinue() {
     cluster(4, BIG);
-    TestWriter writer = writes(1, 200);
+    TestWriter writer = startWriter(1, 200);
     cluster.until("some appends", () -> writer.lastSequence() >= 50);
     TestCluster.Server replica =
         cluster.serverOf(cluster.tail().description().replicas().get(1).store());
-    long broke = cluster.scheduler.nowNanos();
+    long crashNanos = cluster.scheduler.nowNanos();
     replica.crash();
     long before = writer.lastSequence();
     cluster.until("appends go on", () -> writer.lastSequence() > before + 1);
-    assertTrue(cluster.scheduler.nowNanos() - broke < 150 * TestCluster.MILLISECOND);
+    assertTrue(cluster.scheduler.nowNanos() - crashNanos < 150 * TestCluster.MILLISECOND);
     assertEquals(
         SealReason.REPLICA_BROKEN,
-        cluster.master.sealsAsked.get(cluster.master.sealsAsked.size() - 1).reason());
+        cluster.master.sealRequests.get(cluster.master.sealRequests.size() - 1).reason());
     replica.restart();
     cluster.until("200 appends", writer::isDone);
   }
 
   @Test
-  void aReplicaThatIsSilentEndsTheChunkAfterTheBound() {
+  void aSilentReplicaSealsTheChunkAfterTheVoteTimeout() {
     cluster(4, BIG);
-    TestWriter writer = writes(1, 200);
+    TestWriter writer = startWriter(1, 200);
     cluster.until("some appends", () -> writer.lastSequence() >= 50);
     TestCluster.Server replica =
         cluster.serverOf(cluster.tail().description().replicas().get(2).store());
@@ -152,7 +152,7 @@ class ClusterTest {
     cluster.until("appends go on", () -> writer.lastSequence() > before + 1);
     assertTrue(cluster.scheduler.nowNanos() - since < 500 * TestCluster.MILLISECOND);
     assertTrue(
-        cluster.master.sealsAsked.stream()
+        cluster.master.sealRequests.stream()
             .anyMatch(each -> each.reason() == SealReason.REPLICA_SILENT));
     cluster.run(6 * TestCluster.SECOND);
     cluster.until("200 appends", writer::isDone);
@@ -161,21 +161,21 @@ class ClusterTest {
   @Test
   void aPrimaryThatRestartsKeepsWhatItAcknowledged() {
     cluster(3, BIG);
-    TestWriter writer = writes(1, 200);
+    TestWriter writer = startWriter(1, 200);
     cluster.until("some appends", () -> writer.lastSequence() >= 50);
     ChunkId chunk = tail();
     cluster.primary().restart();
     cluster.until("200 appends", writer::isDone);
     assertNotEquals(chunk, tail());
     assertTrue(
-        cluster.master.sealsAsked.stream()
+        cluster.master.sealRequests.stream()
             .anyMatch(each -> each.reason() == SealReason.PRIMARY_RESTARTED));
   }
 
   @Test
-  void allServersAtOnceMayRestart() {
+  void survivesARestartOfAllServers() {
     cluster(3, BIG);
-    TestWriter writer = writes(4, 400);
+    TestWriter writer = startWriter(4, 400);
     for (int i = 1; i <= 4; i++) {
       long enough = i * 60L;
       cluster.until("some appends", () -> writer.lastSequence() >= enough);
@@ -187,7 +187,7 @@ class ClusterTest {
   @Test
   void aServerThatIsNotRegisteredTakesNoAppend() {
     cluster(3, BIG);
-    TestWriter writer = writes(1, 5);
+    TestWriter writer = startWriter(1, 5);
     cluster.until("5 appends", writer::isDone);
     cluster.master.registers = false;
     TestCluster.Server server = cluster.primary();
@@ -205,9 +205,9 @@ class ClusterTest {
   }
 
   @Test
-  void anotherStoreAtTheAddressSaysSo() {
+  void refusesARequestForAnotherStore() {
     cluster(3, BIG);
-    ChunkReply[] heard = new ChunkReply[1];
+    ChunkReply[] replies = new ChunkReply[1];
     cluster
         .servers
         .get(0)
@@ -216,13 +216,13 @@ class ClusterTest {
             CallContext.UNAUTHENTICATED,
             new StoreId(new Id128(0, 0)),
             new ChunkRequest.Fence(new ChunkId(1)),
-            reply -> heard[0] = reply);
-    assertEquals(Code.WRONG_STORE, assertInstanceOf(Refused.class, heard[0]).code());
+            reply -> replies[0] = reply);
+    assertEquals(Code.WRONG_STORE, assertInstanceOf(Refused.class, replies[0]).code());
   }
 
-  /** It would be stored, and no floor would ever pass it. */
+  /** Its fence would be stored forever, because the floor would never pass it. */
   @Test
-  void nothingIsKeptOfAChunkThatNoMasterCanHaveOpened() throws StoreException {
+  void storesNothingForAnImplausibleChunkId() throws StoreException {
     cluster(1, BIG);
     TestCluster.Server server = cluster.servers.get(0);
     for (long id : new long[] {ChunkIdBound.AHEAD_MAX + 1_000, Long.MAX_VALUE}) {
@@ -234,28 +234,28 @@ class ClusterTest {
   }
 
   @Test
-  void aServerThatHasHeardOfNoChunkForLongAsksWhetherThereIsOne() {
+  void asksTheMasterAboutAChunkIdFarAhead() {
     cluster(3, BIG);
     cluster.master.lastChunk = 10 * ChunkIdBound.AHEAD_MAX;
-    TestWriter writer = writes(1, 10);
+    TestWriter writer = startWriter(1, 10);
     cluster.until("10 appends", writer::isDone);
   }
 
   @Test
-  void nothingThatIsNotCommittedIsServedWithoutProof() {
+  void servesNoUncommittedBytes() {
     cluster(3, BIG);
-    TestWriter writer = writes(1, 10);
+    TestWriter writer = startWriter(1, 10);
     cluster.until("10 appends", writer::isDone);
     cluster.run(10 * TestCluster.MILLISECOND);
     long committed = lengthOf(writer);
-    TestCluster.Server deaf =
+    TestCluster.Server isolated =
         cluster.serverOf(cluster.tail().description().replicas().get(2).store());
     TestCluster.Server other =
         cluster.serverOf(cluster.tail().description().replicas().get(1).store());
-    // The third replica hears of no prepare any more: what the others store is not committed.
+    // The third replica gets no more prepares, so what the others store is not committed.
     cluster.network.tap(
-        (from, to, request) -> request instanceof Prepare && to.equals(deaf.address));
-    writes(1, 1);
+        (from, to, request) -> request instanceof Prepare && to.equals(isolated.address));
+    startWriter(1, 1);
     cluster.until(
         "the others have stored it",
         () -> lengthAt(other) > committed && lengthAt(cluster.primary()) > committed);
@@ -264,8 +264,8 @@ class ClusterTest {
         committed,
         ((ChunkReply.CommittedTo) cluster.ask(cluster.primary(), new CommittedLength(tail())))
             .length());
-    // Proof opens no more than the replica holds.
-    assertEquals(committed, read(deaf, 0, committed + 100).bytes().length());
+    // A proven length gives no more bytes than the replica holds.
+    assertEquals(committed, read(isolated, 0, committed + 100).bytes().length());
   }
 
   private long lengthAt(TestCluster.Server server) {
@@ -278,30 +278,30 @@ class ClusterTest {
   }
 
   @Test
-  void aReadWaitsForWhatIsAppendedNext() {
+  void aLongPollWaitsForTheNextAppend() {
     cluster(3, BIG);
-    TestWriter first = writes(1, 1);
+    TestWriter first = startWriter(1, 1);
     cluster.until("an append", first::isDone);
     cluster.run(10 * TestCluster.MILLISECOND);
     long end = lengthOf(first);
-    ReadBytes[] heard = new ReadBytes[1];
+    ReadBytes[] replies = new ReadBytes[1];
     TestCluster.Server server = cluster.servers.get(0);
     server.node.handle(
         CallContext.UNAUTHENTICATED,
         server.disk.storeId(),
         new Read(tail(), end, 100, 0, 5_000),
-        reply -> heard[0] = (ReadBytes) reply);
+        reply -> replies[0] = (ReadBytes) reply);
     cluster.run(100 * TestCluster.MILLISECOND);
-    assertNull(heard[0], "it is held back");
-    TestWriter second = writes(1, 1);
-    cluster.until("the read is answered", () -> heard[0] != null);
-    assertEquals(TestWriter.payload(second.id(), 1).length, heard[0].bytes().length());
+    assertNull(replies[0], "it is held back");
+    TestWriter second = startWriter(1, 1);
+    cluster.until("the read is answered", () -> replies[0] != null);
+    assertEquals(TestWriter.payload(second.id(), 1).length, replies[0].bytes().length());
   }
 
   @Test
-  void aReadThatWaitedEnoughIsAnsweredWithNothing() {
+  void anExpiredLongPollReturnsNoBytes() {
     cluster(3, BIG);
-    TestWriter first = writes(1, 1);
+    TestWriter first = startWriter(1, 1);
     cluster.until("an append", first::isDone);
     cluster.run(10 * TestCluster.MILLISECOND);
     long since = cluster.scheduler.nowNanos();
@@ -315,7 +315,7 @@ class ClusterTest {
   }
 
   @Test
-  void aReadOfAnUnknownChunkGoesElsewhere() {
+  void refusesAReadOfAnUnknownChunk() {
     cluster(3, BIG);
     Refused refused =
         assertInstanceOf(
@@ -327,8 +327,8 @@ class ClusterTest {
   @Test
   void recordedResultsAreFoundByWriterAndSequence() {
     cluster(3, BIG);
-    TestWriter one = writes(3, 30);
-    TestWriter other = writes(2, 20);
+    TestWriter one = startWriter(3, 30);
+    TestWriter other = startWriter(2, 20);
     cluster.until("50 appends", () -> one.isDone() && other.isDone());
     cluster.run(10 * TestCluster.MILLISECOND);
     var found =
@@ -371,29 +371,30 @@ class ClusterTest {
   @Test
   void fullQueuesAnswerOverloaded() {
     cluster(3, BIG);
-    TestWriter writer = writes(1, 1);
+    TestWriter writer = startWriter(1, 1);
     cluster.until("an append", writer::isDone);
     TestCluster.Server primary = cluster.primary();
     Slice bytes = Slice.of(new byte[100_000]);
-    List<ChunkReply> heard = new ArrayList<>();
+    List<ChunkReply> replies = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       AppendRecord record = new AppendRecord(1, bytes, bytes.crc32c(), -1);
       Append append =
           new Append(
               tail(), WriterId.random(new Id128(50, i)), new WriterEpoch(0), 0, List.of(record), 0);
-      primary.node.handle(CallContext.UNAUTHENTICATED, primary.disk.storeId(), append, heard::add);
+      primary.node.handle(
+          CallContext.UNAUTHENTICATED, primary.disk.storeId(), append, replies::add);
     }
-    assertTrue(heard.size() > 10);
-    heard.forEach(
+    assertTrue(replies.size() > 10);
+    replies.forEach(
         each -> assertEquals(Code.OVERLOADED, assertInstanceOf(Refused.class, each).code()));
-    cluster.until("the others are answered", () -> heard.size() == 60);
+    cluster.until("the others are answered", () -> replies.size() == 60);
     cluster.until("nothing is held", () -> primary.node.status().waitingBytes() == 0);
   }
 
   @Test
   void aFullDiskTakesNoAppendsButFencesAndReads() {
     cluster(3, 500);
-    TestWriter writer = writes(1, 60);
+    TestWriter writer = startWriter(1, 60);
     cluster.until(
         "a second chunk is written",
         () ->
@@ -426,7 +427,7 @@ class ClusterTest {
   @Test
   void aServerThatMissedTheSealCarriesItOutAfterAHeartbeat() {
     cluster(4, 2_000);
-    TestWriter writer = writes(1, 400);
+    TestWriter writer = startWriter(1, 400);
     cluster.until("some appends", () -> writer.lastSequence() >= 20);
     ChunkId chunk = tail();
     TestCluster.Server missing =
@@ -443,14 +444,14 @@ class ClusterTest {
   }
 
   @Test
-  void appendsGoOnWhileThereIsNoMaster() {
+  void appendsContinueWithoutAMaster() {
     cluster(3, BIG);
-    TestWriter first = writes(1, 5);
+    TestWriter first = startWriter(1, 5);
     cluster.until("5 appends", first::isDone);
     TestCluster.Server primary = cluster.primary();
     cluster.network.cutOff(FakeMaster.ADDRESS);
     cluster.until("the lease ends", () -> !primary.node.status().leaseHolds());
-    TestWriter second = writes(2, 50);
+    TestWriter second = startWriter(2, 50);
     cluster.until("50 appends", second::isDone);
     cluster.network.reconnect(FakeMaster.ADDRESS);
     cluster.until("the lease is back", () -> primary.node.status().leaseHolds());

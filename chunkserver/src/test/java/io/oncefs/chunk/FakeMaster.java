@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A master of one node that never fails: section 4 of the protocol over one map of chunks. */
+/** A single master that never fails. It opens and seals chunks, and keeps them in a map. */
 final class FakeMaster implements MasterService {
   static final String ADDRESS = "master";
   private static final long SECOND = 1_000_000_000L;
@@ -46,13 +46,13 @@ final class FakeMaster implements MasterService {
   private final Map<StoreId, Server> servers = new TreeMap<>();
   private final Map<ChunkId, Chunk> chunks = new TreeMap<>();
   private final Map<FileId, List<ChunkId>> files = new HashMap<>();
-  private final Map<StoreId, Map<ChunkId, Position>> orders = new HashMap<>();
-  final List<SealChunk> sealsAsked = new ArrayList<>();
+  private final Map<StoreId, Map<ChunkId, Position>> pendingSeals = new HashMap<>();
+  final List<SealChunk> sealRequests = new ArrayList<>();
   final List<ReportDamage> damageReported = new ArrayList<>();
   long lastChunk;
   int replication = 3;
 
-  /** Whether registrations are taken; else they are not answered. */
+  /** Whether it accepts registrations. Otherwise it does not answer them. */
   boolean registers = true;
 
   FakeMaster(SimScheduler scheduler, ChunkCalls calls, long capacity) {
@@ -92,10 +92,11 @@ final class FakeMaster implements MasterService {
 
   private MasterReply heartbeat(Heartbeat heartbeat) {
     Server server = servers.get(heartbeat.store());
-    Map<ChunkId, Position> due = orders.computeIfAbsent(heartbeat.store(), id -> new TreeMap<>());
+    Map<ChunkId, Position> due =
+        pendingSeals.computeIfAbsent(heartbeat.store(), id -> new TreeMap<>());
     heartbeat.sealedHere().forEach(due::remove);
     if (server != null) {
-      server.heardNanos = scheduler.nowNanos();
+      server.lastHeartbeatNanos = scheduler.nowNanos();
       server.silent = false;
     }
     List<SealOrder> seals = new ArrayList<>();
@@ -117,7 +118,7 @@ final class FakeMaster implements MasterService {
     }
     List<ReplicaLocation> live = new ArrayList<>();
     for (Server each : servers.values()) {
-      if (scheduler.nowNanos() - each.heardNanos < 2 * SECOND && !each.silent) {
+      if (scheduler.nowNanos() - each.lastHeartbeatNanos < 2 * SECOND && !each.silent) {
         live.add(each.location());
       }
     }
@@ -145,7 +146,7 @@ final class FakeMaster implements MasterService {
                 predecessor));
     chunks.put(id, chunk);
     list.add(id);
-    tell(chunk.description.primary(), new ChunkRequest.OpenChunk(chunk.description), ignored -> {});
+    send(chunk.description.primary(), new ChunkRequest.OpenChunk(chunk.description), ignored -> {});
     return new MasterReply.Chunk(chunk.info());
   }
 
@@ -154,42 +155,23 @@ final class FakeMaster implements MasterService {
     return chunks.get(list.get(list.size() - 1));
   }
 
-  /** The chunks of a file, in order, the open one last. */
+  /** Returns a file's chunks in order. */
   List<ChunkInfo> chunksOf(FileId file) {
     return files.getOrDefault(file, List.of()).stream().map(id -> chunks.get(id).info()).toList();
-  }
-
-  List<ReplicaLocation> validOf(ChunkId chunk) {
-    return chunks.get(chunk).valid;
   }
 
   boolean isValid(ChunkId chunk, StoreId store) {
     return chunks.get(chunk).valid.stream().anyMatch(each -> each.store().equals(store));
   }
 
-  /** Whether every file is sealed and every valid replica has said that it has carried it out. */
-  boolean allSealsConfirmed() {
-    return files.values().stream()
-            .flatMap(List::stream)
-            .allMatch(id -> chunks.get(id).sealedAt != null)
-        && orders.entrySet().stream()
-            .allMatch(
-                each ->
-                    each.getValue().keySet().stream()
-                        .noneMatch(
-                            id ->
-                                chunks.get(id).valid.stream()
-                                    .anyMatch(at -> at.store().equals(each.getKey()))));
-  }
-
   private void seal(SealChunk request, Consumer<MasterReply> answer) {
-    sealsAsked.add(request);
+    sealRequests.add(request);
     Chunk chunk = chunks.get(request.chunk());
     if (chunk == null) {
       answer.accept(new Failed(Failed.Code.NOT_FOUND, "no such chunk"));
       return;
     }
-    chunk.askers.add(
+    chunk.waiters.add(
         () -> {
           ChunkInfo next = null;
           if (request.wantTail()
@@ -209,11 +191,14 @@ final class FakeMaster implements MasterService {
     }
   }
 
-  /** Fences whoever has not answered; decides when all have, or a majority and a little later. */
+  /**
+   * Fences the replicas that have not answered. Decides when all have, or shortly after a majority
+   * has.
+   */
   private void fenceRound(Chunk chunk) {
     for (ReplicaLocation each : chunk.description.replicas()) {
       if (!chunk.answers.containsKey(each.store())) {
-        tell(
+        send(
             each,
             new ChunkRequest.Fence(chunk.description.chunk()),
             reply -> {
@@ -237,7 +222,7 @@ final class FakeMaster implements MasterService {
                     .filter(each -> !chunk.answers.containsKey(each.store()))
                     .allMatch(
                         each ->
-                            scheduler.nowNanos() - servers.get(each.store()).heardNanos
+                            scheduler.nowNanos() - servers.get(each.store()).lastHeartbeatNanos
                                 > 10 * SECOND);
             decideIfPossible(chunk, othersDead ? 1 : majority);
             if (chunk.sealedAt == null) {
@@ -291,33 +276,33 @@ final class FakeMaster implements MasterService {
       files.get(chunk.description.file()).remove(chunk.description.chunk());
     }
     for (ReplicaLocation each : chunk.description.replicas()) {
-      orders
+      pendingSeals
           .computeIfAbsent(each.store(), id -> new TreeMap<>())
           .put(chunk.description.chunk(), at);
-      tell(each, new ChunkRequest.Sealed(chunk.description.chunk(), at), ignored -> {});
+      send(each, new ChunkRequest.Sealed(chunk.description.chunk(), at), ignored -> {});
     }
     chunk.answerAll();
   }
 
-  private void tell(ReplicaLocation to, ChunkRequest request, Consumer<ChunkReply> heard) {
+  private void send(ReplicaLocation to, ChunkRequest request, Consumer<ChunkReply> onReply) {
     Server server = servers.get(to.store());
     calls.call(
         new io.oncefs.protocol.Destination(to.store(), server.registration.address()),
         request,
         SECOND,
-        CallListener.of(heard, (failure, detail) -> {}));
+        CallListener.of(onReply, (failure, detail) -> {}));
   }
 
   private static final class Server {
     private final RegisterServer registration;
-    private long heardNanos;
+    private long lastHeartbeatNanos;
 
-    /** Whether a seal was decided without it, and nothing was heard of it since. */
+    /** Whether a seal was decided without it, and it has sent no heartbeat since. */
     private boolean silent;
 
     Server(RegisterServer registration, long now) {
       this.registration = registration;
-      this.heardNanos = now;
+      this.lastHeartbeatNanos = now;
     }
 
     ReplicaLocation location() {
@@ -329,7 +314,7 @@ final class FakeMaster implements MasterService {
   private static final class Chunk {
     private final ChunkDescription description;
     private final Map<StoreId, Fenced> answers = new TreeMap<>();
-    private final List<Runnable> askers = new ArrayList<>();
+    private final List<Runnable> waiters = new ArrayList<>();
     private List<ReplicaLocation> valid = List.of();
     private Position sealedAt;
     private boolean sealing;
@@ -343,8 +328,8 @@ final class FakeMaster implements MasterService {
     }
 
     void answerAll() {
-      List<Runnable> waiting = List.copyOf(askers);
-      askers.clear();
+      List<Runnable> waiting = List.copyOf(waiters);
+      waiters.clear();
       waiting.forEach(Runnable::run);
     }
   }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A disk that answers no write, and gives no error either. */
+/** Tests a disk whose writes neither complete nor fail. */
 class HangingDiskTest {
   private final TestCluster cluster = new TestCluster(1, 3, 1 << 20);
   private final TestCluster.Server server = cluster.servers.get(0);
@@ -27,9 +27,9 @@ class HangingDiskTest {
         answers::add);
   }
 
-  /** It cannot be told from a dead one then, and what it has is made anew elsewhere. */
+  /** The masters then treat the server as dead, and re-replicate its chunks. */
   @Test
-  void aServerWhoseDiskHangsIsNotHeardOfUntilItAnswers() {
+  void heartbeatsStopWhileAWriteHangs() {
     cluster.awaitRegistered();
     server.hang();
     fence();
@@ -49,7 +49,7 @@ class HangingDiskTest {
   }
 
   @Test
-  void aServerThatHasNothingToWriteIsHeardOf() {
+  void heartbeatsContinueWithoutAPendingWrite() {
     cluster.awaitRegistered();
     server.hang();
     cluster.run(60 * SECOND);

@@ -6,7 +6,7 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.Host;
 
-/** Has a loop, and nothing else that could be asked for. */
+/** A host that has one event loop and nothing else. */
 public record OneLoopHost(EventLoop loop) implements Host {
   @Override
   public Clock clock() {

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which refusals are for good: a store that is retired by mistake is lost. */
+/**
+ * Tests which refusals by the masters retire a store. A store that is retired by mistake is lost.
+ */
 class RefusedServerTest {
   private static final StoreId STORE = new StoreId(new Id128(2, 1));
   private static final long SECOND = 1_000_000_000L;
@@ -49,12 +51,12 @@ class RefusedServerTest {
   private final MemoryDisk disk = new MemoryDisk(new ClusterId(new Id128(1, 1)), STORE);
   private final Queue<Call> registrations = new ArrayDeque<>();
   private final List<String> rejections = new ArrayList<>();
-  private MasterReply toHeartbeats;
+  private MasterReply heartbeatReply;
   private SimHost host;
   private ChunkStore store;
   private ChunkNode node;
 
-  /** Waits for the test to answer it. */
+  /** A registration that waits for the test to answer it. */
   private record Call(RegisterServer request, CallListener<MasterReply> listener) {}
 
   private void start() {
@@ -65,21 +67,21 @@ class RefusedServerTest {
         new ChunkNode(
             host,
             (to, request, timeoutNanos, listener) -> {},
-            (master, request, timeoutNanos, listener) -> asked(request, listener),
+            (master, request, timeoutNanos, listener) -> onRequest(request, listener),
             opened,
-            shard -> new AtOnce(opened),
+            shard -> new ImmediateCommitter(opened),
             NodeSettings.of(List.of("master"), "here:1"),
             EngineMeter.NONE,
             rejections::add);
     node.start();
-    pass();
+    advance();
   }
 
-  private void asked(MasterRequest request, CallListener<MasterReply> listener) {
+  private void onRequest(MasterRequest request, CallListener<MasterReply> listener) {
     if (request instanceof RegisterServer register) {
       registrations.add(new Call(register, listener));
-    } else if (request instanceof Heartbeat && toHeartbeats != null) {
-      listener.onReply(toHeartbeats);
+    } else if (request instanceof Heartbeat && heartbeatReply != null) {
+      listener.onReply(heartbeatReply);
     } else {
       listener.onFailure(CallFailure.TIMEOUT, "");
     }
@@ -87,10 +89,10 @@ class RefusedServerTest {
 
   private void answer(MasterReply reply) {
     registrations.remove().listener().onReply(reply);
-    pass();
+    advance();
   }
 
-  private void pass() {
+  private void advance() {
     long end = scheduler.nowNanos() + 3 * SECOND;
     while (scheduler.nowNanos() < end && scheduler.step()) {}
   }
@@ -99,25 +101,28 @@ class RefusedServerTest {
     return new Failed(code, "because of " + code);
   }
 
-  /** Any master knows of the later start at once; only the registration says that it is logged. */
+  /**
+   * Any master may report the later generation, but only the reply to the registration proves that
+   * it is logged.
+   */
   @Test
-  void aCopyIsRetiredHoweverSoonAHeartbeatTellsOfIt() {
-    toHeartbeats = refused(Code.STALE_GENERATION);
+  void aCopyIsRetiredEvenIfAHeartbeatIsRefusedFirst() {
+    heartbeatReply = refused(Code.STALE_GENERATION);
     start();
     assertEquals(List.of(), rejections);
     answer(refused(Code.STALE_GENERATION));
     assertEquals(List.of("because of STALE_GENERATION"), rejections);
     assertEquals("because of STALE_GENERATION", disk.retired());
-    List<ChunkReply> heard = new ArrayList<>();
-    node.handle(CallContext.UNAUTHENTICATED, STORE, new Fence(new ChunkId(1)), heard::add);
-    assertInstanceOf(ChunkReply.Refused.class, heard.get(0), "it would say that it has nothing");
+    List<ChunkReply> replies = new ArrayList<>();
+    node.handle(CallContext.UNAUTHENTICATED, STORE, new Fence(new ChunkId(1)), replies::add);
+    assertInstanceOf(ChunkReply.Refused.class, replies.get(0), "it would say that it has nothing");
   }
 
   @ParameterizedTest
   @EnumSource(
       value = Code.class,
       names = {"WRONG_CLUSTER", "LIMIT", "INVALID"})
-  void whatPeopleCanMendIsNotForGood(Code code) {
+  void aFixableRefusalDoesNotRetireTheStore(Code code) {
     start();
     answer(refused(code));
     assertEquals(1, rejections.size());
@@ -128,7 +133,7 @@ class RefusedServerTest {
   @EnumSource(
       value = Code.class,
       names = {"UNAVAILABLE", "OUTCOME_UNKNOWN"})
-  void whatPassesIsAskedAgain(Code code) {
+  void retriesATransientRefusal(Code code) {
     start();
     RegisterServer first = registrations.element().request();
     answer(refused(code));
@@ -139,16 +144,16 @@ class RefusedServerTest {
   }
 
   @Test
-  void aServerThatACopyHasOvertakenEndsAndIsNotRetiredByThat() {
+  void aServerOvertakenByACopyStopsWithoutRetiring() {
     start();
-    toHeartbeats = refused(Code.STALE_GENERATION);
+    heartbeatReply = refused(Code.STALE_GENERATION);
     answer(new MasterReply.Registered(registrations.element().request().generation()));
     assertEquals(1, rejections.size());
     assertNull(disk.retired());
   }
 
   @Test
-  void theAnswerToAnEarlierStartThatWasOvertakenRetiresNothing() {
+  void aRefusalOfAnEarlierGenerationRetiresNothing() {
     start();
     host.kill();
     disk.crash();
@@ -160,73 +165,73 @@ class RefusedServerTest {
     assertEquals(List.of(), rejections);
   }
 
-  private static HeartbeatAnswer beat(boolean leader, long generation, long floor) {
+  private static HeartbeatAnswer heartbeat(boolean leader, long generation, long floor) {
     return new HeartbeatAnswer(
         new Generation(generation), null, leader, 10_000, List.of(), new ChunkId(floor), false);
   }
 
-  /** Its generation. */
+  /** Starts and registers the server, and returns its generation. */
   private long startRegistered() {
     start();
-    Generation mine = registrations.element().request().generation();
-    answer(new MasterReply.Registered(mine));
-    return mine.value();
+    Generation generation = registrations.element().request().generation();
+    answer(new MasterReply.Registered(generation));
+    return generation.value();
   }
 
-  private void hearForAWhile(HeartbeatAnswer answer) {
-    toHeartbeats = answer;
-    pass();
-    pass();
-    pass();
-    toHeartbeats = null;
+  private void answerHeartbeats(HeartbeatAnswer answer) {
+    heartbeatReply = answer;
+    advance();
+    advance();
+    advance();
+    heartbeatReply = null;
   }
 
   @Test
-  void aServerThatTheLeaderDoesNotKnowRegistersAgainWithAllItHasByNow() throws Exception {
-    long mine = startRegistered();
+  void registersAgainWithALeaderThatDoesNotKnowIt() throws Exception {
+    long generation = startRegistered();
     store.commit(new WriteUnit().add(new ChunkScript(77).create()));
-    hearForAWhile(beat(false, 0, 1));
+    answerHeartbeats(heartbeat(false, 0, 1));
     assertEquals(0, registrations.size(), "a follower may lag");
-    hearForAWhile(beat(true, 0, 1));
+    answerHeartbeats(heartbeat(true, 0, 1));
     assertEquals(1, registrations.size());
     assertEquals(77, registrations.element().request().highestChunk());
-    answer(new MasterReply.Registered(new Generation(mine)));
-    hearForAWhile(beat(true, mine, 1));
+    answer(new MasterReply.Registered(new Generation(generation)));
+    answerHeartbeats(heartbeat(true, generation, 1));
     assertEquals(0, registrations.size());
     assertTrue(node.status().registered());
   }
 
   @Test
-  void soDoesOneThatHasHeardOfAHigherFloorThanTheLeadersAndOnlyOnce() {
-    long mine = startRegistered();
-    hearForAWhile(beat(true, mine, 500));
-    hearForAWhile(beat(true, mine, 20));
+  void registersAgainOnceIfTheLeadersFloorFalls() {
+    long generation = startRegistered();
+    answerHeartbeats(heartbeat(true, generation, 500));
+    answerHeartbeats(heartbeat(true, generation, 20));
     assertEquals(499, registrations.element().request().highestChunk());
-    answer(new MasterReply.Registered(new Generation(mine)));
-    hearForAWhile(beat(true, mine, 20));
+    answer(new MasterReply.Registered(new Generation(generation)));
+    answerHeartbeats(heartbeat(true, generation, 20));
     assertEquals(0, registrations.size());
   }
 
   @Test
   void aServerThatIsOvertakenWhileItRegistersAgainIsNotRetired() {
     startRegistered();
-    hearForAWhile(beat(true, 0, 1));
+    answerHeartbeats(heartbeat(true, 0, 1));
     answer(refused(Code.STALE_GENERATION));
     assertEquals(1, rejections.size());
     assertNull(disk.retired());
   }
 
-  /** It would refuse every chunk that masters open below it. */
+  /** Otherwise the store would refuse every chunk that the masters open below its floor. */
   @Test
-  void theFloorCountsAmongWhatAStoreHasHeardOf() {
-    hearForAWhile(beat(true, startRegistered(), 5_000));
+  void theRegisteredHighestChunkCoversTheFloor() {
+    answerHeartbeats(heartbeat(true, startRegistered(), 5_000));
     host.kill();
     disk.crash();
     start();
     assertEquals(4_999, registrations.element().request().highestChunk());
   }
 
-  private record AtOnce(ChunkStore store) implements Committer {
+  private record ImmediateCommitter(ChunkStore store) implements Committer {
     @Override
     public void commit(EventLoop shard, WriteUnit unit, Outcome outcome) {
       shard.execute(Committer.write(store, unit, outcome));

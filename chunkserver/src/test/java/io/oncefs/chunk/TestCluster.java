@@ -1,7 +1,5 @@
 package io.oncefs.chunk;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.oncefs.chunk.core.context.CoreSettings;
@@ -11,15 +9,11 @@ import io.oncefs.chunk.engine.EngineSettings;
 import io.oncefs.chunk.maintenance.CopySettings;
 import io.oncefs.chunk.maintenance.ScrubSettings;
 import io.oncefs.chunk.store.ChunkStore;
-import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.chunk.store.WriteUnit;
 import io.oncefs.chunk.store.memory.MemoryDisk;
-import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.FileId;
 import io.oncefs.common.Id128;
-import io.oncefs.common.Position;
-import io.oncefs.common.Slice;
 import io.oncefs.common.StoreId;
 import io.oncefs.protocol.CallContext;
 import io.oncefs.protocol.ChunkInfo;
@@ -28,13 +22,12 @@ import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Some chunkservers and a master in one thread and virtual time; all randomness from a seed. */
+/** Runs some chunkservers and a fake master on one thread, in virtual time and from a seed. */
 final class TestCluster {
   static final FileId FILE = new FileId(7);
   static final long MILLISECOND = 1_000_000L;
@@ -63,12 +56,12 @@ final class TestCluster {
     }
   }
 
-  /** Steps until this holds; fails after so much virtual time. */
-  void until(String what, BooleanSupplier holds) {
+  /** Runs events until the condition holds. Fails after two minutes of virtual time. */
+  void until(String what, BooleanSupplier condition) {
     long deadline = scheduler.nowNanos() + 120 * SECOND;
-    while (!holds.getAsBoolean()) {
+    while (!condition.getAsBoolean()) {
       if (scheduler.nowNanos() > deadline || !step()) {
-        fail("seed " + seed + ": never came about: " + what);
+        fail("seed " + seed + ": timed out waiting for: " + what);
       }
     }
   }
@@ -113,72 +106,38 @@ final class TestCluster {
     return serverOf(tail().description().primary().store());
   }
 
-  /** Asks a server directly and waits for the answer. */
+  /** Sends a request directly to a server, and waits for the reply. */
   ChunkReply ask(Server server, ChunkRequest request) {
-    ChunkReply[] heard = new ChunkReply[1];
+    ChunkReply[] replies = new ChunkReply[1];
     server.node.handle(
-        CallContext.UNAUTHENTICATED, server.disk.storeId(), request, reply -> heard[0] = reply);
-    until("an answer to " + request, () -> heard[0] != null);
-    return heard[0];
+        CallContext.UNAUTHENTICATED, server.disk.storeId(), request, reply -> replies[0] = reply);
+    until("an answer to " + request, () -> replies[0] != null);
+    return replies[0];
   }
 
-  /** Seals what is open, and reads the whole file from every valid replica: they must agree. */
-  byte[] sealAndRead() {
-    ByteArrayOutputStream file = new ByteArrayOutputStream();
-    for (ChunkInfo each : master.chunksOf(FILE)) {
-      ChunkId id = each.description().chunk();
-      assertTrue(!each.isOpen(), "sealed first: " + each);
-      byte[] first = null;
-      for (var valid : master.validOf(id)) {
-        byte[] bytes = read(serverOf(valid.store()).store, id, each.sealedAt());
-        if (first != null) {
-          assertEquals(Slice.of(first), Slice.of(bytes), "replicas of " + id + ", seed " + seed);
-        }
-        first = bytes;
-      }
-      file.writeBytes(first == null ? new byte[0] : first);
-    }
-    return file.toByteArray();
-  }
-
-  private static byte[] read(ChunkStore store, ChunkId chunk, Position at) {
-    try {
-      StoredReplica replica = store.replica(chunk);
-      assertEquals(StoredReplica.Phase.SEALED, replica.phase(), chunk + " is sealed everywhere");
-      assertEquals(at, replica.prepared());
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-      while (bytes.size() < at.length()) {
-        bytes.writeBytes(store.read(chunk, bytes.size(), at.length(), 1 << 20).toBytes());
-      }
-      return bytes.toByteArray();
-    } catch (java.io.IOException failed) {
-      throw new AssertionError(failed);
-    }
-  }
-
-  /** One chunkserver; its disk outlives its process. */
+  /** One chunkserver, whose disk outlives its process. */
   final class Server {
     final int index;
     final String address;
-    final MemoryDiskOf disk;
+    final TestDisk disk;
     SimHost host;
     ChunkStore store;
     ChunkNode node;
 
-    /** How long a sync takes at most. */
+    /** The longest time that a sync takes. */
     long syncNanosMax = 300_000;
 
-    /** What waits for the disk while that does not answer; null while it does. */
+    /** The writes that wait while the disk hangs, or null if it does not hang. */
     private List<Runnable> hanging;
 
     Server(int index) {
       this.index = index;
       this.address = "cs" + index;
-      this.disk = new MemoryDiskOf(new StoreId(new Id128(2, index + 1)));
+      this.disk = new TestDisk(new StoreId(new Id128(2, index + 1)));
     }
 
     void start() {
-      host = new SimHost(scheduler, TestCluster.this::broken);
+      host = new SimHost(scheduler, TestCluster.this::onFatal);
       store = disk.disk.open();
       NodeSettings settings =
           new NodeSettings(
@@ -202,12 +161,12 @@ final class TestCluster {
               EngineMeter.NONE,
               message -> fail("rejected: " + message));
       SimHost incarnation = host;
-      ChunkNode serves = node;
+      ChunkNode current = node;
       network.chunkServer(
           address,
           (caller, target, request, answer) -> {
             if (!incarnation.isDead()) {
-              serves.handle(
+              current.handle(
                   CallContext.UNAUTHENTICATED, target, request, guarded(incarnation, answer));
             }
           });
@@ -222,12 +181,12 @@ final class TestCluster {
       };
     }
 
-    /** Its disk answers no write any more. */
+    /** Makes all further writes hang. */
     void hang() {
       hanging = new ArrayList<>();
     }
 
-    /** Its disk answers again, also what waited. */
+    /** Completes the hanging writes, and ends the hang. */
     void resume() {
       List<Runnable> waiting = hanging;
       hanging = null;
@@ -238,11 +197,11 @@ final class TestCluster {
       return host != null && !host.isDead();
     }
 
-    /** Ends the process at once; what was not committed is gone. */
+    /** Kills the process. Uncommitted writes are lost. */
     void crash() {
       host.kill();
       disk.disk.crash();
-      network.gone(address);
+      network.remove(address);
     }
 
     void restart() {
@@ -253,16 +212,16 @@ final class TestCluster {
     }
   }
 
-  private void broken(String what, Throwable cause) {
+  private void onFatal(String what, Throwable cause) {
     throw new AssertionError("seed " + seed + ": " + what, cause);
   }
 
-  /** A disk that remembers whose it is. */
-  static final class MemoryDiskOf {
+  /** A memory disk together with its store id. */
+  static final class TestDisk {
     final MemoryDisk disk;
     private final StoreId id;
 
-    MemoryDiskOf(StoreId id) {
+    TestDisk(StoreId id) {
       this.id = id;
       this.disk = new MemoryDisk(CLUSTER, id);
     }
@@ -272,7 +231,7 @@ final class TestCluster {
     }
   }
 
-  /** Syncs after a while, in which the process may end. */
+  /** Commits after a random delay, during which the process may crash. */
   private final class SlowCommitter implements Committer {
     private final Server server;
     private final ChunkStore opened;
@@ -289,12 +248,12 @@ final class TestCluster {
         return;
       }
       long takes = 1 + scheduler.random().nextLong(server.syncNanosMax);
-      // Half of it before the unit is on disk, half of it before anybody knows.
+      // Half of the delay comes before the write, and half before its outcome is reported.
       shard.after(
           takes / 2,
           () -> {
-            Runnable told = Committer.write(opened, unit, outcome);
-            shard.after(takes / 2, told);
+            Runnable report = Committer.write(opened, unit, outcome);
+            shard.after(takes / 2, report);
           });
     }
 

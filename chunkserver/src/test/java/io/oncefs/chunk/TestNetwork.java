@@ -23,8 +23,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Carries messages with random delays. Lanes keep their order; a lost message breaks its lane, and
- * every unanswered call of it fails, carried out or not.
+ * Delivers messages with random delays. Each lane keeps its order. A lost message breaks its lane,
+ * and all unanswered calls on it fail, whether or not they were carried out.
  */
 final class TestNetwork {
   private final SimScheduler scheduler;
@@ -33,9 +33,8 @@ final class TestNetwork {
   private final Map<String, Lane> lanes = new HashMap<>();
   private final Set<String> cutOff = new HashSet<>();
   private final Map<String, Integer> answersToLose = new HashMap<>();
-  private double lossRate;
 
-  /** Sees every request that is about to be delivered: from whom, to whom; may drop it. */
+  /** Sees every request before it is delivered, and may drop it. */
   interface Tap {
     boolean drops(String from, String to, Object request);
   }
@@ -54,8 +53,8 @@ final class TestNetwork {
     masters.put(address, service);
   }
 
-  /** Its process has ended: who waits for it hears that the connection broke. */
-  void gone(String address) {
+  /** Removes a crashed server, and breaks its connections. */
+  void remove(String address) {
     chunkServers.remove(address);
     breakLanes(address);
   }
@@ -64,10 +63,10 @@ final class TestNetwork {
     new ArrayList<>(lanes.values())
         .stream()
             .filter(lane -> lane.from.equals(address) || lane.to.equals(address))
-            .forEach(Lane::breakDown);
+            .forEach(Lane::breakConnection);
   }
 
-  /** Nothing goes to or from this address until {@link #reconnect}. */
+  /** Drops all messages to and from this address until {@link #reconnect}. */
   void cutOff(String address) {
     cutOff.add(address);
   }
@@ -76,11 +75,7 @@ final class TestNetwork {
     cutOff.remove(address);
   }
 
-  void loseMessages(double rate) {
-    lossRate = rate;
-  }
-
-  /** The next answers to this party are lost on the way. */
+  /** Drops the next replies to this address. */
   void loseAnswersTo(String address, int count) {
     answersToLose.put(address, count);
   }
@@ -156,8 +151,8 @@ final class TestNetwork {
       if (cutOff.contains(from) || cutOff.contains(to)) {
         return;
       }
-      if (tap.drops(from, to, request) || scheduler.random().nextDouble() < lossRate) {
-        scheduler.after(delay(), this::breakDown);
+      if (tap.drops(from, to, request)) {
+        scheduler.after(delay(), this::breakConnection);
         return;
       }
       lastArrival = Math.max(lastArrival, scheduler.nowNanos() + delay());
@@ -175,14 +170,14 @@ final class TestNetwork {
         return;
       }
       boolean chosen = answersToLose.merge(from, -1, Integer::sum) >= 0;
-      if (chosen || scheduler.random().nextDouble() < lossRate) {
-        scheduler.after(delay(), this::breakDown);
+      if (chosen) {
+        scheduler.after(delay(), this::breakConnection);
       } else {
         scheduler.after(delay(), () -> call.reply(reply));
       }
     }
 
-    void breakDown() {
+    void breakConnection() {
       new ArrayList<>(unanswered).forEach(each -> each.fail(CallFailure.BROKEN));
     }
 

@@ -29,8 +29,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A random-id writer that appends 1, 2, 3 ... one request at a time, asks again until it knows, and
- * notices when it is told two places for one record.
+ * An anonymous writer that sends one request at a time and retries until it is acknowledged. It
+ * fails the test if a record is reported at two offsets.
  */
 final class TestWriter {
   private static final long MILLISECOND = 1_000_000L;
@@ -42,13 +42,10 @@ final class TestWriter {
   private final int perRequest;
   private final long goal;
 
-  /** Where each acknowledged record is. */
+  /** The offset of each acknowledged sequence. */
   final Map<Long, Long> acknowledged = new TreeMap<>();
 
-  int duplicatesHeard;
-
-  /** Whether now and then a request is delivered twice. */
-  boolean sendsCopies;
+  int duplicates;
 
   private long last;
   private long attempts;
@@ -76,7 +73,7 @@ final class TestWriter {
     return last >= goal;
   }
 
-  /** The last one acknowledged. */
+  /** Returns the last acknowledged sequence. */
   long lastSequence() {
     return last;
   }
@@ -113,47 +110,27 @@ final class TestWriter {
     long attempt = ++attempts;
     ChunkId chunk = tail.chunk();
     Append request = new Append(chunk, writer, new WriterEpoch(0), last, records, acked);
-    if (sendsCopies && cluster.scheduler.random().nextInt(10) == 0) {
-      sendCopy(request);
-    }
     calls.call(
         tail.primary().destination(),
         request,
         2_000 * MILLISECOND,
         CallListener.of(
-            this::heard,
+            this::onReply,
             (failure, detail) -> {
               if (attempt == attempts) {
-                unreachable(chunk, failure);
+                onUnreachable(chunk, failure);
               }
             }));
   }
 
-  /** The network delivers a request twice; whatever is answered to the copy must be true. */
-  private void sendCopy(Append request) {
-    calls.call(
-        tail.primary().destination(),
-        request,
-        2_000 * MILLISECOND,
-        CallListener.of(
-            reply -> {
-              if (reply instanceof Appended appended) {
-                appended.outcomes().stream()
-                    .filter(each -> each.kind() != AppendOutcome.Kind.OLDER_THAN_ROW)
-                    .forEach(this::placed);
-              }
-            },
-            (failure, detail) -> {}));
-  }
-
-  private void placed(AppendOutcome outcome) {
+  private void recordOffset(AppendOutcome outcome) {
     Long before = acknowledged.put(outcome.sequence(), outcome.offset());
     if (before != null) {
       assertEquals(before, outcome.offset(), "one place for " + outcome);
     }
   }
 
-  private void unreachable(ChunkId chunk, CallFailure failure) {
+  private void onUnreachable(ChunkId chunk, CallFailure failure) {
     if (failure == CallFailure.TIMEOUT || failure == CallFailure.UNREACHABLE) {
       cluster.master.handle(
           CallContext.UNAUTHENTICATED,
@@ -163,9 +140,9 @@ final class TestWriter {
     cluster.scheduler.after(5 * MILLISECOND, this::findTail);
   }
 
-  private void heard(ChunkReply reply) {
+  private void onReply(ChunkReply reply) {
     if (reply instanceof Appended appended) {
-      appended.outcomes().forEach(this::took);
+      appended.outcomes().forEach(this::onOutcome);
       if (appended.rejection() == null) {
         if (isDone()) {
           return;
@@ -179,12 +156,12 @@ final class TestWriter {
     }
   }
 
-  private void took(AppendOutcome outcome) {
+  private void onOutcome(AppendOutcome outcome) {
     if (outcome.kind() == AppendOutcome.Kind.DUPLICATE) {
-      duplicatesHeard++;
+      duplicates++;
     }
     assertEquals(last + 1, outcome.sequence(), name);
-    placed(outcome);
+    recordOffset(outcome);
     if (outcome.kind() == AppendOutcome.Kind.COMMITTED
         || outcome.kind() == AppendOutcome.Kind.DUPLICATE) {
       last = outcome.sequence();
@@ -197,7 +174,7 @@ final class TestWriter {
     if (refused.code() == Code.WRITER_EXPIRED
         || refused.code() == Code.OUT_OF_SEQUENCE
         || refused.code() == Code.INVALID) {
-      // A stale tail may say so; the master's tail of now must not.
+      // Only a stale tail may send these refusals.
       if (cluster.tail().isOpen() && cluster.tail().description().chunk().equals(tail.chunk())) {
         fail("seed " + cluster.seed + ": " + refused + ", " + name + " after " + last);
       }

@@ -1,19 +1,19 @@
 package io.oncefs.chunk.core;
 
-import static io.oncefs.chunk.core.CoreBench.CHUNK;
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.append;
-import static io.oncefs.chunk.core.CoreBench.chunkLedBy;
-import static io.oncefs.chunk.core.CoreBench.prepare;
-import static io.oncefs.chunk.core.CoreBench.random;
-import static io.oncefs.chunk.core.CoreBench.record;
+import static io.oncefs.chunk.core.CoreFixture.CHUNK;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.append;
+import static io.oncefs.chunk.core.CoreFixture.chunkLedBy;
+import static io.oncefs.chunk.core.CoreFixture.prepare;
+import static io.oncefs.chunk.core.CoreFixture.random;
+import static io.oncefs.chunk.core.CoreFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench.Asking;
+import io.oncefs.chunk.core.CoreFixture.Call;
 import io.oncefs.chunk.engine.ChunkLoader;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
@@ -45,7 +45,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Another server says what no correct one would: it costs an answer, never this server. */
+/**
+ * Tests messages that no correct server would send. They must be refused without stopping this
+ * server.
+ */
 class BrokenPeerTest {
   private static final WriterId NAMED = WriterId.named("ingest-7");
   private static final WriterEpoch LAST = new WriterEpoch(Long.MAX_VALUE);
@@ -80,7 +83,7 @@ class BrokenPeerTest {
             change(RecordKind.EVICT_WRITER, NAMED, one)));
   }
 
-  /** Every record is one that could be right, so that replicas store them. */
+  /** Each record is valid on its own, so replicas store them. */
   @ParameterizedTest
   @MethodSource("contradictions")
   void recordsThatContradictEachOtherGiveNoWriterTable(Batch contradiction) throws StoreException {
@@ -96,14 +99,14 @@ class BrokenPeerTest {
   }
 
   @Test
-  void anEpochThatLeavesNoneForOthersIsNotStored() {
-    CoreBench bench = new CoreBench();
+  void refusesTheMaximumEpoch() {
+    CoreFixture fixture = new CoreFixture();
     FirstBatch first = new FirstBatch(chunkLedBy(SECOND, HERE, THIRD), WriterTable.EMPTY);
-    bench.ask(prepare(Position.ZERO, first, 0));
-    bench.durable();
+    fixture.ask(prepare(Position.ZERO, first, 0));
+    fixture.durable();
     Position at = first.after(Position.ZERO);
     Batch last = batch(change(RecordKind.OPEN_WRITER, NAMED, LAST));
-    assertEquals(Code.INVALID, bench.ask(prepare(at, last, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(prepare(at, last, 0)).refused());
   }
 
   private static WriterRow row(WriterId writer, WriterEpoch epoch, long idleMillis) {
@@ -123,29 +126,29 @@ class BrokenPeerTest {
 
   @ParameterizedTest
   @MethodSource("impossibleTables")
-  void aTableThatNobodyCanGoOnWithIsAskedForElsewhere(WriterTable impossible) {
+  void fetchesAnInvalidTableFromAnotherReplica(WriterTable impossible) {
     Predecessor before =
         new Predecessor(
-            new ChunkId(4), begin(), List.of(CoreBench.at(SECOND), CoreBench.at(THIRD)));
-    CoreBench bench = new CoreBench();
-    bench.ask(new OpenChunk(CoreBench.chunk(before, HERE, SECOND, THIRD)));
-    bench.answers(SECOND, new ChunkReply.Writers(impossible));
-    bench.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
-    bench.everybodyStores();
-    Asking open = bench.ask(new OpenWriter(CHUNK, NAMED, 7, new WriterEpoch(0)));
-    bench.everybodyStores();
+            new ChunkId(4), begin(), List.of(CoreFixture.at(SECOND), CoreFixture.at(THIRD)));
+    CoreFixture fixture = new CoreFixture();
+    fixture.ask(new OpenChunk(CoreFixture.chunk(before, HERE, SECOND, THIRD)));
+    fixture.answers(SECOND, new ChunkReply.Writers(impossible));
+    fixture.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
+    fixture.commitAll();
+    Call open = fixture.ask(new OpenWriter(CHUNK, NAMED, 7, new WriterEpoch(0)));
+    fixture.commitAll();
     assertTrue(open.answered(WriterOpened.class).granted());
   }
 
   @ParameterizedTest
   @MethodSource("impossibleTables")
-  void aTableThatNobodyCanGoOnWithIsNotStored(WriterTable impossible) {
-    CoreBench bench = new CoreBench();
+  void refusesToStoreAnInvalidTable(WriterTable impossible) {
+    CoreFixture fixture = new CoreFixture();
     FirstBatch first = new FirstBatch(chunkLedBy(SECOND, HERE, THIRD), impossible);
-    assertEquals(Code.INVALID, bench.ask(prepare(Position.ZERO, first, 0)).refused());
+    assertEquals(Code.INVALID, fixture.ask(prepare(Position.ZERO, first, 0)).refused());
     ChunkReply.Batches copy = new ChunkReply.Batches(Position.ZERO, first, List.of());
-    assertEquals(Code.INVALID, bench.copy(copy).refused());
-    assertTrue(bench.unit().isEmpty());
+    assertEquals(Code.INVALID, fixture.copy(copy).refused());
+    assertTrue(fixture.unit().isEmpty());
   }
 
   private static Position begin() {
@@ -158,15 +161,15 @@ class BrokenPeerTest {
   }
 
   @Test
-  void aChunkThatCannotBeIsNotLed() {
+  void refusesToLeadAnInvalidChunk() {
     for (ChunkDescription each :
         List.of(with(Long.MAX_VALUE - 2, 100), with(0, 0), with(0, Long.MAX_VALUE))) {
-      CoreBench bench = new CoreBench();
-      assertEquals(Code.INVALID, bench.ask(new OpenChunk(each)).refused());
-      Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
-      bench.drain();
+      CoreFixture fixture = new CoreFixture();
+      assertEquals(Code.INVALID, fixture.ask(new OpenChunk(each)).refused());
+      Call append = fixture.ask(append(random(1), 0, record(1, "abc")));
+      fixture.drain();
       append.unanswered();
-      assertTrue(bench.unit().isEmpty());
+      assertTrue(fixture.unit().isEmpty());
     }
   }
 }

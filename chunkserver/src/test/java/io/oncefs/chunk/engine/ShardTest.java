@@ -1,16 +1,16 @@
 package io.oncefs.chunk.engine;
 
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.chunkLedBy;
-import static io.oncefs.chunk.core.CoreBench.prepare;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.chunkLedBy;
+import static io.oncefs.chunk.core.CoreFixture.prepare;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.oncefs.chunk.HandLoop;
-import io.oncefs.chunk.core.CoreBench;
+import io.oncefs.chunk.ManualLoop;
+import io.oncefs.chunk.core.CoreFixture;
 import io.oncefs.chunk.store.ChunkScript;
 import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreDamaged;
@@ -53,8 +53,8 @@ class ShardTest {
       new FirstBatch(chunkLedBy(SECOND, HERE, THIRD), WriterTable.EMPTY);
   private static final Position AFTER_FIRST = FIRST.after(Position.ZERO);
 
-  private final HandLoop loop = HandLoop.withoutTimers();
-  private final HandLoop disk = HandLoop.withoutTimers();
+  private final ManualLoop loop = ManualLoop.withoutTimers();
+  private final ManualLoop disk = ManualLoop.withoutTimers();
   private final Host host =
       new Host() {
         @Override
@@ -120,7 +120,7 @@ class ShardTest {
 
   private record Sent(ChunkRequest request, CallListener<ChunkReply> listener) {}
 
-  private final CoreBench.Here standing = new CoreBench.Here();
+  private final CoreFixture.MutableContext standing = new CoreFixture.MutableContext();
   private final ReplicaViews views = new ReplicaViews();
   private final Shard shard = shard();
 

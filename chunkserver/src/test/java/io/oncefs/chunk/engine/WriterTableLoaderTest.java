@@ -3,7 +3,7 @@ package io.oncefs.chunk.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.oncefs.chunk.HandLoop;
+import io.oncefs.chunk.ManualLoop;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Position;
 import io.oncefs.protocol.ChunkReply;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class WriterTableLoaderTest {
   private static final ChunkReply TABLE = new ChunkReply.Writers(WriterTable.EMPTY);
 
-  private final HandLoop folds = new HandLoop();
-  private final HandLoop timers = new HandLoop();
+  private final ManualLoop folds = new ManualLoop();
+  private final ManualLoop timers = new ManualLoop();
   private final WriterTableLoader tables = new WriterTableLoader(timers);
   private int folded;
 

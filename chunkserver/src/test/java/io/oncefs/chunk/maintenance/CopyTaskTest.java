@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
+import io.oncefs.chunk.core.CoreFixture;
 import io.oncefs.chunk.engine.DeafOutside;
 import io.oncefs.chunk.engine.DiskCommitter;
 import io.oncefs.chunk.engine.Engine;
@@ -56,7 +56,7 @@ class CopyTaskTest {
   private static final int SOURCES = 2;
 
   private final SimScheduler scheduler = new SimScheduler(1);
-  private final MemoryDisk disk = new MemoryDisk(new ClusterId(new Id128(1, 1)), CoreBench.HERE);
+  private final MemoryDisk disk = new MemoryDisk(new ClusterId(new Id128(1, 1)), CoreFixture.HERE);
   private final ChunkScript script = new ChunkScript(3);
 
   /** What follows each LSN. */
@@ -94,7 +94,7 @@ class CopyTaskTest {
             host,
             store,
             shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
-            new CoreBench.Here(),
+            new CoreFixture.MutableContext(),
             new DeafOutside(),
             EngineMeter.NONE,
             EngineSettings.DEFAULT);

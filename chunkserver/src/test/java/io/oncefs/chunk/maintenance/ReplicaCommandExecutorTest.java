@@ -3,7 +3,7 @@ package io.oncefs.chunk.maintenance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
+import io.oncefs.chunk.core.CoreFixture;
 import io.oncefs.chunk.engine.DeafOutside;
 import io.oncefs.chunk.engine.DiskCommitter;
 import io.oncefs.chunk.engine.Engine;
@@ -56,7 +56,7 @@ class ReplicaCommandExecutorTest {
           host,
           store,
           shard -> new DiskCommitter(host.newLoop("disk-" + shard), store),
-          new CoreBench.Here(),
+          new CoreFixture.MutableContext(),
           new DeafOutside(),
           EngineMeter.NONE,
           EngineSettings.DEFAULT);

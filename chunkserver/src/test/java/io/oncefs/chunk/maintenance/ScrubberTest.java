@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.oncefs.chunk.HandLoop;
+import io.oncefs.chunk.ManualLoop;
 import io.oncefs.chunk.OneLoopHost;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkScript;
@@ -184,7 +184,7 @@ class ScrubberTest {
   /** Real loops interrupt what runs when they are closed. */
   @Test
   void closingLetsAReadComeToItsEnd() {
-    HandLoop loop = new HandLoop();
+    ManualLoop loop = new ManualLoop();
     AtomicInteger closed = new AtomicInteger();
     Scrubber[] scrub = new Scrubber[1];
     ChunkStore store =

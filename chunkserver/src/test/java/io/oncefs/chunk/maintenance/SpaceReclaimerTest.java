@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.HandLoop;
+import io.oncefs.chunk.ManualLoop;
 import io.oncefs.chunk.OneLoopHost;
 import io.oncefs.chunk.store.ChunkStore;
 import java.lang.reflect.Proxy;
@@ -16,7 +16,7 @@ class SpaceReclaimerTest {
   /** Real loops interrupt what runs when they are closed. */
   @Test
   void closingLetsARunComeToItsEnd() {
-    HandLoop loop = new HandLoop();
+    ManualLoop loop = new ManualLoop();
     AtomicInteger runs = new AtomicInteger();
     SpaceReclaimer[] reclaiming = new SpaceReclaimer[1];
     BooleanSupplier run =
@@ -35,7 +35,7 @@ class SpaceReclaimerTest {
 
   @Test
   void whatIsLeftIsTriedAgain() {
-    HandLoop loop = new HandLoop();
+    ManualLoop loop = new ManualLoop();
     AtomicInteger runs = new AtomicInteger();
     SpaceReclaimer reclaiming =
         new SpaceReclaimer(

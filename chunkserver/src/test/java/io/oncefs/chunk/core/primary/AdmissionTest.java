@@ -1,20 +1,20 @@
 package io.oncefs.chunk.core.primary;
 
-import static io.oncefs.chunk.core.CoreBench.CHUNK;
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.append;
-import static io.oncefs.chunk.core.CoreBench.chunk;
-import static io.oncefs.chunk.core.CoreBench.random;
-import static io.oncefs.chunk.core.CoreBench.record;
+import static io.oncefs.chunk.core.CoreFixture.CHUNK;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.append;
+import static io.oncefs.chunk.core.CoreFixture.chunk;
+import static io.oncefs.chunk.core.CoreFixture.random;
+import static io.oncefs.chunk.core.CoreFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
-import io.oncefs.chunk.core.CoreBench.Asking;
+import io.oncefs.chunk.core.CoreFixture;
+import io.oncefs.chunk.core.CoreFixture.Call;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Digest;
 import io.oncefs.common.Id128;
@@ -49,11 +49,11 @@ import org.junit.jupiter.api.Test;
 class AdmissionTest {
   private static final WriterId NAMED = WriterId.named("ingest-7");
 
-  private final CoreBench bench = CoreBench.leading();
+  private final CoreFixture bench = CoreFixture.leading();
 
   private Appended committed(Append request) {
-    Asking asking = bench.ask(request);
-    bench.everybodyStores();
+    Call asking = bench.ask(request);
+    bench.commitAll();
     return asking.answered(Appended.class);
   }
 
@@ -62,8 +62,8 @@ class AdmissionTest {
   }
 
   private WriterOpened opened(long nonce, long ifEpoch) {
-    Asking asking = bench.ask(new OpenWriter(CHUNK, NAMED, nonce, new WriterEpoch(ifEpoch)));
-    bench.everybodyStores();
+    Call asking = bench.ask(new OpenWriter(CHUNK, NAMED, nonce, new WriterEpoch(ifEpoch)));
+    bench.commitAll();
     return asking.answered(WriterOpened.class);
   }
 
@@ -83,7 +83,7 @@ class AdmissionTest {
     committed(append(random(1), 0, record(1, "abc")));
     committed(append(random(1), 1, record(2, "de")));
     long stored = bench.stored.size();
-    Asking again = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call again = bench.ask(append(random(1), 0, record(1, "abc")));
     assertEquals(
         List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3)), again.answered(Appended.class).outcomes());
     bench.drain();
@@ -96,7 +96,7 @@ class AdmissionTest {
     committed(append(random(1), 0, record(1, "abc")));
     committed(append(random(1), 1, record(2, "de")));
     // It claims to follow 0, which is not the last one any more.
-    Asking again = bench.ask(append(random(1), 0, record(1, "abc"), record(2, "de")));
+    Call again = bench.ask(append(random(1), 0, record(1, "abc"), record(2, "de")));
     assertEquals(
         List.of(outcome(Kind.DUPLICATE, 1, 1_000, 3), outcome(Kind.DUPLICATE, 2, 1_003, 2)),
         again.answered(Appended.class).outcomes());
@@ -104,8 +104,8 @@ class AdmissionTest {
 
   @Test
   void aDuplicateOfWhatIsInFlightWaitsForIt() {
-    Asking first = bench.ask(append(random(1), 0, record(1, "abc")));
-    Asking again = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call again = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable();
     first.unanswered();
     again.unanswered();
@@ -152,7 +152,7 @@ class AdmissionTest {
   @Test
   void outOfSequenceShowsOnlyWhatIsCommitted() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    Asking ahead = bench.ask(append(random(1), 5, record(6, "x")));
+    Call ahead = bench.ask(append(random(1), 5, record(6, "x")));
     bench.drain().durable();
     ahead.unanswered();
     bench.votes(SECOND).votes(THIRD);
@@ -204,10 +204,10 @@ class AdmissionTest {
 
   @Test
   void aRecordThatNeverFitsIsTooLarge() {
-    String large = "x".repeat((int) CoreBench.CAPACITY + 1);
+    String large = "x".repeat((int) CoreFixture.CAPACITY + 1);
     Refused refused = bench.ask(append(random(1), 0, record(1, large))).answered(Refused.class);
     assertEquals(Code.TOO_LARGE, refused.code());
-    assertEquals(CoreBench.CAPACITY, refused.detail());
+    assertEquals(CoreFixture.CAPACITY, refused.detail());
     assertEquals(1, committed(append(random(1), 0, record(1, "a"))).outcomes().size());
   }
 
@@ -218,9 +218,9 @@ class AdmissionTest {
 
   @Test
   void aPreconditionIsHeldAgainstTheLengthWithAllThatWasAdmitted() {
-    Asking first = bench.ask(append(random(1), 0, record(1, "abc")));
-    Asking second = bench.ask(append(random(2), 0, ifLength(1, "de", 1_003)));
-    bench.everybodyStores();
+    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call second = bench.ask(append(random(2), 0, ifLength(1, "de", 1_003)));
+    bench.commitAll();
     assertEquals(Kind.COMMITTED, first.answered(Appended.class).outcomes().get(0).kind());
     assertEquals(Kind.COMMITTED, second.answered(Appended.class).outcomes().get(0).kind());
   }
@@ -242,7 +242,7 @@ class AdmissionTest {
   @Test
   void aFailedPreconditionIsNotToldBeforeItIsCommitted() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    Asking conditional = bench.ask(append(random(2), 0, ifLength(1, "de", 1_000)));
+    Call conditional = bench.ask(append(random(2), 0, ifLength(1, "de", 1_000)));
     bench.drain().durable();
     conditional.unanswered();
     bench.votes(SECOND).votes(THIRD);
@@ -262,7 +262,7 @@ class AdmissionTest {
 
   @Test
   void anOpenIsToldOnlyOnceItIsCommitted() {
-    Asking open = bench.ask(new OpenWriter(CHUNK, NAMED, 44, new WriterEpoch(0)));
+    Call open = bench.ask(new OpenWriter(CHUNK, NAMED, 44, new WriterEpoch(0)));
     bench.drain().durable().votes(SECOND);
     open.unanswered();
     bench.votes(THIRD);
@@ -298,7 +298,7 @@ class AdmissionTest {
   void anOpenThatIsNotGrantedShowsOnlyWhatIsCommitted() {
     opened(44, 0);
     bench.ask(append(NAMED, 1, 0, record(1, "abc")));
-    Asking late = bench.ask(new OpenWriter(CHUNK, NAMED, 45, new WriterEpoch(0)));
+    Call late = bench.ask(new OpenWriter(CHUNK, NAMED, 45, new WriterEpoch(0)));
     bench.drain().durable().votes(SECOND);
     late.unanswered();
     bench.votes(THIRD);
@@ -338,16 +338,15 @@ class AdmissionTest {
   @Test
   void epochsAreNeverReusedInAFile() {
     opened(44, 0);
-    Asking other =
-        bench.ask(new OpenWriter(CHUNK, WriterId.named("other"), 45, new WriterEpoch(0)));
-    bench.everybodyStores();
+    Call other = bench.ask(new OpenWriter(CHUNK, WriterId.named("other"), 45, new WriterEpoch(0)));
+    bench.commitAll();
     assertEquals(2, other.answered(WriterOpened.class).row().epoch().value());
   }
 
   @Test
   void aClosedWriterIsStillAnsweredButTakesNothingNew() {
     committed(append(random(1), 0, record(1, "abc")));
-    Asking close = bench.ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)));
+    Call close = bench.ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)));
     bench.drain().durable();
     close.unanswered();
     bench.votes(SECOND).votes(THIRD);
@@ -367,14 +366,14 @@ class AdmissionTest {
   }
 
   /** Leads a chunk that inherited this table. */
-  private static CoreBench inheriting(WriterTable table) {
-    CoreBench bench = new CoreBench();
+  private static CoreFixture inheriting(WriterTable table) {
+    CoreFixture bench = new CoreFixture();
     Predecessor before =
         new Predecessor(
-            new ChunkId(4), new Position(3, 10, Digest.NONE), List.of(CoreBench.at(SECOND)));
+            new ChunkId(4), new Position(3, 10, Digest.NONE), List.of(CoreFixture.at(SECOND)));
     bench.ask(new OpenChunk(chunk(before, HERE, SECOND, THIRD)));
     bench.answers(SECOND, new ChunkReply.Writers(table));
-    return bench.everybodyStores();
+    return bench.commitAll();
   }
 
   private static WriterRow row(WriterId writer, Life life, long epoch, long last) {
@@ -397,14 +396,14 @@ class AdmissionTest {
             new ChunkId(4),
             List.of(result),
             0);
-    CoreBench next = inheriting(new WriterTable(new WriterEpoch(0), List.of(row)));
+    CoreFixture next = inheriting(new WriterTable(new WriterEpoch(0), List.of(row)));
     Appended again = next.ask(append(random(1), 2, record)).answered(Appended.class);
     assertEquals(List.of(outcome(Kind.DUPLICATE, 3, 77, 3)), again.outcomes());
   }
 
   @Test
   void aTombstoneAnswersExpiredForEver() {
-    CoreBench next =
+    CoreFixture next =
         inheriting(new WriterTable(new WriterEpoch(3), List.of(row(NAMED, Life.EXPIRED, 3, 8))));
     assertEquals(Code.WRITER_EXPIRED, next.ask(append(NAMED, 3, 8, record(9, "a"))).refused());
     assertEquals(
@@ -420,9 +419,9 @@ class AdmissionTest {
       String name = String.format("%0" + Limits.WRITER_NAME_BYTES_MAX + "d", i);
       rows.add(row(WriterId.named(name), Life.ACTIVE, 1, 1));
     }
-    CoreBench next = inheriting(new WriterTable(new WriterEpoch(1), rows));
-    Asking small = next.ask(append(random(1), 0, record(1, "a")));
-    next.everybodyStores();
+    CoreFixture next = inheriting(new WriterTable(new WriterEpoch(1), rows));
+    Call small = next.ask(append(random(1), 0, record(1, "a")));
+    next.commitAll();
     small.answered(Appended.class);
     String longest = "x".repeat(Limits.WRITER_NAME_BYTES_MAX);
     assertEquals(
@@ -437,13 +436,13 @@ class AdmissionTest {
       rows.add(row(WriterId.random(new Id128(1, i)), Life.ACTIVE, 0, 1));
     }
     rows.sort(java.util.Comparator.comparing(WriterRow::writer));
-    CoreBench next = inheriting(new WriterTable(new WriterEpoch(0), rows));
+    CoreFixture next = inheriting(new WriterTable(new WriterEpoch(0), rows));
     assertEquals(Code.TOO_MANY_WRITERS, next.ask(append(random(1), 0, record(1, "a"))).refused());
     assertEquals(
         Code.TOO_MANY_WRITERS,
         next.ask(new OpenWriter(CHUNK, NAMED, 5, new WriterEpoch(0))).refused());
-    Asking known = next.ask(append(WriterId.random(new Id128(1, 5)), 1, record(2, "a")));
-    next.everybodyStores();
+    Call known = next.ask(append(WriterId.random(new Id128(1, 5)), 1, record(2, "a")));
+    next.commitAll();
     assertEquals(Kind.COMMITTED, known.answered(Appended.class).outcomes().get(0).kind());
   }
 }

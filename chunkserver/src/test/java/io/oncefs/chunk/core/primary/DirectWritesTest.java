@@ -1,10 +1,10 @@
 package io.oncefs.chunk.core.primary;
 
-import static io.oncefs.chunk.core.CoreBench.CHUNK;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.random;
-import static io.oncefs.chunk.core.CoreBench.record;
+import static io.oncefs.chunk.core.CoreFixture.CHUNK;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.random;
+import static io.oncefs.chunk.core.CoreFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
-import io.oncefs.chunk.core.CoreBench.Asking;
+import io.oncefs.chunk.core.CoreFixture;
+import io.oncefs.chunk.core.CoreFixture.Call;
 import io.oncefs.chunk.core.context.DirectWriteSettings;
 import io.oncefs.chunk.core.effect.ChunkTimer;
 import io.oncefs.common.Position;
@@ -42,7 +42,7 @@ class DirectWritesTest {
   private static final WriterId LONE = random(1);
   private static final int APPENDS = DirectWriteSettings.DEFAULT.afterAppends() + 1;
 
-  private final CoreBench bench = CoreBench.leading();
+  private final CoreFixture bench = CoreFixture.leading();
   private Position at = Position.ZERO;
   private long last;
 
@@ -53,7 +53,7 @@ class DirectWritesTest {
   }
 
   private Appended appendsAlone(boolean takesTurns) {
-    Asking append = bench.ask(next(takesTurns));
+    Call append = bench.ask(next(takesTurns));
     bench.drain().durable();
     bench.votes(SECOND).votes(THIRD);
     return append.answered(Appended.class);
@@ -81,7 +81,9 @@ class DirectWritesTest {
   }
 
   private SealReason sealAsked() {
-    return assertInstanceOf(SealChunk.class, bench.asked.get(bench.asked.size() - 1)).reason();
+    return assertInstanceOf(
+            SealChunk.class, bench.masterRequests.get(bench.masterRequests.size() - 1))
+        .reason();
   }
 
   @Test
@@ -95,7 +97,7 @@ class DirectWritesTest {
   void oneThatPausesDoesNot() {
     for (int i = 0; i < 2 * APPENDS; i++) {
       assertNull(appendsAlone(true).turn());
-      bench.later(2);
+      bench.advance(2);
     }
   }
 
@@ -109,7 +111,7 @@ class DirectWritesTest {
   @Test
   void norOneOfTwo() {
     for (int i = 0; i < 2 * APPENDS; i++) {
-      Asking other = bench.ask(CoreBench.append(random(2), i, record(i + 1, "b")));
+      Call other = bench.ask(CoreFixture.append(random(2), i, record(i + 1, "b")));
       bench.drain().durable();
       bench.votes(SECOND).votes(THIRD);
       other.answered(Appended.class);
@@ -120,7 +122,7 @@ class DirectWritesTest {
   @Test
   void whatItHasSentToTheOthersIsStoredHereAndNotSentAgain() {
     getsTheTurn();
-    Asking append = bench.ask(own());
+    Call append = bench.ask(own());
     bench.drain();
     assertEquals(0, bench.preparesTo(SECOND));
     append.unanswered();
@@ -133,14 +135,14 @@ class DirectWritesTest {
     getsTheTurn();
     bench.ask(own());
     bench.drain().durable();
-    Asking length = bench.ask(new CommittedLength(CHUNK));
+    Call length = bench.ask(new CommittedLength(CHUNK));
     length.unanswered();
     bench.ask(own());
     bench.drain();
     length.unanswered();
     Position end = at;
     bench.durable();
-    Asking returned = bench.ask(new ReturnTurn(CHUNK, end, true));
+    Call returned = bench.ask(new ReturnTurn(CHUNK, end, true));
     returned.answered(Done.class);
     assertEquals(end.length(), length.answered(CommittedTo.class).length());
   }
@@ -148,8 +150,8 @@ class DirectWritesTest {
   @Test
   void anybodyElseIsHeardWhenTheTurnIsReturned() {
     getsTheTurn();
-    Asking other = bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    Asking own = bench.ask(own());
+    Call other = bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    Call own = bench.ask(own());
     bench.drain().durable();
     assertFalse(own.answered(Vote.class).turn(), "somebody waits");
     other.unanswered();
@@ -168,11 +170,11 @@ class DirectWritesTest {
     bench.ask(own());
     bench.drain().durable();
     bench.ask(new ReturnTurn(CHUNK, before, true));
-    Asking other = bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
+    Call other = bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
     bench.drain();
     other.unanswered();
     assertEquals(0, bench.preparesTo(SECOND));
-    assertEquals(0, bench.asked.size());
+    assertEquals(0, bench.masterRequests.size());
   }
 
   @Test
@@ -182,7 +184,7 @@ class DirectWritesTest {
     bench.drain().durable();
     bench.ask(new ReturnTurn(CHUNK, at, false));
     assertEquals(SealReason.REQUESTED, sealAsked());
-    Asking length = bench.ask(new CommittedLength(CHUNK));
+    Call length = bench.ask(new CommittedLength(CHUNK));
     length.unanswered();
   }
 
@@ -190,10 +192,10 @@ class DirectWritesTest {
   void aWriterThatSaysNothingMoreIsAsASilentReplica() {
     getsTheTurn();
     bench.drain();
-    bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    bench.later(150).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.asked.size());
-    bench.later(100).timer(ChunkTimer.VOTE_CHECK);
+    bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    bench.advance(150).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, bench.masterRequests.size());
+    bench.advance(100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REQUESTED, sealAsked());
   }
 
@@ -210,19 +212,19 @@ class DirectWritesTest {
   @Test
   void itsTimeCountsFromWhenSomebodyWaits() {
     getsTheTurn();
-    bench.later(500);
-    bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    bench.later(150).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.asked.size());
-    bench.later(100).timer(ChunkTimer.VOTE_CHECK);
+    bench.advance(500);
+    bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    bench.advance(150).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, bench.masterRequests.size());
+    bench.advance(100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REQUESTED, sealAsked());
   }
 
   @Test
   void noTurnIsGivenWhileVotesTakeLong() {
     for (int i = 0; i < 2 * APPENDS; i++) {
-      Asking append = bench.ask(next(true));
-      bench.drain().durable().later(50);
+      Call append = bench.ask(next(true));
+      bench.drain().durable().advance(50);
       bench.votes(SECOND).votes(THIRD);
       assertNull(append.answered(Appended.class).turn());
     }
@@ -231,8 +233,8 @@ class DirectWritesTest {
   @Test
   void whoWaitsWhenTheChunkEndsIsSentOn() {
     getsTheTurn();
-    Asking other = bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    Asking own = bench.ask(own());
+    Call other = bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    Call own = bench.ask(own());
     bench.drain().durable();
     own.answered(Vote.class);
     bench.ask(new Fence(CHUNK));
@@ -244,20 +246,20 @@ class DirectWritesTest {
   @Test
   void whoWaitsWhenTheChunkClosesWantsTheNextOne() {
     getsTheTurn();
-    bench.later(86_400_001).timer(ChunkTimer.TABLE_MEMORY);
-    bench.ask(CoreBench.append(random(2), 0, record(1, "b")));
-    bench.masterSays(new MasterReply.LeaderConfirmed()).durable();
+    bench.advance(86_400_001).timer(ChunkTimer.TABLE_MEMORY);
+    bench.ask(CoreFixture.append(random(2), 0, record(1, "b")));
+    bench.masterReplies(new MasterReply.LeaderConfirmed()).durable();
     assertEquals(SealReason.CHUNK_FULL, sealAsked());
-    SealChunk seal = (SealChunk) bench.asked.get(bench.asked.size() - 1);
+    SealChunk seal = (SealChunk) bench.masterRequests.get(bench.masterRequests.size() - 1);
     assertTrue(seal.wantTail());
   }
 
   @Test
   void itIsGivenMoreTimeIfNobodyWaits() {
     getsTheTurn();
-    bench.later(1_900).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.asked.size());
-    bench.later(200).timer(ChunkTimer.VOTE_CHECK);
+    bench.advance(1_900).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, bench.masterRequests.size());
+    bench.advance(200).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REQUESTED, sealAsked());
   }
 
@@ -266,7 +268,7 @@ class DirectWritesTest {
     getsTheTurn();
     Append own = own();
     Append other = own.preparedTo(new Position(at.lsn(), at.length() + 1, at.digest()));
-    Asking asking = bench.ask(other);
+    Call asking = bench.ask(other);
     bench.drain();
     assertTrue(bench.unit().isEmpty(), "nothing is stored");
     assertEquals(SealReason.REQUESTED, sealAsked());
@@ -281,13 +283,13 @@ class DirectWritesTest {
     bench.drain().durable();
     bench.ask(new ReturnTurn(CHUNK, at, true));
     assertEquals(1, bench.ask(own).answered(Appended.class).outcomes().size());
-    assertEquals(0, bench.asked.size());
+    assertEquals(0, bench.masterRequests.size());
   }
 
   @Test
   void aRefusalOfTheDiskEndsTheChunk() {
     getsTheTurn();
-    Asking own = bench.ask(own());
+    Call own = bench.ask(own());
     bench.drain().full().drain();
     assertEquals(SealReason.REPLICA_BROKEN, sealAsked());
     bench.timer(ChunkTimer.SEAL_TIMEOUT);

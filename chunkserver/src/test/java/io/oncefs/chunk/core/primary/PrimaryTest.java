@@ -1,22 +1,22 @@
 package io.oncefs.chunk.core.primary;
 
-import static io.oncefs.chunk.core.CoreBench.CHUNK;
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.append;
-import static io.oncefs.chunk.core.CoreBench.chunk;
-import static io.oncefs.chunk.core.CoreBench.chunkLedBy;
-import static io.oncefs.chunk.core.CoreBench.random;
-import static io.oncefs.chunk.core.CoreBench.record;
+import static io.oncefs.chunk.core.CoreFixture.CHUNK;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.append;
+import static io.oncefs.chunk.core.CoreFixture.chunk;
+import static io.oncefs.chunk.core.CoreFixture.chunkLedBy;
+import static io.oncefs.chunk.core.CoreFixture.random;
+import static io.oncefs.chunk.core.CoreFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
-import io.oncefs.chunk.core.CoreBench.Asking;
+import io.oncefs.chunk.core.CoreFixture;
+import io.oncefs.chunk.core.CoreFixture.Call;
 import io.oncefs.chunk.core.context.CoreSettings;
 import io.oncefs.chunk.core.context.Refusals;
 import io.oncefs.chunk.core.context.WriterTableLimits;
@@ -71,19 +71,20 @@ class PrimaryTest {
   private static final Position LONG_AGO = new Position(3, 10, Digest.NONE);
   private static final long DAY_MILLIS = 86_400_000;
 
-  private CoreBench bench = CoreBench.leading();
+  private CoreFixture bench = CoreFixture.leading();
 
   private SealChunk lastAsked() {
-    return assertInstanceOf(SealChunk.class, bench.asked.get(bench.asked.size() - 1));
+    return assertInstanceOf(
+        SealChunk.class, bench.masterRequests.get(bench.masterRequests.size() - 1));
   }
 
   private static ChunkDescription following(ReplicaLocation... valid) {
     return chunk(new Predecessor(new ChunkId(4), LONG_AGO, List.of(valid)), HERE, SECOND, THIRD);
   }
 
-  private static CoreBench leadingALargeChunk() {
+  private static CoreFixture leadingALargeChunk() {
     ChunkDescription small = chunkLedBy(HERE, SECOND, THIRD);
-    CoreBench bench = new CoreBench();
+    CoreFixture bench = new CoreFixture();
     bench.ask(
         new OpenChunk(
             new ChunkDescription(
@@ -93,7 +94,7 @@ class PrimaryTest {
                 64 << 20,
                 small.replicas(),
                 small.predecessor())));
-    return bench.everybodyStores();
+    return bench.commitAll();
   }
 
   // Two-phase commit.
@@ -109,7 +110,7 @@ class PrimaryTest {
 
   @Test
   void aRecordIsCommittedOnlyWhenEveryReplicaHasVoted() {
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain();
     bench.votes(SECOND).votes(THIRD);
     append.unanswered();
@@ -119,7 +120,7 @@ class PrimaryTest {
 
   @Test
   void twoOfThreeVotesAreNotEnough() {
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable();
     bench.votes(THIRD);
     append.unanswered();
@@ -131,9 +132,9 @@ class PrimaryTest {
 
   @Test
   void aSingleReplicaVotesForItself() {
-    bench = new CoreBench();
+    bench = new CoreFixture();
     bench.ask(new OpenChunk(chunkLedBy(HERE)));
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable().drain();
     append.unanswered();
     bench.durable();
@@ -151,7 +152,7 @@ class PrimaryTest {
       }
       bench.drain().durable();
     }
-    List<Asking> waiting = new ArrayList<>();
+    List<Call> waiting = new ArrayList<>();
     for (int i = 0; i < sent; i++) {
       waiting.add(bench.ask(append(random(100 + i), 0, record(1, "b"))));
     }
@@ -214,7 +215,7 @@ class PrimaryTest {
   @Test
   void replicasHearOfTheLastCommitWithoutAPrepare() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.everybodyStores();
+    bench.commitAll();
     assertTrue(bench.timers.contains(ChunkTimer.COMMIT_NOTICE));
     bench.sent.clear();
     bench.timer(ChunkTimer.COMMIT_NOTICE);
@@ -241,9 +242,9 @@ class PrimaryTest {
 
   @Test
   void nothingFollowsBatchZeroBeforeItIsCommitted() {
-    bench = new CoreBench();
+    bench = new CoreFixture();
     bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD))).answered(ChunkReply.Done.class);
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain();
     assertEquals(1, bench.preparesTo(SECOND));
     bench.durable().votes(SECOND);
@@ -255,37 +256,39 @@ class PrimaryTest {
 
   @Test
   void aFirstAppendMakesThePrimaryAskTheMaster() {
-    bench = new CoreBench();
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench = new CoreFixture();
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     append.unanswered();
-    assertEquals(List.of(new DescribeChunk(CHUNK)), bench.asked);
-    bench.masterSays(new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
-    bench.everybodyStores().everybodyStores();
+    assertEquals(List.of(new DescribeChunk(CHUNK)), bench.masterRequests);
+    bench.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
+    bench.commitAll().commitAll();
     append.answered(Appended.class);
   }
 
   @Test
   void anAppendToAChunkOfAnotherServerIsToldSo() {
-    bench = new CoreBench();
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.masterSays(new MasterReply.Chunk(new ChunkInfo(chunkLedBy(SECOND, HERE, THIRD), null)));
+    bench = new CoreFixture();
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(chunkLedBy(SECOND, HERE, THIRD), null)));
     assertEquals(Code.NOT_HERE, append.refused());
     assertTrue(bench.core.isEvictable());
   }
 
   @Test
   void anAppendToAChunkThatIsSealedByNowIsToldSo() {
-    bench = new CoreBench();
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.masterSays(
+    bench = new CoreFixture();
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.masterReplies(
         new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), LONG_AGO)));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   @Test
   void aMasterThatDoesNotSayWhatTheChunkIsKeepsNobodyWaitingForEver() {
-    bench = new CoreBench();
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench = new CoreFixture();
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.timer(ChunkTimer.LOOKUP);
     assertEquals(Code.UNAVAILABLE, append.refused());
   }
@@ -293,51 +296,53 @@ class PrimaryTest {
   /** Who is told to ask again does so every few seconds, for as long as no master leads. */
   @Test
   void aMasterThatDoesNotAnswerIsAskedOnceHoweverOftenAppendersCome() {
-    bench = new CoreBench();
+    bench = new CoreFixture();
     for (int i = 0; i < 3; i++) {
-      Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+      Call append = bench.ask(append(random(1), 0, record(1, "abc")));
       append.unanswered();
       bench.timer(ChunkTimer.LOOKUP);
       assertEquals(Code.UNAVAILABLE, append.refused());
     }
-    assertEquals(1, bench.asked.size());
+    assertEquals(1, bench.masterRequests.size());
   }
 
   @Test
   void aChunkOpenedForAnEarlierStartIsNeverBegunButSealed() {
-    bench = new CoreBench();
-    bench.standing.generation = new Generation(2);
-    Asking open = bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
+    bench = new CoreFixture();
+    bench.context.generation = new Generation(2);
+    Call open = bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
     assertEquals(Code.NOT_TAIL, open.refused());
     assertEquals(SealReason.PRIMARY_RESTARTED, lastAsked().reason());
   }
 
   @Test
   void whoAppendsToSuchAChunkWaitsForTheSeal() {
-    bench = new CoreBench();
-    bench.standing.generation = new Generation(2);
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.masterSays(new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
+    bench = new CoreFixture();
+    bench.context.generation = new Generation(2);
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
     append.unanswered();
     assertEquals(SealReason.PRIMARY_RESTARTED, lastAsked().reason());
-    bench.masterSays(new SealDecided(CHUNK, Position.ZERO, null));
+    bench.masterReplies(new SealDecided(CHUNK, Position.ZERO, null));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   /** Who fenced it has it sealed. */
   @Test
   void whoAppendsToOneThatIsFencedMeanwhileIsToldSo() {
-    bench = new CoreBench();
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench = new CoreFixture();
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.ask(new Fence(CHUNK));
-    bench.masterSays(new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
+    bench.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(chunkLedBy(HERE, SECOND, THIRD), null)));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   @Test
   void nothingIsAdmittedBeforeTheStartIsRegistered() {
-    bench = new CoreBench();
-    bench.standing.registered = false;
+    bench = new CoreFixture();
+    bench.context.registered = false;
     assertEquals(Code.NOT_REGISTERED, bench.ask(append(random(1), 0, record(1, "a"))).refused());
     assertEquals(
         Code.NOT_REGISTERED, bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD))).refused());
@@ -345,45 +350,46 @@ class PrimaryTest {
 
   @Test
   void theWriterTableIsAskedOfTheValidReplicasOneAfterTheOther() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND), CoreBench.at(THIRD))));
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND), CoreFixture.at(THIRD))));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     assertEquals(new FetchWriters(new ChunkId(4), LONG_AGO), bench.sent.get(0).request());
-    bench.breaksTo(SECOND);
+    bench.failCallTo(SECOND);
     bench.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
-    bench.everybodyStores().everybodyStores();
+    bench.commitAll().commitAll();
     append.answered(Appended.class);
   }
 
   @Test
   void thisServersOwnCopyOfTheTableIsAskedFirst() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND), CoreBench.at(HERE))));
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND), CoreFixture.at(HERE))));
     assertEquals(HERE, bench.sent.get(0).to().store());
   }
 
   @Test
   void whenNoReplicaHasTheTableTheMasterIsAskedWhereTheyAreByNow() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
     bench.answers(SECOND, new Refused(Code.NOT_HERE, 0, ""));
     assertTrue(bench.timers.contains(ChunkTimer.FETCH_TABLE));
     bench.timer(ChunkTimer.FETCH_TABLE);
-    assertEquals(List.of(new DescribeChunk(CHUNK)), bench.asked);
-    bench.masterSays(new MasterReply.Chunk(new ChunkInfo(following(CoreBench.at(THIRD)), null)));
+    assertEquals(List.of(new DescribeChunk(CHUNK)), bench.masterRequests);
+    bench.masterReplies(
+        new MasterReply.Chunk(new ChunkInfo(following(CoreFixture.at(THIRD)), null)));
     bench.answers(THIRD, new ChunkReply.Writers(WriterTable.EMPTY));
     assertEquals(1, bench.preparesTo(SECOND));
   }
 
   @Test
   void aTailThatDoesNotStartInTimeIsSealed() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.later(2_000).timer(ChunkTimer.START);
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.advance(2_000).timer(ChunkTimer.START);
     assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
     append.unanswered();
-    bench.masterSays(new SealDecided(CHUNK, Position.ZERO, null));
+    bench.masterReplies(new SealDecided(CHUNK, Position.ZERO, null));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
@@ -391,27 +397,27 @@ class PrimaryTest {
 
   @Test
   void aTableThatIsInHandIsWaitedForAndAskedForAgainWhereItIs() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND), CoreBench.at(THIRD))));
-    bench.later(1_000).answers(SECOND, IN_HAND);
-    bench.later(100).timer(ChunkTimer.FETCH_TABLE);
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND), CoreFixture.at(THIRD))));
+    bench.advance(1_000).answers(SECOND, IN_HAND);
+    bench.advance(100).timer(ChunkTimer.FETCH_TABLE);
     assertEquals(SECOND, bench.sent.get(0).to().store());
-    assertTrue(bench.sent.get(0).timeoutNanos() > 5_000 * CoreBench.MILLISECOND);
-    bench.later(900).timer(ChunkTimer.START);
-    assertEquals(List.of(), bench.asked, "it makes progress");
-    bench.later(3_000).answers(SECOND, new ChunkReply.Writers(WriterTable.EMPTY));
-    bench.everybodyStores();
-    bench.later(20_000).timer(ChunkTimer.START);
-    assertEquals(List.of(), bench.asked, "it has started");
+    assertTrue(bench.sent.get(0).timeoutNanos() > 5_000 * CoreFixture.MILLISECOND);
+    bench.advance(900).timer(ChunkTimer.START);
+    assertEquals(List.of(), bench.masterRequests, "it makes progress");
+    bench.advance(3_000).answers(SECOND, new ChunkReply.Writers(WriterTable.EMPTY));
+    bench.commitAll();
+    bench.advance(20_000).timer(ChunkTimer.START);
+    assertEquals(List.of(), bench.masterRequests, "it has started");
   }
 
   @Test
   void aTableThatIsInHandForTooLongIsGivenUp() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
     for (int i = 0; i < 60; i++) {
-      bench.later(900).answers(SECOND, IN_HAND);
-      bench.later(100).timer(ChunkTimer.FETCH_TABLE);
+      bench.advance(900).answers(SECOND, IN_HAND);
+      bench.advance(100).timer(ChunkTimer.FETCH_TABLE);
     }
     bench.timer(ChunkTimer.START);
     assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
@@ -440,28 +446,28 @@ class PrimaryTest {
 
   @Test
   void aLargeTableHasTheTimeItNeedsAndWhoWaitsForItIsToldSo() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
-    Asking early = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.later(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
+    Call early = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.advance(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
     bench.timer(ChunkTimer.DEFERRED_TIMEOUT);
     early.unanswered();
     bench.timer(ChunkTimer.DEFERRED_TIMEOUT);
     assertEquals(Code.OVERLOADED, early.refused(), "so the client does not give this server up");
-    Asking late = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.later(1_000).timer(ChunkTimer.START);
-    assertEquals(List.of(), bench.asked, "ten megabytes take their time");
-    bench.everybodyStores().everybodyStores();
+    Call late = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.advance(1_000).timer(ChunkTimer.START);
+    assertEquals(List.of(), bench.masterRequests, "ten megabytes take their time");
+    bench.commitAll().commitAll();
     late.answered(Appended.class);
-    assertEquals(List.of(), bench.asked);
+    assertEquals(List.of(), bench.masterRequests);
   }
 
   @Test
   void aLargeTableThatIsNotStoredInItsTimeIsGivenUp() {
-    bench = new CoreBench();
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
-    bench.later(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
-    bench.later(6_000).timer(ChunkTimer.START);
+    bench = new CoreFixture();
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
+    bench.advance(1_000).answers(SECOND, new ChunkReply.Writers(tableOf(80_000)));
+    bench.advance(6_000).timer(ChunkTimer.START);
     assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
   }
 
@@ -469,28 +475,28 @@ class PrimaryTest {
 
   @Test
   void aLargeTableForWhichThereIsNoMemoryIsLeftToAnotherServer() {
-    bench = new CoreBench();
-    bench.standing.tables =
+    bench = new CoreFixture();
+    bench.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(1 << 20));
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
     bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
     assertEquals(SealReason.TAIL_NOT_STARTED, lastAsked().reason());
-    assertEquals(0, bench.standing.tables.usedBytes());
+    assertEquals(0, bench.context.tables.usedBytes());
   }
 
   @Test
   void underPressureAChunkThatNobodyUsesIsSealedAndItsTableLeavesMemory() {
-    bench = new CoreBench();
-    bench.standing.tables =
+    bench = new CoreFixture();
+    bench.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(5 << 20));
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
     bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
-    bench.everybodyStores().everybodyStores();
-    long used = bench.standing.tables.usedBytes();
+    bench.commitAll().commitAll();
+    long used = bench.context.tables.usedBytes();
     assertTrue(used > 10_000 * 300, "it is counted: " + used);
-    bench.later(11_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.asked, "there is enough");
-    bench.standing.tables.add(1 << 20);
+    bench.advance(11_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), bench.masterRequests, "there is enough");
+    bench.context.tables.add(1 << 20);
     bench.timer(ChunkTimer.TABLE_MEMORY);
     bench.durable();
     SealChunk seal = lastAsked();
@@ -499,28 +505,28 @@ class PrimaryTest {
     bench.ask(new Sealed(CHUNK, seal.clean().at()));
     bench.drain().durable();
     bench.timer(ChunkTimer.RETIRE);
-    assertEquals(1 << 20, bench.standing.tables.usedBytes());
+    assertEquals(1 << 20, bench.context.tables.usedBytes());
   }
 
   @Test
   void whereThereIsTooMuchAlsoSmallTablesLeaveMemoryWhenNobodyUsesThem() {
-    bench = new CoreBench();
-    bench.standing.tables =
+    bench = new CoreFixture();
+    bench.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(5 << 20));
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
     bench.answers(SECOND, new ChunkReply.Writers(tableOf(100)));
-    bench.everybodyStores().everybodyStores();
+    bench.commitAll().commitAll();
     assertTrue(bench.timers.contains(ChunkTimer.TABLE_MEMORY), "it is looked after");
-    bench.standing.tables.add(4 << 20);
-    bench.later(11_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.asked, "large ones go first");
-    bench.standing.tables.add(4 << 20);
-    Asking used = bench.ask(append(random(1_000), 0, record(1, "abc")));
-    bench.everybodyStores();
+    bench.context.tables.add(4 << 20);
+    bench.advance(11_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), bench.masterRequests, "large ones go first");
+    bench.context.tables.add(4 << 20);
+    Call used = bench.ask(append(random(1_000), 0, record(1, "abc")));
+    bench.commitAll();
     used.answered(Appended.class);
-    bench.later(9_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.asked, "it is in use");
-    bench.later(2_000).timer(ChunkTimer.TABLE_MEMORY);
+    bench.advance(9_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), bench.masterRequests, "it is in use");
+    bench.advance(2_000).timer(ChunkTimer.TABLE_MEMORY);
     bench.durable();
     assertNotNull(lastAsked().clean());
     assertTrue(!lastAsked().wantTail(), "nobody waits");
@@ -528,16 +534,16 @@ class PrimaryTest {
 
   @Test
   void underPressureAChunkInUseGoesOnUntilThereIsTooMuch() {
-    bench = new CoreBench();
-    bench.standing.tables =
+    bench = new CoreFixture();
+    bench.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(5 << 20));
-    bench.ask(new OpenChunk(following(CoreBench.at(SECOND))));
+    bench.ask(new OpenChunk(following(CoreFixture.at(SECOND))));
     bench.answers(SECOND, new ChunkReply.Writers(tableOf(10_000)));
-    bench.everybodyStores().everybodyStores();
-    bench.standing.tables.add(1 << 20);
-    bench.later(9_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.asked);
-    bench.standing.tables.add(1 << 20);
+    bench.commitAll().commitAll();
+    bench.context.tables.add(1 << 20);
+    bench.advance(9_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), bench.masterRequests);
+    bench.context.tables.add(1 << 20);
     bench.timer(ChunkTimer.TABLE_MEMORY);
     bench.durable();
     assertNotNull(lastAsked().clean());
@@ -546,51 +552,51 @@ class PrimaryTest {
   /** However small their tables are: a server must not run out of memory for files at rest. */
   @Test
   void whereThereAreTooManyChunksThoseThatNobodyUsesLeaveMemory() {
-    bench = new CoreBench();
-    bench.standing.tables =
+    bench = new CoreFixture();
+    bench.context.tables =
         new SharedWriterTableBudget(WriterTableLimits.DEFAULT.withBytesMax(1 << 20));
     bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
-    bench.everybodyStores();
-    long counted = bench.standing.tables.usedBytes();
+    bench.commitAll();
+    long counted = bench.context.tables.usedBytes();
     assertTrue(counted >= WriterTableLimits.DEFAULT.chunkBytes(), "it is counted: " + counted);
-    bench.standing.tables.add(1 << 20);
-    bench.later(3_600_000).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.asked, "it may be in use");
-    bench.later(1).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(1 << 20, bench.standing.tables.usedBytes(), "one may be enough");
+    bench.context.tables.add(1 << 20);
+    bench.advance(3_600_000).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), bench.masterRequests, "it may be in use");
+    bench.advance(1).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(1 << 20, bench.context.tables.usedBytes(), "one may be enough");
     bench.durable();
     assertTrue(!lastAsked().wantTail(), "nobody waits");
   }
 
   @Test
   void anOldChunkEndsOnceAMasterLeadsAndHasASuccessorIfItIsInUse() {
-    bench = CoreBench.leading();
-    bench.later(DAY_MILLIS).timer(ChunkTimer.TABLE_MEMORY);
-    assertEquals(List.of(), bench.asked, "not yet");
-    bench.later(1).timer(ChunkTimer.TABLE_MEMORY);
-    assertInstanceOf(ConfirmLeader.class, bench.asked.get(0));
-    Asking used = bench.ask(append(random(1_000), 0, record(1, "abc")));
-    bench.everybodyStores();
+    bench = CoreFixture.leading();
+    bench.advance(DAY_MILLIS).timer(ChunkTimer.TABLE_MEMORY);
+    assertEquals(List.of(), bench.masterRequests, "not yet");
+    bench.advance(1).timer(ChunkTimer.TABLE_MEMORY);
+    assertInstanceOf(ConfirmLeader.class, bench.masterRequests.get(0));
+    Call used = bench.ask(append(random(1_000), 0, record(1, "abc")));
+    bench.commitAll();
     used.answered(Appended.class);
-    bench.masterSays(new MasterReply.LeaderConfirmed()).durable();
+    bench.masterReplies(new MasterReply.LeaderConfirmed()).durable();
     assertTrue(lastAsked().wantTail());
   }
 
   @Test
   void anOldChunkThatNobodyUsesHasNoSuccessor() {
-    bench = CoreBench.leading();
-    bench.later(DAY_MILLIS + 1).timer(ChunkTimer.TABLE_MEMORY);
-    bench.masterSays(new MasterReply.LeaderConfirmed()).durable();
+    bench = CoreFixture.leading();
+    bench.advance(DAY_MILLIS + 1).timer(ChunkTimer.TABLE_MEMORY);
+    bench.masterReplies(new MasterReply.LeaderConfirmed()).durable();
     assertTrue(!lastAsked().wantTail());
   }
 
   @Test
   void aReplicaThatIsNotRegisteredYetIsOfferedBatchZeroAgain() {
-    bench = new CoreBench();
+    bench = new CoreFixture();
     bench.ask(new OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
     bench.drain().durable();
     bench.answers(SECOND, Refusals.NOT_REGISTERED);
-    assertTrue(bench.asked.isEmpty());
+    assertTrue(bench.masterRequests.isEmpty());
     bench.timer(ChunkTimer.RESEND_FIRST_BATCH);
     bench.votes(SECOND).votes(THIRD);
     bench.ask(append(random(1), 0, record(1, "abc")));
@@ -602,9 +608,9 @@ class PrimaryTest {
 
   @Test
   void aBrokenStreamMeansSealNow() {
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable();
-    bench.breaksTo(SECOND);
+    bench.failCallTo(SECOND);
     assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
     assertTrue(lastAsked().wantTail());
     assertNull(lastAsked().clean());
@@ -617,7 +623,7 @@ class PrimaryTest {
     bench.drain().durable();
     bench.answers(SECOND, new Refused(Code.DISK_FULL, 0, ""));
     bench.answers(THIRD, new Refused(Code.FENCED, 0, ""));
-    assertEquals(1, bench.asked.size());
+    assertEquals(1, bench.masterRequests.size());
   }
 
   /** Votes for next to nothing say little about how long 16 MiB take. */
@@ -629,9 +635,9 @@ class PrimaryTest {
       bench.ask(append(random(i), 0, record(1, large)));
     }
     bench.drain();
-    bench.later(1_000).timer(ChunkTimer.VOTE_CHECK);
-    assertEquals(0, bench.drain().asked.size());
-    bench.later(1_100).timer(ChunkTimer.VOTE_CHECK);
+    bench.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertEquals(0, bench.drain().masterRequests.size());
+    bench.advance(1_100).timer(ChunkTimer.VOTE_CHECK);
     bench.drain();
     assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
   }
@@ -640,9 +646,9 @@ class PrimaryTest {
   void silenceBeyondTheBoundMeansSeal() {
     bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable().votes(SECOND);
-    bench.later(150).timer(ChunkTimer.VOTE_CHECK);
-    assertTrue(bench.asked.isEmpty());
-    bench.later(100).timer(ChunkTimer.VOTE_CHECK);
+    bench.advance(150).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(bench.masterRequests.isEmpty());
+    bench.advance(100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
   }
 
@@ -650,32 +656,32 @@ class PrimaryTest {
   void aSlowDiskOfThePrimaryIsNoSilence() {
     bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().votes(SECOND).votes(THIRD);
-    bench.later(1_000).timer(ChunkTimer.VOTE_CHECK);
-    assertTrue(bench.asked.isEmpty());
+    bench.advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(bench.masterRequests.isEmpty());
   }
 
   @Test
   void slowVotesMakeTheBoundLonger() {
     for (int i = 1; i <= 10; i++) {
       bench.ask(append(random(1), i - 1, record(i, "a")));
-      bench.drain().durable().later(100).votes(SECOND).votes(THIRD);
+      bench.drain().durable().advance(100).votes(SECOND).votes(THIRD);
     }
     bench.ask(append(random(1), 10, record(11, "a")));
-    bench.drain().durable().later(1_000).timer(ChunkTimer.VOTE_CHECK);
-    assertTrue(bench.asked.isEmpty());
-    bench.later(1_100).timer(ChunkTimer.VOTE_CHECK);
+    bench.drain().durable().advance(1_000).timer(ChunkTimer.VOTE_CHECK);
+    assertTrue(bench.masterRequests.isEmpty());
+    bench.advance(1_100).timer(ChunkTimer.VOTE_CHECK);
     assertEquals(SealReason.REPLICA_SILENT, lastAsked().reason());
   }
 
   @Test
   void afterAskingForTheSealNothingIsAdmitted() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().breaksTo(SECOND);
-    Asking late = bench.ask(append(random(2), 0, record(1, "x")));
+    bench.drain().durable().failCallTo(SECOND);
+    Call late = bench.ask(append(random(2), 0, record(1, "x")));
     bench.drain();
     late.unanswered();
     assertTrue(bench.unit().isEmpty());
-    bench.masterSays(new SealDecided(CHUNK, bench.core.view().prepared(), null));
+    bench.masterReplies(new SealDecided(CHUNK, bench.core.view().prepared(), null));
     assertEquals(Code.NOT_TAIL, late.refused());
     bench.durable();
     assertEquals(Code.NOT_TAIL, bench.ask(append(random(2), 0, record(1, "x"))).refused());
@@ -683,17 +689,17 @@ class PrimaryTest {
 
   @Test
   void whoWaitsForASealThatTakesTooLongIsLetGo() {
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.drain().durable().breaksTo(SECOND);
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
+    bench.drain().durable().failCallTo(SECOND);
     bench.timer(ChunkTimer.SEAL_TIMEOUT);
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
   @Test
   void votesAlreadyCastStillCommitAfterTheSealWasAsked() {
-    Asking first = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain().durable().votes(SECOND);
-    Asking second = bench.ask(append(random(1), 1, record(2, "de")));
+    Call second = bench.ask(append(random(1), 1, record(2, "de")));
     bench.drain().durable();
     bench.answers(SECOND, new Refused(Code.FENCED, 0, ""));
     first.unanswered();
@@ -704,10 +710,10 @@ class PrimaryTest {
 
   @Test
   void aFencedPrimaryAdmitsNothingButStillCommits() {
-    Asking first = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call first = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain();
-    Asking fence = bench.ask(new Fence(CHUNK));
-    Asking late = bench.ask(append(random(1), 1, record(2, "de")));
+    Call fence = bench.ask(new Fence(CHUNK));
+    Call late = bench.ask(append(random(1), 1, record(2, "de")));
     bench.drain().durable();
     assertEquals(2, fence.answered(Fenced.class).prepared().lsn());
     assertEquals(1, fence.answered(Fenced.class).committed());
@@ -722,7 +728,7 @@ class PrimaryTest {
   @Test
   void whatWasNotSentWhenTheChunkWasFencedIsNeverSent() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    Asking fence = bench.ask(new Fence(CHUNK));
+    Call fence = bench.ask(new Fence(CHUNK));
     bench.drain();
     assertEquals(0, bench.preparesTo(SECOND));
     bench.durable();
@@ -731,13 +737,13 @@ class PrimaryTest {
 
   @Test
   void aFullChunkIsSealedCleanlyWhereEverythingIsCommitted() {
-    Asking fits = bench.ask(append(random(1), 0, record(1, "a".repeat(60))));
-    Asking beyond = bench.ask(append(random(2), 0, record(1, "b".repeat(60))));
+    Call fits = bench.ask(append(random(1), 0, record(1, "a".repeat(60))));
+    Call beyond = bench.ask(append(random(2), 0, record(1, "b".repeat(60))));
     bench.drain().durable().votes(SECOND);
-    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.asked);
+    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.masterRequests);
     aMasterLeads();
-    Asking late = bench.ask(append(random(3), 0, record(1, "c")));
-    assertEquals(1, bench.asked.size(), "nothing is sealed while votes are due");
+    Call late = bench.ask(append(random(3), 0, record(1, "c")));
+    assertEquals(1, bench.masterRequests.size(), "nothing is sealed while votes are due");
     bench.votes(THIRD);
     fits.answered(Appended.class);
     beyond.answered(Appended.class);
@@ -748,7 +754,7 @@ class PrimaryTest {
     Position at = cleanSeal().at();
     assertEquals(120, at.length());
     late.unanswered();
-    bench.masterSays(new SealDecided(CHUNK, at, null));
+    bench.masterReplies(new SealDecided(CHUNK, at, null));
     assertEquals(Code.NOT_TAIL, late.refused());
     bench.durable();
     assertTrue(bench.core.view().isSealed());
@@ -756,14 +762,14 @@ class PrimaryTest {
 
   @Test
   void aFullChunkGoesOnWhileNoMasterLeads() {
-    bench.later(500);
+    bench.advance(500);
     for (int i = 1; i <= 6; i++) {
-      Asking fits = bench.ask(append(random(1), i - 1, record(i, "a".repeat(60))));
-      bench.everybodyStores();
+      Call fits = bench.ask(append(random(1), i - 1, record(i, "a".repeat(60))));
+      bench.commitAll();
       fits.answered(Appended.class);
     }
-    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.asked, "it asks once");
-    Asking tooMuch = bench.ask(append(random(1), 6, record(7, "a".repeat(60))));
+    assertEquals(List.of(new ConfirmLeader(CHUNK)), bench.masterRequests, "it asks once");
+    Call tooMuch = bench.ask(append(random(1), 6, record(7, "a".repeat(60))));
     bench.drain().durable();
     tooMuch.unanswered();
     assertEquals(SealReason.CHUNK_FULL, lastAsked().reason());
@@ -773,13 +779,13 @@ class PrimaryTest {
 
   @Test
   void aChunkThatIsExactlyFullIsNotDueYet() {
-    bench.ask(append(random(1), 0, record(1, "a".repeat((int) CoreBench.CAPACITY))));
-    bench.everybodyStores();
-    assertEquals(List.of(), bench.asked);
+    bench.ask(append(random(1), 0, record(1, "a".repeat((int) CoreFixture.CAPACITY))));
+    bench.commitAll();
+    assertEquals(List.of(), bench.masterRequests);
   }
 
   private void aMasterLeads() {
-    bench.masterSays(new MasterReply.LeaderConfirmed());
+    bench.masterReplies(new MasterReply.LeaderConfirmed());
   }
 
   private CleanSeal cleanSeal() {
@@ -789,7 +795,7 @@ class PrimaryTest {
 
   @Test
   void aRequestThatFillsTheChunkHearsOfWhatFitted() {
-    Asking all =
+    Call all =
         bench.ask(
             append(
                 random(1),
@@ -799,9 +805,9 @@ class PrimaryTest {
                 record(3, "c".repeat(90)),
                 record(4, "d".repeat(90)),
                 record(5, "e".repeat(90))));
-    bench.everybodyStores();
+    bench.commitAll();
     bench.durable();
-    bench.masterSays(new SealDecided(CHUNK, cleanSeal().at(), null));
+    bench.masterReplies(new SealDecided(CHUNK, cleanSeal().at(), null));
     Appended heard = all.answered(Appended.class);
     assertEquals(4, heard.outcomes().size());
     assertEquals(Code.NOT_TAIL, heard.rejection().code());
@@ -814,7 +820,7 @@ class PrimaryTest {
     bench.drain().durable();
     aMasterLeads();
     bench.votes(SECOND);
-    bench.breaksTo(THIRD);
+    bench.failCallTo(THIRD);
     assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
     assertNull(lastAsked().clean());
   }
@@ -822,10 +828,10 @@ class PrimaryTest {
   @Test
   void anotherTailThatIsLedHereBeginsAtOnce() {
     bench.ask(append(random(1), 0, record(1, "a")));
-    bench.drain().durable().breaksTo(SECOND);
+    bench.drain().durable().failCallTo(SECOND);
     ChunkDescription next =
         new ChunkDescription(
-            new ChunkId(6), CoreBench.FILE, 1_001, 100, List.of(CoreBench.at(HERE)), null);
+            new ChunkId(6), CoreFixture.FILE, 1_001, 100, List.of(CoreFixture.at(HERE)), null);
     Effects effects = new Effects();
     bench.core.onMaster(
         MasterQuery.SEAL,
@@ -837,14 +843,14 @@ class PrimaryTest {
 
   @Test
   void aDiskWithoutRoomIsAReplicaThatIsBroken() {
-    Asking append = bench.ask(append(random(1), 0, record(1, "abc")));
+    Call append = bench.ask(append(random(1), 0, record(1, "abc")));
     bench.drain();
     bench.full();
     assertEquals(SealReason.REPLICA_BROKEN, lastAsked().reason());
     assertEquals(List.of(new Change.Fence(CHUNK, 1)), bench.unit());
     bench.durable().votes(SECOND).votes(THIRD);
     append.unanswered();
-    bench.masterSays(new SealDecided(CHUNK, bench.core.view().prepared(), null));
+    bench.masterReplies(new SealDecided(CHUNK, bench.core.view().prepared(), null));
     assertEquals(Code.NOT_TAIL, append.refused());
   }
 
@@ -853,9 +859,9 @@ class PrimaryTest {
   @Test
   void theTableOfAChunkThatEndedCleanlyIsAtHand() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.everybodyStores();
+    bench.commitAll();
     Position at = bench.core.view().prepared();
-    Asking fetch = bench.ask(new FetchWriters(CHUNK, at));
+    Call fetch = bench.ask(new FetchWriters(CHUNK, at));
     fetch.unanswered();
     bench.drain().durable();
     WriterTable table = fetch.answered(ChunkReply.Writers.class).table();
@@ -867,11 +873,11 @@ class PrimaryTest {
   @Test
   void aTableThatHoldsMoreThanWasSealedIsNotGiven() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.everybodyStores();
+    bench.commitAll();
     Position at = bench.core.view().prepared();
     bench.ask(append(random(2), 0, record(1, "never committed")));
     bench.drain().durable();
-    Asking fetch = bench.ask(new FetchWriters(CHUNK, at));
+    Call fetch = bench.ask(new FetchWriters(CHUNK, at));
     bench.drain().durable();
     // It is folded from the store instead, which the bench does not do.
     fetch.unanswered();
@@ -890,7 +896,7 @@ class PrimaryTest {
   @Test
   void aRestartedPrimaryDoesNotSayHowLongTheFileIs() {
     bench.ask(append(random(1), 0, record(1, "abc")));
-    bench.everybodyStores();
+    bench.commitAll();
     Position at = bench.core.view().prepared();
     bench.restartWith(
         new StoredChunk(

@@ -1,19 +1,19 @@
 package io.oncefs.chunk.core.replica;
 
-import static io.oncefs.chunk.core.CoreBench.CHUNK;
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.chunkLedBy;
-import static io.oncefs.chunk.core.CoreBench.prepare;
-import static io.oncefs.chunk.core.CoreBench.random;
+import static io.oncefs.chunk.core.CoreFixture.CHUNK;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.chunkLedBy;
+import static io.oncefs.chunk.core.CoreFixture.prepare;
+import static io.oncefs.chunk.core.CoreFixture.random;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
-import io.oncefs.chunk.core.CoreBench.Asking;
+import io.oncefs.chunk.core.CoreFixture;
+import io.oncefs.chunk.core.CoreFixture.Call;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.StoredReplica;
 import io.oncefs.common.Digest;
@@ -44,7 +44,7 @@ class ReplicaTest {
       new FirstBatch(chunkLedBy(SECOND, HERE, THIRD), WriterTable.EMPTY);
   private static final Position AFTER_FIRST = FIRST.after(Position.ZERO);
 
-  private final CoreBench bench = new CoreBench();
+  private final CoreFixture bench = new CoreFixture();
 
   private static Batch batch(Position before, long sequence, String text) {
     Slice bytes = Slice.of(text.getBytes(StandardCharsets.UTF_8));
@@ -74,7 +74,7 @@ class ReplicaTest {
 
   private Position next(Position before, long sequence, long committed) {
     Prepare prepare = prepare(before, batch(before, sequence, "abc"), committed);
-    Asking asking = bench.ask(prepare);
+    Call asking = bench.ask(prepare);
     bench.durable();
     assertEquals(new Vote(prepare.after()), asking.reply);
     return prepare.after();
@@ -82,7 +82,7 @@ class ReplicaTest {
 
   @Test
   void votesOnlyOnceTheBatchIsDurable() {
-    Asking asking = bench.ask(prepare(Position.ZERO, FIRST, 0));
+    Call asking = bench.ask(prepare(Position.ZERO, FIRST, 0));
     bench.drain();
     asking.unanswered();
     assertEquals(List.of(new Change.Create(FIRST, AFTER_FIRST)), bench.unit());
@@ -103,7 +103,7 @@ class ReplicaTest {
   void takesAPrepareOnlyWhereItStands() {
     Position at = opened();
     Prepare again = prepare(AFTER_FIRST, batch(AFTER_FIRST, 1, "abc"), 0);
-    Asking repeated = bench.ask(again);
+    Call repeated = bench.ask(again);
     assertEquals(Code.UNEXPECTED_LSN, repeated.refused());
     assertEquals(3, repeated.answered(ChunkReply.Refused.class).detail());
     Position ahead = new Position(at.lsn() + 1, at.length(), at.digest());
@@ -171,22 +171,22 @@ class ReplicaTest {
 
   @Test
   void takesNoPrepareBeforeItsStartIsRegisteredButIsFenced() {
-    bench.standing.registered = false;
+    bench.context.registered = false;
     assertEquals(Code.NOT_REGISTERED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
-    Asking fence = bench.ask(new Fence(CHUNK));
+    Call fence = bench.ask(new Fence(CHUNK));
     bench.durable();
     assertEquals(Position.ZERO, fence.answered(Fenced.class).prepared());
   }
 
   @Test
   void createsNothingForAnEarlierStartOfThisServer() {
-    bench.standing.generation = new Generation(2);
+    bench.context.generation = new Generation(2);
     assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
   }
 
   @Test
   void createsNothingBelowTheFloor() {
-    bench.standing.floor = CHUNK.value() + 1;
+    bench.context.floor = CHUNK.value() + 1;
     assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
     assertTrue(bench.unit().isEmpty());
   }
@@ -199,7 +199,7 @@ class ReplicaTest {
 
   @Test
   void aFenceOfAnUnknownChunkIsStoredAndKeepsBatchZeroOut() {
-    Asking fence = bench.ask(new Fence(CHUNK));
+    Call fence = bench.ask(new Fence(CHUNK));
     fence.unanswered();
     assertEquals(List.of(new Change.Fence(CHUNK, 0)), bench.unit());
     assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
@@ -211,7 +211,7 @@ class ReplicaTest {
 
   @Test
   void aFenceBelowTheFloorNeedsNoTrace() {
-    bench.standing.floor = CHUNK.value() + 1;
+    bench.context.floor = CHUNK.value() + 1;
     assertEquals(Position.ZERO, bench.ask(new Fence(CHUNK)).answered(Fenced.class).prepared());
     assertTrue(bench.unit().isEmpty());
   }
@@ -221,8 +221,8 @@ class ReplicaTest {
     Position at = opened();
     Prepare last = prepare(at, batch(at, 3, "abc"), 2);
     bench.ask(last);
-    Asking fence = bench.ask(new Fence(CHUNK));
-    Asking behind = bench.ask(prepare(last.after(), batch(last.after(), 4, "abc"), 2));
+    Call fence = bench.ask(new Fence(CHUNK));
+    Call behind = bench.ask(prepare(last.after(), batch(last.after(), 4, "abc"), 2));
     assertEquals(Code.FENCED, behind.refused());
     bench.durable();
     assertEquals(last.after(), fence.answered(Fenced.class).prepared());
@@ -233,7 +233,7 @@ class ReplicaTest {
   void aSecondFenceInTheSameUnitWaitsForTheFirst() {
     opened();
     bench.ask(new Fence(CHUNK));
-    Asking second = bench.ask(new Fence(CHUNK));
+    Call second = bench.ask(new Fence(CHUNK));
     second.unanswered();
     bench.durable();
     assertEquals(3, second.answered(Fenced.class).prepared().lsn());
@@ -269,7 +269,7 @@ class ReplicaTest {
   void aSealCutsWhatLiesAboveIt() {
     opened();
     Position at = ((Change.Append) bench.stored.get(1)).after();
-    Asking sealed = bench.ask(new Sealed(CHUNK, at));
+    Call sealed = bench.ask(new Sealed(CHUNK, at));
     sealed.unanswered();
     assertEquals(List.of(new Change.Seal(CHUNK, at)), bench.unit());
     bench.durable();
@@ -295,7 +295,7 @@ class ReplicaTest {
   void aReplicaThatIsShorterThanTheSealIsInvalidAndTakesNothingMore() {
     Position at = opened();
     Position beyond = new Position(at.lsn() + 1, at.length() + 3, at.digest().with(4));
-    Asking sealed = bench.ask(new Sealed(CHUNK, beyond));
+    Call sealed = bench.ask(new Sealed(CHUNK, beyond));
     bench.durable();
     assertEquals(Code.DIVERGED, sealed.refused());
     assertTrue(bench.core.view().diverged());
@@ -306,7 +306,7 @@ class ReplicaTest {
   void aReplicaWithOtherDataAtTheSealIsInvalid() {
     Position at = opened();
     Position other = new Position(at.lsn(), at.length(), at.digest().with(4));
-    Asking sealed = bench.ask(new Sealed(CHUNK, other));
+    Call sealed = bench.ask(new Sealed(CHUNK, other));
     bench.durable();
     assertEquals(Code.DIVERGED, sealed.refused());
     assertFalse(bench.core.view().isSealed());
@@ -314,7 +314,7 @@ class ReplicaTest {
 
   @Test
   void aChunkThatNeverArrivedIsSealedAtZero() {
-    Asking sealed = bench.ask(new Sealed(CHUNK, Position.ZERO));
+    Call sealed = bench.ask(new Sealed(CHUNK, Position.ZERO));
     bench.durable();
     sealed.answered(ChunkReply.Done.class);
     assertEquals(Code.FENCED, bench.ask(prepare(Position.ZERO, FIRST, 0)).refused());
@@ -351,8 +351,8 @@ class ReplicaTest {
   @Test
   void withoutRoomThePrepareIsRefusedAndTheReplicaFencesItself() {
     Position at = opened();
-    Asking prepared = bench.ask(prepare(at, batch(at, 3, "abc"), 1));
-    Asking fence = bench.ask(new Fence(CHUNK));
+    Call prepared = bench.ask(prepare(at, batch(at, 3, "abc"), 1));
+    Call fence = bench.ask(new Fence(CHUNK));
     bench.full();
     assertEquals(Code.DISK_FULL, prepared.refused());
     fence.unanswered();
@@ -364,7 +364,7 @@ class ReplicaTest {
 
   @Test
   void withoutRoomForBatchZeroThereIsNothing() {
-    Asking prepared = bench.ask(prepare(Position.ZERO, FIRST, 0));
+    Call prepared = bench.ask(prepare(Position.ZERO, FIRST, 0));
     bench.full();
     assertEquals(Code.DISK_FULL, prepared.refused());
     assertEquals(ChunkReply.ReplicaState.ABSENT, bench.core.view().state());
@@ -375,7 +375,7 @@ class ReplicaTest {
     Position at = opened();
     Prepare lost = prepare(at, batch(at, 3, "abc"), 1);
     bench.ask(lost);
-    Asking sealed = bench.ask(new Sealed(CHUNK, lost.after()));
+    Call sealed = bench.ask(new Sealed(CHUNK, lost.after()));
     bench.full();
     bench.durable();
     assertEquals(Code.DIVERGED, sealed.refused());

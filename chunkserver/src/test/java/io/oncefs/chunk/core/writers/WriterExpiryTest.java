@@ -1,17 +1,17 @@
 package io.oncefs.chunk.core.writers;
 
-import static io.oncefs.chunk.core.CoreBench.CHUNK;
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
-import static io.oncefs.chunk.core.CoreBench.append;
-import static io.oncefs.chunk.core.CoreBench.chunk;
-import static io.oncefs.chunk.core.CoreBench.random;
-import static io.oncefs.chunk.core.CoreBench.record;
+import static io.oncefs.chunk.core.CoreFixture.CHUNK;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.append;
+import static io.oncefs.chunk.core.CoreFixture.chunk;
+import static io.oncefs.chunk.core.CoreFixture.random;
+import static io.oncefs.chunk.core.CoreFixture.record;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.oncefs.chunk.core.CoreBench;
-import io.oncefs.chunk.core.CoreBench.Asking;
+import io.oncefs.chunk.core.CoreFixture;
+import io.oncefs.chunk.core.CoreFixture.Call;
 import io.oncefs.chunk.core.effect.ChunkTimer;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.common.ChunkId;
@@ -49,12 +49,12 @@ class WriterExpiryTest {
   private static final long HOUR_MILLIS = 60 * MINUTE_MILLIS;
   private static final long WEEK_MILLIS = 7 * 24 * HOUR_MILLIS;
 
-  private CoreBench bench = CoreBench.leading();
+  private CoreFixture bench = CoreFixture.leading();
   private int strangers = 1_000;
 
-  private Asking ask(ChunkRequest request) {
-    Asking asking = bench.ask(request);
-    bench.everybodyStores();
+  private Call ask(ChunkRequest request) {
+    Call asking = bench.ask(request);
+    bench.commitAll();
     return asking;
   }
 
@@ -77,42 +77,42 @@ class WriterExpiryTest {
   void oneThatClosedIsForgottenAnHourLaterAndNotBefore() {
     ask(append(random(1), 0, record(1, "a")));
     ask(new CloseWriter(CHUNK, random(1), new WriterEpoch(0)));
-    bench.later(HOUR_MILLIS - 1);
+    bench.advance(HOUR_MILLIS - 1);
     assertEquals(List.of(), forgottenWhenAStrangerAppends());
-    bench.later(MINUTE_MILLIS);
+    bench.advance(MINUTE_MILLIS);
     assertEquals(List.of(random(1)), forgottenWhenAStrangerAppends());
   }
 
   @Test
   void oneThatIsForgottenIsToldSoAndNeverTakenForANewOne() {
     ask(append(random(1), 0, record(1, "a")));
-    bench.later(WEEK_MILLIS);
+    bench.advance(WEEK_MILLIS);
     assertEquals(Code.WRITER_EXPIRED, ask(append(random(1), 1, record(2, "b"))).refused());
   }
 
   @Test
   void whatWasOnlyAskedForAndNotCommittedIsNotTold() {
     ask(append(random(1), 0, record(1, "a")));
-    bench.later(WEEK_MILLIS);
-    Asking asking = bench.ask(append(random(1), 1, record(2, "b")));
+    bench.advance(WEEK_MILLIS);
+    Call asking = bench.ask(append(random(1), 1, record(2, "b")));
     asking.unanswered();
-    bench.everybodyStores();
+    bench.commitAll();
     assertEquals(Code.WRITER_EXPIRED, asking.refused());
   }
 
   @Test
   void everyRecordBeginsTheAgeAnew() {
     ask(append(random(1), 0, record(1, "a")));
-    bench.later(WEEK_MILLIS - 1);
+    bench.advance(WEEK_MILLIS - 1);
     ask(append(random(1), 1, record(2, "b"))).answered(Appended.class);
-    bench.later(WEEK_MILLIS - 1);
+    bench.advance(WEEK_MILLIS - 1);
     ask(append(random(1), 2, record(3, "c"))).answered(Appended.class);
   }
 
   @Test
   void namedWritersAreNeverForgotten() {
     ask(new OpenWriter(CHUNK, NAMED, 5, new WriterEpoch(0))).answered(WriterOpened.class);
-    bench.later(100 * WEEK_MILLIS);
+    bench.advance(100 * WEEK_MILLIS);
     assertEquals(List.of(), forgottenWhenAStrangerAppends());
     ask(append(NAMED, 1, 0, record(1, "a"))).answered(Appended.class);
   }
@@ -121,7 +121,7 @@ class WriterExpiryTest {
   void agesComeWithTheTable() {
     inherit(List.of(closed(1, HOUR_MILLIS - MINUTE_MILLIS), closed(2, 0)));
     assertEquals(List.of(), forgottenWhenAStrangerAppends());
-    bench.later(MINUTE_MILLIS);
+    bench.advance(MINUTE_MILLIS);
     assertEquals(List.of(random(1)), forgottenWhenAStrangerAppends());
   }
 
@@ -134,7 +134,7 @@ class WriterExpiryTest {
     inherit(rows);
     WriterId stranger = random(Limits.WRITERS_PER_FILE_MAX + 1);
     assertEquals(Code.TOO_MANY_WRITERS, ask(append(stranger, 0, record(1, "x"))).refused());
-    bench.later(MINUTE_MILLIS);
+    bench.advance(MINUTE_MILLIS);
     ask(append(stranger, 0, record(1, "x"))).answered(Appended.class);
     WriterPage page = ask(new ListWriters(CHUNK, stranger, 1)).answered(WriterPage.class);
     assertEquals(stranger, page.rows().get(0).writer());
@@ -142,14 +142,14 @@ class WriterExpiryTest {
 
   @Test
   void aReplicaSaysForHowLongItHasHadTheTable() {
-    bench = new CoreBench();
+    bench = new CoreFixture();
     FirstBatch first = new FirstBatch(chunk(null, SECOND, HERE, THIRD), WriterTable.EMPTY);
-    bench.ask(CoreBench.prepare(Position.ZERO, first, 0));
+    bench.ask(CoreFixture.prepare(Position.ZERO, first, 0));
     bench.drain().durable();
-    bench.later(10 * MINUTE_MILLIS);
+    bench.advance(10 * MINUTE_MILLIS);
     bench.ask(new FetchWriters(CHUNK, first.after(Position.ZERO)));
     bench.drain().durable();
-    assertEquals(10 * MINUTE_MILLIS * 1_000_000, bench.given.get(0).heldNanos());
+    assertEquals(10 * MINUTE_MILLIS * 1_000_000, bench.tableRequests.get(0).heldNanos());
     assertEquals(false, bench.core.isEvictable());
     bench.timer(ChunkTimer.RETIRE);
     assertEquals(true, bench.core.isEvictable());
@@ -161,7 +161,7 @@ class WriterExpiryTest {
     ask(append(NAMED, 1, 0, record(1, "a"))).answered(Appended.class);
     ask(new RemoveWriter(CHUNK, NAMED)).answered(ChunkReply.Done.class);
     ask(new RemoveWriter(CHUNK, NAMED)).answered(ChunkReply.Done.class);
-    bench.later(100 * WEEK_MILLIS);
+    bench.advance(100 * WEEK_MILLIS);
     assertEquals(Code.WRITER_EXPIRED, ask(append(NAMED, 1, 1, record(2, "b"))).refused());
     assertEquals(
         Code.WRITER_EXPIRED, ask(new OpenWriter(CHUNK, NAMED, 6, new WriterEpoch(1))).refused());
@@ -188,13 +188,13 @@ class WriterExpiryTest {
   }
 
   private void inherit(List<WriterRow> rows) {
-    bench = new CoreBench();
+    bench = new CoreFixture();
     Predecessor before =
         new Predecessor(
-            new ChunkId(4), new Position(3, 10, Digest.NONE), List.of(CoreBench.at(SECOND)));
+            new ChunkId(4), new Position(3, 10, Digest.NONE), List.of(CoreFixture.at(SECOND)));
     bench.ask(new OpenChunk(chunk(before, HERE, SECOND, THIRD)));
     bench.answers(SECOND, new ChunkReply.Writers(new WriterTable(new WriterEpoch(0), rows)));
-    bench.everybodyStores();
+    bench.commitAll();
   }
 
   private static WriterRow closed(int number, long idleMillis) {

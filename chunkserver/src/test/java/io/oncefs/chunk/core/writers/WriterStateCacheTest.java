@@ -1,14 +1,14 @@
 package io.oncefs.chunk.core.writers;
 
-import static io.oncefs.chunk.core.CoreBench.HERE;
-import static io.oncefs.chunk.core.CoreBench.SECOND;
-import static io.oncefs.chunk.core.CoreBench.THIRD;
+import static io.oncefs.chunk.core.CoreFixture.HERE;
+import static io.oncefs.chunk.core.CoreFixture.SECOND;
+import static io.oncefs.chunk.core.CoreFixture.THIRD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.chunk.core.CoreBench;
+import io.oncefs.chunk.core.CoreFixture;
 import io.oncefs.chunk.engine.ChunkLoader;
 import io.oncefs.chunk.store.Change;
 import io.oncefs.chunk.store.ChunkStore;
@@ -51,7 +51,7 @@ class WriterStateCacheTest {
     long committed;
 
     Written(WriterTable inherited) throws StoreException {
-      ChunkDescription led = CoreBench.chunkLedBy(SECOND, HERE, THIRD);
+      ChunkDescription led = CoreFixture.chunkLedBy(SECOND, HERE, THIRD);
       FirstBatch first =
           new FirstBatch(
               new ChunkDescription(chunk, led.file(), 0, 1 << 20, led.replicas(), null), inherited);
@@ -91,7 +91,7 @@ class WriterStateCacheTest {
 
   private static IdempotencyRecord record(RecordKind kind, int writer, long sequence, long acked) {
     return new IdempotencyRecord(
-        kind, CoreBench.random(writer), new WriterEpoch(0), 0, sequence, acked, 0, 0, 0);
+        kind, CoreFixture.random(writer), new WriterEpoch(0), 0, sequence, acked, 0, 0, 0);
   }
 
   @Test

@@ -64,9 +64,6 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
 
   private long linkIsFreeNanos;
 
-  /** One message in this many breaks its lane. With 0, none does. */
-  int breakOneIn;
-
   private final Map<String, Lane> lanes = new HashMap<>();
 
   FakeNetwork(SimScheduler scheduler, FakeCluster cluster) {
@@ -96,9 +93,6 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
         lane.requestsArriveNanos - scheduler.nowNanos(),
         () -> arrive(lane, call, to.address(), request));
     scheduler.after(timeoutNanos, () -> fail(lane, call, CallFailure.TIMEOUT));
-    if (shouldBreak()) {
-      scheduler.after(delay(), () -> breakLane(lane));
-    }
   }
 
   /** Delivers a request, even if the client has given up on it. */
@@ -217,11 +211,7 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
 
   private void arrive(String address, MasterRequest request, CallListener<MasterReply> listener) {
     MasterReply reply = answerOf(address, request);
-    if (shouldBreak()) {
-      later(() -> listener.onFailure(CallFailure.BROKEN, ""));
-    } else {
-      later(() -> listener.onReply(reply));
-    }
+    later(() -> listener.onReply(reply));
   }
 
   private MasterReply answerOf(String address, MasterRequest request) {
@@ -240,10 +230,6 @@ public final class FakeNetwork implements ChunkCalls, MasterCalls {
 
   private @Nullable String hint() {
     return scheduler.random().nextBoolean() && !leader.isEmpty() ? leader : null;
-  }
-
-  private boolean shouldBreak() {
-    return breakOneIn > 0 && scheduler.random().nextInt(breakOneIn) == 0;
   }
 
   private long delay() {

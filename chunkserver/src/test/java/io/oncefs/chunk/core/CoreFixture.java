@@ -47,10 +47,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One core in a vice: what it sends, asks, answers and wants stored is caught, and the disk answers
- * when the test says so.
+ * Runs one core in isolation. It captures the core's effects, and completes writes when the test
+ * says so.
  */
-public final class CoreBench {
+public final class CoreFixture {
   public static final StoreId HERE = new StoreId(new Id128(0, 1));
   public static final StoreId SECOND = new StoreId(new Id128(0, 2));
   public static final StoreId THIRD = new StoreId(new Id128(0, 3));
@@ -59,31 +59,31 @@ public final class CoreBench {
   public static final long MILLISECOND = 1_000_000;
   public static final long CAPACITY = 100;
 
-  public final Here standing = new Here();
+  public final MutableContext context = new MutableContext();
   final Effects effects = new Effects();
   public final List<Effect.Send> sent = new ArrayList<>();
-  public final List<MasterRequest> asked = new ArrayList<>();
+  public final List<MasterRequest> masterRequests = new ArrayList<>();
   public final List<Change> stored = new ArrayList<>();
   public final List<ChunkTimer> timers = new ArrayList<>();
   private final List<Effect.Persist> unit = new ArrayList<>();
-  private final Deque<Effect> todo = new ArrayDeque<>();
-  private MasterQuery lastQuestion = MasterQuery.DESCRIBE;
+  private final Deque<Effect> pending = new ArrayDeque<>();
+  private MasterQuery lastQuery = MasterQuery.DESCRIBE;
   public ChunkCore core;
   public long now = 1_000 * MILLISECOND;
 
-  public final List<Effect.SendWriterTable> given = new ArrayList<>();
+  public final List<Effect.SendWriterTable> tableRequests = new ArrayList<>();
 
-  /** What goes to other cores of this server. */
-  final List<Effect> handedOn = new ArrayList<>();
+  /** The effects for other cores of this server. */
+  final List<Effect> forwarded = new ArrayList<>();
 
-  public CoreBench() {
-    core = new ChunkCore(standing, CHUNK, null);
+  public CoreFixture() {
+    core = new ChunkCore(context, CHUNK, null);
   }
 
-  /** The server starts again: with what is stored, under the next generation. */
+  /** Restarts the server with this stored state, under the next generation. */
   public void restartWith(StoredChunk stored) {
-    standing.generation = new Generation(standing.generation.value() + 1);
-    core = new ChunkCore(standing, CHUNK, stored);
+    context.generation = new Generation(context.generation.value() + 1);
+    core = new ChunkCore(context, CHUNK, stored);
     unit.clear();
   }
 
@@ -98,12 +98,12 @@ public final class CoreBench {
   public static ChunkDescription chunk(
       ChunkDescription.Predecessor predecessor, StoreId first, StoreId... others) {
     List<ReplicaLocation> replicas = new ArrayList<>(List.of(at(first)));
-    Arrays.stream(others).map(CoreBench::at).forEach(replicas::add);
+    Arrays.stream(others).map(CoreFixture::at).forEach(replicas::add);
     return new ChunkDescription(CHUNK, FILE, 1_000, CAPACITY, replicas, predecessor);
   }
 
-  /** A question to the core and, in time, its answer. */
-  public static final class Asking {
+  /** A request to the core, and its reply once there is one. */
+  public static final class Call {
     public ChunkReply reply;
 
     public <R extends ChunkReply> R answered(Class<R> type) {
@@ -119,65 +119,65 @@ public final class CoreBench {
     }
   }
 
-  public Asking ask(ChunkRequest request) {
-    Asking asking = new Asking();
+  public Call ask(ChunkRequest request) {
+    Call call = new Call();
     core.onRequest(
         request,
         reply -> {
-          assertNull(asking.reply, "one answer only");
+          assertNull(call.reply, "one answer only");
           assertNotNull(reply);
-          asking.reply = reply;
+          call.reply = reply;
         },
         now,
         effects);
-    sort();
-    return asking;
+    routeEffects();
+    return call;
   }
 
-  /** Orders of the master, which reach a core without a request. */
-  Asking drop() {
-    return order(answer -> core.onDrop(answer, effects));
+  /** Sends the master's drop command, which is not a request. */
+  Call drop() {
+    return command(answer -> core.onDrop(answer, effects));
   }
 
-  Asking copy(ChunkReply.Batches frame) {
-    return order(answer -> core.onCopy(frame, answer, effects));
+  Call copy(ChunkReply.Batches frame) {
+    return command(answer -> core.onCopy(frame, answer, effects));
   }
 
-  Asking copied(Position sealedAt) {
-    return order(answer -> core.onCopied(sealedAt, answer, effects));
+  Call copied(Position sealedAt) {
+    return command(answer -> core.onCopied(sealedAt, answer, effects));
   }
 
-  private Asking order(Consumer<Consumer<ChunkReply>> step) {
-    Asking asking = new Asking();
-    step.accept(reply -> asking.reply = reply);
-    sort();
-    return asking;
+  private Call command(Consumer<Consumer<ChunkReply>> step) {
+    Call call = new Call();
+    step.accept(reply -> call.reply = reply);
+    routeEffects();
+    return call;
   }
 
-  /** All events have been heard: whatever goes out goes out, and the unit is closed. */
-  public CoreBench drain() {
+  /** Ends the drain, so that the core sends its batches. */
+  public CoreFixture drain() {
     core.endOfDrain(now, effects);
-    sort();
+    routeEffects();
     return this;
   }
 
-  /** The disk has stored the unit. */
-  public CoreBench durable() {
+  /** Completes the pending write. */
+  public CoreFixture durable() {
     List<Effect.Persist> whole = List.copyOf(unit);
     unit.clear();
     whole.forEach(each -> stored.addAll(each.changes()));
     core.storing();
     core.persisted();
-    whole.forEach(each -> each.then().forEach(todo::add));
-    sort();
+    whole.forEach(each -> each.then().forEach(pending::add));
+    routeEffects();
     return this;
   }
 
-  /** The disk has no room for the unit. */
-  public CoreBench full() {
+  /** Fails the pending write because the disk is full. */
+  public CoreFixture full() {
     unit.clear();
     core.storeFull(effects);
-    sort();
+    routeEffects();
     return this;
   }
 
@@ -185,11 +185,11 @@ public final class CoreBench {
     return unit.stream().flatMap(each -> each.changes().stream()).toList();
   }
 
-  private void sort() {
+  private void routeEffects() {
     do {
-      effects.take().forEach(todo::add);
-      while (!todo.isEmpty()) {
-        Effect each = todo.poll();
+      effects.take().forEach(pending::add);
+      while (!pending.isEmpty()) {
+        Effect each = pending.poll();
         if (each instanceof Effect.Persist persist) {
           unit.add(persist);
         } else if (each instanceof Effect.Reply reply) {
@@ -197,71 +197,71 @@ public final class CoreBench {
         } else if (each instanceof Effect.Send send) {
           sent.add(send);
         } else if (each instanceof Effect.AskMaster master) {
-          asked.add(master.request());
-          lastQuestion = master.query();
+          masterRequests.add(master.request());
+          lastQuery = master.query();
         } else if (each instanceof Effect.SetTimer timer) {
           timers.add(timer.timer());
         } else if (each instanceof Effect.SendWriterTable give) {
-          given.add(give);
+          tableRequests.add(give);
         } else if (each instanceof Effect.LocalVote vote) {
           core.onOwnVote(vote, now, effects);
         } else {
-          handedOn.add(each);
+          forwarded.add(each);
         }
       }
     } while (!effects.isEmpty());
   }
 
-  /** The answer to the last question to the master. */
-  public CoreBench masterSays(MasterReply reply) {
-    core.onMaster(lastQuestion, reply, now, effects);
-    sort();
+  /** Delivers the master's reply to the last request. */
+  public CoreFixture masterReplies(MasterReply reply) {
+    core.onMaster(lastQuery, reply, now, effects);
+    routeEffects();
     return drain();
   }
 
-  public CoreBench timer(ChunkTimer timer) {
+  public CoreFixture timer(ChunkTimer timer) {
     core.onTimer(timer, effects);
-    sort();
+    routeEffects();
     return drain();
   }
 
-  public CoreBench later(long millis) {
+  public CoreFixture advance(long millis) {
     now += millis * MILLISECOND;
     return this;
   }
 
-  /** Answers the oldest send of this kind to this store. */
-  public CoreBench answers(StoreId from, ChunkReply reply) {
+  /** Delivers the reply to the oldest request to this store. */
+  public CoreFixture answers(StoreId from, ChunkReply reply) {
     for (Effect.Send each : sent) {
       if (each.to().store().equals(from) && !(each.awaited() instanceof AwaitedReply.Nothing)) {
         sent.remove(each);
         core.onReply(each.awaited(), reply, now, effects);
-        sort();
+        routeEffects();
         return drain();
       }
     }
     throw new AssertionError("nothing was sent to " + from + ": " + sent);
   }
 
-  /** The oldest send to this store will get no answer. */
-  public CoreBench breaksTo(StoreId to) {
+  /** Fails the oldest request to this store. */
+  public CoreFixture failCallTo(StoreId to) {
     for (Effect.Send each : sent) {
       if (each.to().store().equals(to)) {
         sent.remove(each);
         core.onCallFailed(each.awaited(), now, effects);
-        sort();
+        routeEffects();
         return drain();
       }
     }
     throw new AssertionError("nothing was sent to " + to);
   }
 
-  /** The replica there votes for the oldest prepare it was sent. */
-  public CoreBench votes(StoreId from) {
+  /** Delivers that replica's vote for its oldest prepare. */
+  public CoreFixture votes(StoreId from) {
     return answers(from, new ChunkReply.Vote(prepareTo(from).after()));
   }
 
-  /** The oldest prepare sent there. */
+  /** Returns the oldest prepare that was sent to this store. */
   public Prepare prepareTo(StoreId store) {
     return sent.stream()
         .filter(each -> each.to().store().equals(store))
@@ -278,8 +278,8 @@ public final class CoreBench {
         .count();
   }
 
-  /** Batch 0 and what follows is stored here and voted for by the two others. */
-  public CoreBench everybodyStores() {
+  /** Stores all batches locally, and delivers the votes of both other replicas. */
+  public CoreFixture commitAll() {
     drain().durable().drain();
     while (preparesTo(SECOND) > 0) {
       votes(SECOND);
@@ -290,13 +290,13 @@ public final class CoreBench {
     return drain();
   }
 
-  /** Leads a chunk without predecessor whose batch 0 is committed. */
-  public static CoreBench leading() {
-    CoreBench bench = new CoreBench();
-    bench.ask(new ChunkRequest.OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
-    bench.everybodyStores();
-    assertEquals(0, bench.asked.size());
-    return bench;
+  /** Returns a fixture that leads a file's first chunk, with batch 0 committed. */
+  public static CoreFixture leading() {
+    CoreFixture fixture = new CoreFixture();
+    fixture.ask(new ChunkRequest.OpenChunk(chunkLedBy(HERE, SECOND, THIRD)));
+    fixture.commitAll();
+    assertEquals(0, fixture.masterRequests.size());
+    return fixture;
   }
 
   public static WriterId random(int number) {
@@ -320,8 +320,8 @@ public final class CoreBench {
     return new Prepare(CHUNK, before, content, content.after(before), committed);
   }
 
-  /** A server's standing that a test may change. */
-  public static final class Here implements ServerContext {
+  /** A server context that a test may change. */
+  public static final class MutableContext implements ServerContext {
     public long floor;
     public Generation generation = new Generation(1);
     public boolean registered = true;

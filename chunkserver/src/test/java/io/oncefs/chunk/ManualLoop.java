@@ -5,24 +5,27 @@ import io.oncefs.runtime.Timer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** A loop that runs what waits, timers too, when the test says so; it may be lent any time. */
-public final class HandLoop implements EventLoop {
+/**
+ * An event loop that runs its tasks and timers only when the test says so. It allows inline
+ * execution while it is idle.
+ */
+public final class ManualLoop implements EventLoop {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
-  private final boolean timersRing;
-  private boolean lent;
+  private final boolean timersFire;
+  private boolean runningInline;
   private boolean closed;
 
-  public HandLoop() {
+  public ManualLoop() {
     this(true);
   }
 
-  private HandLoop(boolean timersRing) {
-    this.timersRing = timersRing;
+  private ManualLoop(boolean timersFire) {
+    this.timersFire = timersFire;
   }
 
-  /** One on which no time passes. */
-  public static HandLoop withoutTimers() {
-    return new HandLoop(false);
+  /** Returns a loop whose timers never fire. */
+  public static ManualLoop withoutTimers() {
+    return new ManualLoop(false);
   }
 
   @Override
@@ -32,18 +35,18 @@ public final class HandLoop implements EventLoop {
 
   @Override
   public boolean runHere(Runnable task) {
-    if (lent || !tasks.isEmpty()) {
+    if (runningInline || !tasks.isEmpty()) {
       return false;
     }
-    lent = true;
+    runningInline = true;
     task.run();
-    lent = false;
+    runningInline = false;
     return true;
   }
 
   @Override
   public Timer after(long delayNanos, Runnable task) {
-    if (timersRing) {
+    if (timersFire) {
       tasks.add(task);
     }
     return () -> {};
@@ -54,7 +57,7 @@ public final class HandLoop implements EventLoop {
     closed = true;
   }
 
-  /** Runs what has waited longest. */
+  /** Runs the oldest task. */
   public void runOne() {
     tasks.remove().run();
   }
@@ -65,7 +68,7 @@ public final class HandLoop implements EventLoop {
     }
   }
 
-  /** Whether nothing waits on it. */
+  /** Whether no task is queued. */
   public boolean isIdle() {
     return tasks.isEmpty();
   }

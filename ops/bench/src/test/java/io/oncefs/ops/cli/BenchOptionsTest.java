@@ -57,7 +57,7 @@ class BenchOptionsTest {
       })
   void itIsNamedWithItsLimits(String line, String says) {
     Path cluster = directory.resolve("cluster");
-    Ran ran = Ran.command(("bench " + line + " --local " + cluster).split(" ", -1));
+    CommandResult ran = CommandResult.run(("bench " + line + " --local " + cluster).split(" ", -1));
     assertEquals(2, ran.exit(), ran.err());
     assertTrue(ran.err().startsWith("oncefs: "), ran.err());
     assertTrue(ran.err().contains(says), ran.err());
@@ -68,15 +68,15 @@ class BenchOptionsTest {
   /** Nothing listens there: whoever asks has to wait before it says anything else. */
   @Test
   void nobodyIsKilledInAClusterThatIsThereNorIsItWarmedUp() {
-    Ran ran = Ran.command("bench", "failover", "--masters", "127.0.0.1:1");
+    CommandResult ran = CommandResult.run("bench", "failover", "--masters", "127.0.0.1:1");
     assertEquals(2, ran.exit(), ran.err());
     assertTrue(ran.err().contains("add --local DIR"), ran.err());
   }
 
   @Test
   void thePriceNeedsTheSources() {
-    Ran ran =
-        Ran.command(
+    CommandResult ran =
+        CommandResult.run(
             "bench",
             "price",
             "--local",

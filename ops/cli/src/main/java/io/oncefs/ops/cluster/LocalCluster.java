@@ -191,7 +191,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Returns the masters' addresses in the form that clients accept. */
   public String masters() {
-    return quorum.line();
+    return quorum.masterList();
   }
 
   public List<String> masterAddresses() {

@@ -81,7 +81,7 @@ class AppendFollowTest {
 
     Files.writeString(directory.resolve("app.log"), "new\n\nmore\n");
 
-    Ran lossy =
+    CommandResult lossy =
         cluster.exits(1, "append", "/replaced", "--once", "--follow", directory + "/app.log");
     assertTrue(lossy.err().contains("lines may be missing"), lossy.err());
     assertEquals("old\n\nnew\n\nmore\n", cluster.read("/replaced"));

@@ -27,11 +27,11 @@ class BadInputTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
   @TempDir private Path directory;
 
-  private static void assertRefused(int exit, String message, Ran ran) {
-    assertEquals(exit, ran.exit(), ran.err());
-    assertTrue(ran.err().startsWith("oncefs: "), ran.err());
-    assertTrue(ran.err().contains(message), ran.err());
-    assertEquals("", ran.out());
+  private static void assertRefused(int exit, String message, CommandResult result) {
+    assertEquals(exit, result.exit(), result.err());
+    assertTrue(result.err().startsWith("oncefs: "), result.err());
+    assertTrue(result.err().contains(message), result.err());
+    assertEquals("", result.out());
   }
 
   private String local(byte[] content) throws IOException {
@@ -93,7 +93,7 @@ class BadInputTest {
     String grpc = cluster.masters();
     int port = Integer.parseInt(grpc.substring(grpc.indexOf(':') + 1));
     for (int above = 1; above <= 2; above++) {
-      Ran rejected = Ran.command("ls", "/", "-m", "127.0.0.1:" + (port + above));
+      CommandResult rejected = CommandResult.run("ls", "/", "-m", "127.0.0.1:" + (port + above));
       assertRefused(2, "try " + grpc, rejected);
       assertTrue(rejected.err().contains("127.0.0.1:" + (port + above)), rejected.err());
     }
@@ -102,7 +102,8 @@ class BadInputTest {
   @Test
   void aChunkserversPortIsNotTakenForAMastersRaftPort() {
     List<LocalCluster.Endpoint> servers = cluster.endpoints();
-    Ran rejected = Ran.command("ls", "/", "-m", servers.get(servers.size() - 1).grpc());
+    CommandResult rejected =
+        CommandResult.run("ls", "/", "-m", servers.get(servers.size() - 1).grpc());
     assertRefused(2, "it may be a chunkserver's, or a master's raft port", rejected);
   }
 
@@ -118,9 +119,9 @@ class BadInputTest {
     cluster.fs().mkdirs("/theirs");
     String stale = configOption(new ClusterId(new Id128(1, 2)), CLOSED_PORT, cluster.masters());
     String message = cluster.masters() + " belongs to cluster " + cluster.id();
-    assertRefused(4, message, Ran.command("rm", "-r", "--yes", "/theirs", stale));
-    assertRefused(4, message, Ran.command("balance", "stop", stale));
-    assertRefused(4, message, Ran.command("raft", "snapshot", stale));
+    assertRefused(4, message, CommandResult.run("rm", "-r", "--yes", "/theirs", stale));
+    assertRefused(4, message, CommandResult.run("balance", "stop", stale));
+    assertRefused(4, message, CommandResult.run("raft", "snapshot", stale));
     assertEquals(0, cluster.run("stat", "/theirs", stale).exit(), "--masters overrides the file");
   }
 
@@ -128,10 +129,10 @@ class BadInputTest {
   void clusterIdCheckIgnoresUnreachableMasters() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String frozen = "127.0.0.1:" + silent.getLocalPort();
-      Ran ran =
-          Ran.command(
+      CommandResult result =
+          CommandResult.run(
               "ls", "/", configOption(cluster.id(), cluster.masters(), CLOSED_PORT, frozen));
-      assertEquals(0, ran.exit(), ran.err());
+      assertEquals(0, result.exit(), result.err());
     }
   }
 
@@ -158,17 +159,17 @@ class BadInputTest {
 
   @Test
   void tooFewChunkserversIsUnavailable() throws IOException {
-    Ran ran =
+    CommandResult result =
         cluster.run(
             "append",
             "/waits",
             local("x".getBytes(UTF_8)),
             "-Doncefs.client.append.delivery-timeout=3s");
-    assertTrue(ran.exit() == 11 || ran.exit() == 12, ran.exit() + ran.err());
-    assertTrue(ran.err().contains("chunkserver"), ran.err());
-    assertTrue(ran.err().contains("within the delivery timeout of 3 s"), ran.err());
-    assertFalse(ran.err().contains("bootstrap-quorum"), ran.err());
-    Ran health = cluster.run("cluster", "health", "-o", "json");
+    assertTrue(result.exit() == 11 || result.exit() == 12, result.exit() + result.err());
+    assertTrue(result.err().contains("chunkserver"), result.err());
+    assertTrue(result.err().contains("within the delivery timeout of 3 s"), result.err());
+    assertFalse(result.err().contains("bootstrap-quorum"), result.err());
+    CommandResult health = cluster.run("cluster", "health", "-o", "json");
     assertEquals(10, health.exit(), health.out());
     assertTrue(health.out().contains("TOO_FEW_CHUNKSERVERS"), health.out());
   }

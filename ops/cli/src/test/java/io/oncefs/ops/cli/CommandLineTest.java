@@ -16,7 +16,7 @@ class CommandLineTest {
 
   @Test
   void helpListsTheCommands() {
-    Ran help = Ran.command("--help");
+    CommandResult help = CommandResult.run("--help");
     assertEquals(0, help.exit());
     for (String verb : new String[] {"quickstart", "put", "append", "raft", "stop"}) {
       assertTrue(help.out().contains("\n  " + verb + " "), verb + " is missing:\n" + help.out());
@@ -39,7 +39,7 @@ class CommandLineTest {
 
   @Test
   void unknownCommandSuggestsASimilarOne() {
-    Ran rejected = Ran.command("appned", "/a");
+    CommandResult rejected = CommandResult.run("appned", "/a");
     assertEquals(2, rejected.exit());
     assertTrue(rejected.err().startsWith("oncefs: "), rejected.err());
     assertTrue(rejected.err().contains("append"), rejected.err());
@@ -49,28 +49,29 @@ class CommandLineTest {
 
   @Test
   void rejectsASequenceWithoutAWriter() {
-    Ran rejected = Ran.command("append", "/a", "--sequence", "1");
+    CommandResult rejected = CommandResult.run("append", "/a", "--sequence", "1");
     assertEquals(2, rejected.exit());
     assertTrue(rejected.err().contains("--writer NAME --sequence 1"), rejected.err());
   }
 
   @Test
   void misspelledKeySuggestsTheNearestOne() {
-    Ran rejected = Ran.command("config", "print", "-Doncefs.mastres=a:1");
+    CommandResult rejected = CommandResult.run("config", "print", "-Doncefs.mastres=a:1");
     assertEquals(2, rejected.exit());
     assertTrue(rejected.err().contains("oncefs.masters"), rejected.err());
   }
 
   @Test
   void configPrintShowsWhatIsSetAndWhere() {
-    Ran shown = Ran.command("config", "print", "-Doncefs.masters=a:1", "-o", "plain");
+    CommandResult shown =
+        CommandResult.run("config", "print", "-Doncefs.masters=a:1", "-o", "plain");
     assertEquals(0, shown.exit(), shown.err());
     assertTrue(shown.out().contains("oncefs.masters\t\"a:1\"\t-D"), shown.out());
   }
 
   @Test
   void unreachableMastersAreNamed() {
-    Ran down = Ran.command("raft", "status", "--masters", "127.0.0.1:9");
+    CommandResult down = CommandResult.run("raft", "status", "--masters", "127.0.0.1:9");
     assertEquals(11, down.exit());
     assertTrue(down.err().contains("127.0.0.1:9"), down.err());
     assertTrue(down.err().contains("next: "), down.err());
@@ -79,7 +80,8 @@ class CommandLineTest {
   @Test
   void whenNamedMastersDoNotAnswerNoOtherClusterIsSuggested() {
     // The first connection of a busy process may take more than a second to be refused.
-    Ran down = Ran.command("ls", "/", "-m", "127.0.0.1:9", "-Doncefs.client.request-timeout=8s");
+    CommandResult down =
+        CommandResult.run("ls", "/", "-m", "127.0.0.1:9", "-Doncefs.client.request-timeout=8s");
     assertEquals(11, down.exit(), down.err());
     assertTrue(down.err().contains("check that these masters run"), down.err());
     assertFalse(down.err().contains("bootstrap-quorum"), down.err());
@@ -92,71 +94,73 @@ class CommandLineTest {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String master = "127.0.0.1:" + silent.getLocalPort();
       String shortTimeout = "-Doncefs.client.request-timeout=1s";
-      Ran mkdir = Ran.command("mkdir", "/log", "-m", master, shortTimeout);
+      CommandResult mkdir = CommandResult.run("mkdir", "/log", "-m", master, shortTimeout);
       assertEquals(12, mkdir.exit(), mkdir.err());
       assertTrue(mkdir.err().contains("within the request timeout of 1 s"), mkdir.err());
       assertTrue(mkdir.err().contains("next: check whether it happened"), mkdir.err());
-      assertEquals(11, Ran.command("ls", "/", "-m", master, shortTimeout).exit());
+      assertEquals(11, CommandResult.run("ls", "/", "-m", master, shortTimeout).exit());
     }
   }
 
   @Test
   void summariesAreWholeSentences() {
-    String help = Ran.command("--help").out().replaceAll("\\s+", " ");
+    String help = CommandResult.run("--help").out().replaceAll("\\s+", " ");
     assertTrue(help.contains("cluster and verifies it. bootstrap-quorum Formats"), help);
     assertTrue(help.contains("on this machine one at a time. stop"), help);
   }
 
   @Test
   void rejectsAMalformedMasterAddress() {
-    assertEquals(2, Ran.command("raft", "status", "--masters", "nowhere").exit());
+    assertEquals(2, CommandResult.run("raft", "status", "--masters", "nowhere").exit());
   }
 
   @Test
   void rejectsBootstrapWithoutValidMasters() {
-    assertEquals(2, Ran.command("bootstrap-quorum").exit());
-    assertEquals(2, Ran.command("bootstrap-quorum", "--local", "99").exit());
+    assertEquals(2, CommandResult.run("bootstrap-quorum").exit());
+    assertEquals(2, CommandResult.run("bootstrap-quorum", "--local", "99").exit());
   }
 
   @Test
   void rejectsAPortOutOfRange() {
-    Ran rejected = Ran.command("ls", "/", "--masters", "127.0.0.1:99999");
+    CommandResult rejected = CommandResult.run("ls", "/", "--masters", "127.0.0.1:99999");
     assertEquals(2, rejected.exit(), rejected.err());
     assertTrue(rejected.err().contains("127.0.0.1:99999"), rejected.err());
   }
 
   @Test
   void valuesThatCannotBeReadAreNamedWithTheirKeyAndOrigin() {
-    Ran rejected = Ran.command("ls", "/", "-Doncefs.client.request-timeout=banana");
+    CommandResult rejected = CommandResult.run("ls", "/", "-Doncefs.client.request-timeout=banana");
     assertEquals(2, rejected.exit(), rejected.err());
     assertTrue(
         rejected.err().contains("oncefs.client.request-timeout = banana (-D)"), rejected.err());
-    Ran inside = Ran.command("ls", "/", "-Doncefs.client.append.requests-in-flight=many");
+    CommandResult inside =
+        CommandResult.run("ls", "/", "-Doncefs.client.append.requests-in-flight=many");
     assertEquals(2, inside.exit(), inside.err());
     assertTrue(inside.err().contains("oncefs.client.append.requests-in-flight"), inside.err());
   }
 
   @Test
   void rejectsAValueAboveItsLimit() {
-    Ran rejected = Ran.command("ls", "/", "-Doncefs.client.request-timeout=2h");
+    CommandResult rejected = CommandResult.run("ls", "/", "-Doncefs.client.request-timeout=2h");
     assertEquals(2, rejected.exit(), rejected.err());
     assertTrue(rejected.err().contains("the maximum is 10 minutes"), rejected.err());
   }
 
   @Test
   void configExplainPrintsTheReferenceComment() {
-    Ran explained = Ran.command("config", "explain", "oncefs.client.read-ahead", "-o", "json");
+    CommandResult explained =
+        CommandResult.run("config", "explain", "oncefs.client.read-ahead", "-o", "json");
     assertEquals(0, explained.exit(), explained.err());
     assertTrue(explained.out().contains("sequential reader"), explained.out());
     assertTrue(explained.out().contains("ONCEFS_CLIENT_READ_AHEAD"), explained.out());
-    Ran unknown = Ran.command("config", "explain", "oncefs.client.read-ahed");
+    CommandResult unknown = CommandResult.run("config", "explain", "oncefs.client.read-ahed");
     assertEquals(2, unknown.exit());
     assertTrue(unknown.err().contains("oncefs.client.read-ahead"), unknown.err());
   }
 
   @Test
   void rejectsArgumentsThatAreNotUtf8() {
-    Ran garbled = Ran.command("touch", "/\uFFFD");
+    CommandResult garbled = CommandResult.run("touch", "/\uFFFD");
     assertEquals(2, garbled.exit());
     assertTrue(garbled.err().contains("UTF-8"), garbled.err());
   }
@@ -164,22 +168,22 @@ class CommandLineTest {
   @Test
   void doesNotExpandArgumentsThatBeginWithAnAtSign(@TempDir Path directory) throws Exception {
     String name = "@" + Files.writeString(directory.resolve("batch"), "oncefs.masters");
-    Ran ran = Ran.command("config", "explain", name);
-    assertEquals(2, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains(name), ran.err());
+    CommandResult result = CommandResult.run("config", "explain", name);
+    assertEquals(2, result.exit(), result.toString());
+    assertTrue(result.err().contains(name), result.err());
   }
 
   @Test
   void headAndTailTakeNoNegativeNumber() {
-    assertEquals(2, Ran.command("tail", "-c", "-1", "/f").exit());
-    assertEquals(2, Ran.command("tail", "-n", "-1", "/f").exit());
-    assertEquals(2, Ran.command("head", "-c", "-1", "/f").exit());
-    assertEquals(2, Ran.command("head", "-n", "-1", "/f").exit());
+    assertEquals(2, CommandResult.run("tail", "-c", "-1", "/f").exit());
+    assertEquals(2, CommandResult.run("tail", "-n", "-1", "/f").exit());
+    assertEquals(2, CommandResult.run("head", "-c", "-1", "/f").exit());
+    assertEquals(2, CommandResult.run("head", "-n", "-1", "/f").exit());
   }
 
   @Test
   void completionCoversTheCommands() {
-    Ran script = Ran.command("completion", "bash");
+    CommandResult script = CommandResult.run("completion", "bash");
     assertEquals(0, script.exit());
     assertTrue(script.out().contains("quickstart"), "no verb in the script");
   }

@@ -119,8 +119,8 @@ public final class DiskCluster implements AutoCloseable {
   }
 
   /** Runs a command on this cluster. */
-  public Ran run(String... arguments) {
-    return Ran.command(
+  public CommandResult run(String... arguments) {
+    return CommandResult.run(
         Stream.concat(Stream.of(arguments), Stream.of("--config", home.configuration().toString()))
             .toArray(String[]::new));
   }
@@ -131,8 +131,8 @@ public final class DiskCluster implements AutoCloseable {
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () -> {
-              Ran ran = run(arguments);
-              assertEquals(0, ran.exit(), ran.out() + ran.err());
+              CommandResult result = run(arguments);
+              assertEquals(0, result.exit(), result.out() + result.err());
             });
   }
 

@@ -21,7 +21,7 @@ class FileChangeCommandsTest {
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();
 
-  private static Ran exits(int exit, String line) {
+  private static CommandResult exits(int exit, String line) {
     return cluster.exits(exit, line.split(" ", -1));
   }
 

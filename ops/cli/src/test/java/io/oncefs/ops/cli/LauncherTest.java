@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code bin/oncefs} of an unpacked distribution hands to the Java VM: a script stands in. */
+/**
+ * Tests what {@code bin/oncefs} of an unpacked distribution passes to the JVM. A script replaces
+ * the JVM.
+ */
 class LauncherTest {
   @TempDir private Path directory;
 
@@ -32,77 +35,82 @@ class LauncherTest {
     Files.createFile(directory.resolve("lib/oncefs-ops.jar"));
     Files.createDirectories(directory.resolve("jdk/bin"));
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
-    let(
+    fakeJvm(
         """
-        [ -e /dev/fd/0 ] || echo "the VM would open its first file there" >"$TOLD"
-        [ -e /dev/fd/0 ] && { cat || echo refused; } >"$TOLD"
+        [ -e /dev/fd/0 ] || echo "the VM would open its first file there" >"$RECORDED"
+        [ -e /dev/fd/0 ] && { cat || echo refused; } >"$RECORDED"
         """);
   }
 
-  /** What stands in for the VM does this. */
-  private void let(String script) throws IOException {
+  /** Installs this script as the JVM. */
+  private void fakeJvm(String script) throws IOException {
     Path java = directory.resolve("jdk/bin/java");
     Files.writeString(java, "#!/usr/bin/env bash\n" + script);
     java.toFile().setExecutable(true);
   }
 
-  /** What a program reads that is started with these redirections. */
+  /** Returns what the JVM reads from standard input when the launcher gets these redirections. */
   private String inputWith(String redirections) throws IOException, InterruptedException {
-    return told("bin/oncefs put - /file " + redirections);
+    return recorded("bin/oncefs put - /file " + redirections);
   }
 
-  /** What the Java VM that this line starts has written down. */
-  private String told(String line) throws IOException, InterruptedException {
-    Path told = directory.resolve("told");
+  /** Runs a shell line, and returns what the fake JVM recorded. */
+  private String recorded(String line) throws IOException, InterruptedException {
+    Path recorded = directory.resolve("recorded");
     ProcessBuilder builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile());
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
-    builder.environment().put("TOLD", told.toString());
+    builder.environment().put("RECORDED", recorded.toString());
     builder.start().waitFor();
-    return Files.readString(told, UTF_8).strip();
+    return Files.readString(recorded, UTF_8).strip();
   }
 
   @Test
-  void aClosedInputIsRefusedAndNotWhatTheVmOpensFirst() throws Exception {
+  void aClosedInputStaysUnreadable() throws Exception {
     assertEquals("refused", inputWith("<&-"));
     assertEquals("refused", inputWith("<&- >&- 2>&-"));
     assertEquals("text", inputWith("<<<text"));
   }
 
-  /** As ssh brings one along; one for dates alone makes the VM forget the others. */
+  /**
+   * ssh forwards locales that the host may lack. One bad category makes the JVM ignore the others.
+   */
   @ParameterizedTest
   @CsvSource({"LC_ALL=xx_XX.UTF-8", "LANG=C.UTF-8 LC_TIME=xx_XX.UTF-8", "LC_ALL=POSIX", "LC_ALL="})
-  void namesOfFilesMayHoldAnyCharacterWhateverTheLocale(String set) throws Exception {
-    let("echo \"$LC_ALL\" >\"$TOLD\"\n");
-    assertEquals("C.UTF-8", told("unset LC_ALL LC_CTYPE LANG; " + set + " bin/oncefs ls /"));
+  void alwaysSelectsAUtf8Locale(String locale) throws Exception {
+    fakeJvm("echo \"$LC_ALL\" >\"$RECORDED\"\n");
+    assertEquals("C.UTF-8", recorded("unset LC_ALL LC_CTYPE LANG; " + locale + " bin/oncefs ls /"));
   }
 
-  /** Which gives each its flags: a master has the same heap whatever started it. */
+  /** Servers are started through the launcher, so they get the same flags from every command. */
   @Test
-  void everyCommandIsToldTheLauncherToStartServersWith() throws Exception {
-    let("echo \"$ONCEFS_LAUNCHER\" >\"$TOLD\"\n");
-    assertEquals(directory.toRealPath() + "/bin/oncefs", told("bin/oncefs metadata restore"));
+  void exportsItsOwnPath() throws Exception {
+    fakeJvm("echo \"$ONCEFS_LAUNCHER\" >\"$RECORDED\"\n");
+    assertEquals(directory.toRealPath() + "/bin/oncefs", recorded("bin/oncefs metadata restore"));
   }
 
-  /** The link may name another version before it ends. */
+  /** The link may be switched to another version while the process runs. */
   @Test
-  void whatIsStartedThroughALinkRunsFromTheDirectoryItNamesThen() throws Exception {
-    let("echo \"$@\" >\"$TOLD\"\n");
+  void resolvesALinkToTheDistribution() throws Exception {
+    fakeJvm("echo \"$@\" >\"$RECORDED\"\n");
     Files.createSymbolicLink(directory.resolve("current"), directory);
-    String started = told("current/bin/oncefs master");
+    String started = recorded("current/bin/oncefs master");
     assertTrue(started.contains("-cp " + directory.toRealPath() + "/lib/"), started);
   }
 
-  /** Else {@code bench price} would compare two clusters that are the same. */
+  /** Otherwise {@code bench price} would compare two identical clusters. */
   @Test
-  void classesThatAreNamedComeFirst() throws Exception {
-    let("echo \"$@\" >\"$TOLD\"\n");
-    String started = told("ONCEFS_CLASSPATH=/patch bin/oncefs master");
+  void putsTheExtraClassPathFirst() throws Exception {
+    fakeJvm("echo \"$@\" >\"$RECORDED\"\n");
+    String started = recorded("ONCEFS_CLASSPATH=/patch bin/oncefs master");
     assertTrue(started.contains("-cp /patch:" + directory.toRealPath() + "/lib/"), started);
   }
 
-  /** Has what stands in for the VM make archives, and write down what it is started with. */
-  private Path noted() throws IOException {
-    let(
+  /**
+   * Installs a fake JVM that writes class archives, and returns the file in which it records its
+   * arguments.
+   */
+  private Path archivingJvm() throws IOException {
+    fakeJvm(
         """
         for each in "$@"; do
           case $each in
@@ -110,53 +118,55 @@ class LauncherTest {
             -XX:SharedArchiveFile=*) [ -z "$list" ] || cp "$list" "${each#*=}" ;;
           esac
         done
-        echo "$@" >>"$TOLD"
+        echo "$@" >>"$RECORDED"
         """);
     Files.writeString(directory.resolve("lib/classlist"), "classes");
     Files.createFile(directory.resolve("built"));
-    return Files.createFile(directory.resolve("told"));
+    return Files.createFile(directory.resolve("recorded"));
   }
 
-  private static long dumps(Path told) throws IOException {
-    return Files.readAllLines(told).stream().filter(each -> each.contains("-Xshare:dump")).count();
+  private static long dumps(Path recorded) throws IOException {
+    return Files.readAllLines(recorded).stream()
+        .filter(each -> each.contains("-Xshare:dump"))
+        .count();
   }
 
   @Test
   void classesAreArchivedAfterABuildAndThenUsed() throws Exception {
-    Path told = noted();
+    Path recorded = archivingJvm();
     inputWith("");
     Await.until("an archive", Duration.ofSeconds(30), () -> archive().isPresent());
     inputWith("");
-    List<String> lines = Files.readAllLines(told);
+    List<String> lines = Files.readAllLines(recorded);
     String last = lines.get(lines.size() - 1);
     assertTrue(last.contains("-XX:SharedArchiveFile=" + archive().orElseThrow()), last);
-    assertEquals(1, dumps(told));
+    assertEquals(1, dumps(recorded));
   }
 
-  /** The clock of the machine it was built on may be ahead. */
+  /** The clock of the build machine may be ahead. */
   @Test
-  void aBuildOfTomorrowIsArchivedOnce() throws Exception {
-    Path told = noted();
+  void archivesABuildWithAFutureTimestampOnce() throws Exception {
+    Path recorded = archivingJvm();
     File built = directory.resolve("built").toFile();
     assertTrue(built.setLastModified(built.lastModified() + 86_400_000));
     inputWith("");
     Await.until("an archive", Duration.ofSeconds(30), () -> archive().isPresent());
     inputWith("");
     assertTrue(archive().isPresent());
-    assertEquals(1, dumps(told));
+    assertEquals(1, dumps(recorded));
   }
 
   @Test
   void aJavaThatWasUpdatedInPlaceGetsAnArchiveOfItsOwn() throws Exception {
-    Path told = noted();
+    Path recorded = archivingJvm();
     inputWith("");
     Await.until("an archive", Duration.ofSeconds(30), () -> archive().isPresent());
     Path before = archive().orElseThrow();
     Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17.0.2\"\n");
     inputWith("");
-    assertTrue(Files.notExists(before), "it takes space for nothing");
+    assertTrue(Files.notExists(before), "the old archive was not deleted");
     Await.until("another archive", Duration.ofSeconds(30), () -> archive().isPresent());
-    assertEquals(2, dumps(told));
+    assertEquals(2, dumps(recorded));
   }
 
   private Optional<Path> archive() throws IOException {

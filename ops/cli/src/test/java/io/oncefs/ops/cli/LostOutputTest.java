@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 
-/** What a command printed and nobody got. */
+/** Tests the exit code of a command whose output cannot be written. */
 class LostOutputTest {
 
   private static int exit(String failure, String... line) {
@@ -28,12 +28,12 @@ class LostOutputTest {
   }
 
   @Test
-  void whoReadTheResultHasGone() {
+  void aBrokenPipeExitsLikeSigpipe() {
     assertEquals(141, exit("Broken pipe", "config", "print"));
   }
 
   @Test
-  void anEarlierFailureStands() {
+  void anEarlierFailureKeepsItsExitCode() {
     assertEquals(2, exit("Broken pipe", "appned"));
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code put --writer} goes on with its own file only, and says so of any other. */
+/** Tests that {@code put --writer} resumes only its own upload of the same file. */
 class ResumedPutTest {
   private static final int RECORD = 1 << 20;
   private static final int LENGTH = 2 * RECORD + RECORD / 2;
@@ -30,7 +30,7 @@ class ResumedPutTest {
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();
 
-  private Ran put(byte[] local, String path, String... more) throws IOException {
+  private CommandResult put(byte[] local, String path, String... more) throws IOException {
     List<String> line = new ArrayList<>(List.of("put", "--writer", "w", "-o", "json"));
     line.addAll(List.of(more));
     line.add(Files.write(directory.resolve("local"), local).toString());
@@ -44,8 +44,8 @@ class ResumedPutTest {
     return bytes;
   }
 
-  /** What a run that was killed leaves. */
-  private void begin(String path, byte[] local, int records) throws IOException {
+  /** Stores the first records, as an upload that was killed would. */
+  private void storePrefix(String path, byte[] local, int records) throws IOException {
     try (Appender appender = fs.appender(path).writer("w").open()) {
       for (int i = 0; i < records; i++) {
         int from = i * RECORD;
@@ -61,41 +61,46 @@ class ResumedPutTest {
     }
   }
 
-  /** What is there is the writer's own, and may be replaced. */
-  private void assertRefused(Ran ran, String says, String path, byte[] stays) throws IOException {
-    assertRefused(ran, says, "next: oncefs put --force ", path, stays);
-  }
-
-  /** What is there is not the writer's, or not all of it: nobody is told to replace it. */
-  private void assertLeftAlone(Ran ran, String says, String path, byte[] stays) throws IOException {
-    assertRefused(ran, says, path + ".new --masters ", path, stays);
-    assertFalse(ran.err().contains("--force"), ran.err());
-  }
-
-  private void assertRefused(Ran ran, String says, String next, String path, byte[] stays)
+  /** Asserts a refusal that suggests --force, because the stored data is the writer's own. */
+  private void assertRefused(CommandResult result, String message, String path, byte[] unchanged)
       throws IOException {
-    assertEquals(5, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains(says), ran.err());
-    assertTrue(ran.err().contains(next), ran.err());
-    assertEquals("", ran.out());
-    assertArrayEquals(stays, content(path));
+    assertRefused(result, message, "next: oncefs put --force ", path, unchanged);
+  }
+
+  /**
+   * Asserts a refusal that does not suggest --force, because another writer's data would be lost.
+   */
+  private void assertLeftAlone(CommandResult result, String message, String path, byte[] unchanged)
+      throws IOException {
+    assertRefused(result, message, path + ".new --masters ", path, unchanged);
+    assertFalse(result.err().contains("--force"), result.err());
+  }
+
+  private void assertRefused(
+      CommandResult result, String message, String next, String path, byte[] unchanged)
+      throws IOException {
+    assertEquals(5, result.exit(), result.toString());
+    assertTrue(result.err().contains(message), result.err());
+    assertTrue(result.err().contains(next), result.err());
+    assertEquals("", result.out());
+    assertArrayEquals(unchanged, content(path));
   }
 
   @Test
-  void aKilledOneGoesOnAndAWholeOneHasNothingToDo() throws Exception {
+  void resumesAKilledUploadAndSkipsACompleteOne() throws Exception {
     byte[] local = random(1, LENGTH);
-    begin("/on", local, 1);
+    storePrefix("/on", local, 1);
     for (int resumedAt : new int[] {RECORD, LENGTH}) {
-      Ran ran = put(local, "/on");
-      assertEquals(0, ran.exit(), ran.err());
-      JsonNode result = new ObjectMapper().readTree(ran.out());
-      assertEquals(resumedAt, result.get("resumedAt").asInt(), ran.out());
+      CommandResult result = put(local, "/on");
+      assertEquals(0, result.exit(), result.err());
+      JsonNode json = new ObjectMapper().readTree(result.out());
+      assertEquals(resumedAt, json.get("resumedAt").asInt(), result.out());
       assertArrayEquals(local, content("/on"));
     }
   }
 
   @Test
-  void anEmptyFileIsPutAndGoneOnWith() throws Exception {
+  void uploadsAndResumesAnEmptyFile() throws Exception {
     assertEquals(0, put(new byte[0], "/empty").exit());
     assertEquals(0, put(new byte[0], "/empty").exit());
     assertEquals(0, put(random(1, 10), "/empty").exit());
@@ -128,24 +133,24 @@ class ResumedPutTest {
   }
 
   @Test
-  void aFileOfOthersIsLeftAlone() throws Exception {
+  void refusesAFileOfAnotherWriter() throws Exception {
     byte[] stored = random(1, 10);
     fs.append("/theirs", stored);
     assertLeftAlone(put(random(2, LENGTH), "/theirs"), "has 10 bytes", "/theirs", stored);
   }
 
   @Test
-  void bytesOfOthersBehindThoseOfTheWriterAreSeen() throws Exception {
+  void detectsForeignBytesAfterTheUploadedRecords() throws Exception {
     byte[] local = random(1, LENGTH);
-    begin("/mixed", local, 2);
+    storePrefix("/mixed", local, 2);
     fs.append("/mixed", new byte[] {1, 2, 3});
     byte[] stored = content("/mixed");
     assertLeftAlone(put(local, "/mixed"), "has " + (2 * RECORD + 3) + " bytes", "/mixed", stored);
   }
 
-  /** In a file that is no longer than the writer's records could be. */
+  /** The file is still shorter than the writer's one record could be. */
   @Test
-  void aFewBytesOfOthersAreSeenToo() throws Exception {
+  void detectsForeignBytesAfterAShortRecord() throws Exception {
     byte[] local = random(1, 10);
     assertEquals(0, put(local, "/few").exit());
     fs.append("/few", new byte[] {1, 2, 3});
@@ -153,7 +158,7 @@ class ResumedPutTest {
   }
 
   @Test
-  void recordsThatAreNoUploadAreSeen() throws Exception {
+  void detectsRecordsThatAreNotFromAnUpload() throws Exception {
     try (Appender appender = fs.appender("/gaps").writer("w").open()) {
       appender.append(41, new byte[] {1, 2, 3});
     }
@@ -161,32 +166,34 @@ class ResumedPutTest {
   }
 
   @Test
-  void othersWhoAppendMeanwhileAreSeen() throws Exception {
+  void detectsAConcurrentWriter() throws Exception {
     for (int before = 0; before < 2; before++) {
       String path = "/busy" + before;
       fs.create(path);
-      InputStream usual = System.in;
-      System.setIn(new Meddled(path, before * RECORD + 1));
+      InputStream original = System.in;
+      System.setIn(new InterferingInput(path, before * RECORD + 1));
       try {
-        Ran ran = cluster.run("put", "--writer", "w", "-", path);
-        assertEquals(5, ran.exit(), ran.toString());
-        assertTrue(ran.err().contains("another writer is appending to it"), ran.err());
-        assertFalse(ran.err().contains("--force"), ran.err());
+        CommandResult result = cluster.run("put", "--writer", "w", "-", path);
+        assertEquals(5, result.exit(), result.toString());
+        assertTrue(result.err().contains("another writer is appending to it"), result.err());
+        assertFalse(result.err().contains("--force"), result.err());
       } finally {
-        System.setIn(usual);
+        System.setIn(original);
       }
       byte[] stored = content(path);
       assertLeftAlone(put(new byte[10], path), "has " + stored.length, path, stored);
     }
   }
 
-  /** Two records; when so many bytes of them are read, somebody appends to the file. */
-  private final class Meddled extends InputStream {
+  /**
+   * An input of two records. Once {@code when} bytes are read, another writer appends to the file.
+   */
+  private final class InterferingInput extends InputStream {
     private final String path;
     private final int when;
     private int read;
 
-    Meddled(String path, int when) {
+    InterferingInput(String path, int when) {
       this.path = path;
       this.when = when;
     }
@@ -199,21 +206,21 @@ class ResumedPutTest {
 
     @Override
     public int read(byte[] into, int from, int length) throws IOException {
-      int now = Math.min(length, 2 * RECORD - read);
-      if (read < when && when <= read + now) {
+      int count = Math.min(length, 2 * RECORD - read);
+      if (read < when && when <= read + count) {
         fs.append(path, new byte[] {1});
       }
-      Arrays.fill(into, from, from + now, (byte) 0);
-      read += now;
-      return now == 0 ? -1 : now;
+      Arrays.fill(into, from, from + count, (byte) 0);
+      read += count;
+      return count == 0 ? -1 : count;
     }
   }
 
   @Test
-  void toReplaceAndToGoOnExcludeEachOther() throws Exception {
-    Ran ran = put(random(1, 10), "/forced", "--force");
-    assertEquals(2, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains("--force"), ran.err());
+  void rejectsForceWithWriter() throws Exception {
+    CommandResult result = put(random(1, 10), "/forced", "--force");
+    assertEquals(2, result.exit(), result.toString());
+    assertTrue(result.err().contains("--force"), result.err());
     assertFalse(fs.exists("/forced"));
   }
 }

@@ -94,7 +94,7 @@ class SeveralDisksTest {
       assertTrue(problem.path("message").asText().contains(named), problem::toString);
       assertTrue(
           cluster.chunkservers().get(0).readiness().stream().allMatch(ReadinessCheck::holds));
-      Ran doctor = cluster.run("doctor", "-o", "plain");
+      CommandResult doctor = cluster.run("doctor", "-o", "plain");
       assertEquals(10, doctor.exit(), doctor.err());
       assertTrue(doctor.out().contains("FAIL\tdisk\t"), doctor.out());
 
@@ -116,7 +116,7 @@ class SeveralDisksTest {
       assertEquals(failed, format.group(3));
       assertEquals(
           0,
-          Ran.command(
+          CommandResult.run(
                   "format", "chunkserver", "--cluster", format.group(1), "--dir", format.group(2))
               .exit());
       cluster.restart(0);

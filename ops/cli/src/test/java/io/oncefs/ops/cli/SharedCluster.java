@@ -27,9 +27,9 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
   private OnceFs fs;
 
   /**
-   * Started before the first test.
+   * Describes a cluster that starts before the first test.
    *
-   * @param chunkservers two are enough to append
+   * @param chunkservers how many to start; two are enough to append
    */
   public SharedCluster(int chunkservers) {
     this.chunkservers = chunkservers;
@@ -49,31 +49,30 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
     DurableFiles.deleteTree(directory);
   }
 
-  /** A client of it. */
+  /** Returns a client of the cluster. */
   public OnceFs fs() {
     return fs;
   }
 
-  /** As {@code --masters} takes it. */
+  /** Returns the value for {@code --masters}. */
   public String masters() {
     return servers.masters();
   }
 
-  /** Which cluster it is. */
   public ClusterId id() throws IOException {
     return ClusterFile.read(new DeploymentHome(directory).configuration()).cluster();
   }
 
-  /** Its servers, the master first. */
+  /** Returns the servers, the master first. */
   public List<LocalCluster.Endpoint> endpoints() {
     return servers.endpoints();
   }
 
-  /** Runs a command line on it, and asserts the exit code. */
-  public Ran exits(int exit, String... arguments) {
-    Ran ran = run(arguments);
-    assertEquals(exit, ran.exit(), List.of(arguments) + ": " + ran);
-    return ran;
+  /** Runs a command on the cluster, and asserts its exit code. */
+  public CommandResult exits(int exit, String... arguments) {
+    CommandResult result = run(arguments);
+    assertEquals(exit, result.exit(), List.of(arguments) + ": " + result);
+    return result;
   }
 
   /** Appends text to a file. */
@@ -88,9 +87,9 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
     }
   }
 
-  /** Runs a command line on it. */
-  public Ran run(String... arguments) {
-    return Ran.command(
+  /** Runs a command on the cluster. */
+  public CommandResult run(String... arguments) {
+    return CommandResult.run(
         Stream.concat(Stream.of(arguments), Stream.of("--masters", masters()))
             .toArray(String[]::new));
   }

@@ -174,14 +174,16 @@ class ShellCommandsTest {
             "get URI/uri/a* " + local + ".back",
             "chunk ls URI/uri/a%20b",
             "ls URI")) {
-      Ran ran = Ran.command(line.replace("URI", uri).split(" ", -1));
-      assertEquals(0, ran.exit(), line + ran);
+      CommandResult result = CommandResult.run(line.replace("URI", uri).split(" ", -1));
+      assertEquals(0, result.exit(), line + result);
     }
 
     assertEquals("text", Files.readString(Path.of(local + ".back")));
     assertEquals(List.of("/uri/a%20b"), ls("oncefs:///uri"));
     assertTrue(
-        Ran.command("rm", "-r", uri + "/uri").err().contains("--masters " + cluster.masters()));
+        CommandResult.run("rm", "-r", uri + "/uri")
+            .err()
+            .contains("--masters " + cluster.masters()));
   }
 
   @Test
@@ -189,8 +191,8 @@ class ShellCommandsTest {
     fs.create("/kept");
 
     cluster.exits(2, "rm", "oncefs://127.0.0.1:9/kept");
-    Ran mixed =
-        Ran.command(
+    CommandResult mixed =
+        CommandResult.run(
             "rm",
             "oncefs://" + cluster.masters() + "/t/no",
             "/kept",

@@ -22,14 +22,14 @@ public final class SteadyAppends implements AutoCloseable {
 
   private final OnceFs fs;
   private final String path;
-  private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor();
+  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
   private final AtomicInteger appended = new AtomicInteger();
   private final List<Exception> failures = new CopyOnWriteArrayList<>();
 
   public SteadyAppends(OnceFs fs, String path) {
     this.fs = fs;
     this.path = path;
-    var unused = pace.scheduleWithFixedDelay(this::append, 0, 20, TimeUnit.MILLISECONDS);
+    var unused = scheduler.scheduleWithFixedDelay(this::append, 0, 20, TimeUnit.MILLISECONDS);
   }
 
   private static byte[] record(int number) {
@@ -45,17 +45,17 @@ public final class SteadyAppends implements AutoCloseable {
     }
   }
 
-  /** Waits until so many more records are acknowledged. */
+  /** Waits until this many more records are acknowledged. */
   public void awaitMore(int records) {
-    int goal = appended.get() + records;
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> appended.get() >= goal);
+    int target = appended.get() + records;
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> appended.get() >= target);
   }
 
   /** Fails if an append failed, or if the file is not exactly the records in their order. */
   @Override
   public void close() throws IOException {
-    pace.shutdown();
-    Awaitility.await().atMost(Duration.ofMinutes(3)).until(pace::isTerminated);
+    scheduler.shutdown();
+    Awaitility.await().atMost(Duration.ofMinutes(3)).until(scheduler::isTerminated);
     assertEquals(List.of(), failures);
     try (InputStream in = fs.open(path)) {
       for (int i = 0; i < appended.get(); i++) {

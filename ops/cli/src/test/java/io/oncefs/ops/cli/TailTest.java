@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code tail} as a process of its own: it writes bytes, past the printers of this one. */
+/** Tests {@code tail} in a separate process, because it writes directly to standard output. */
 @Timeout(120)
 class TailTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
@@ -52,7 +52,7 @@ class TailTest {
   }
 
   @Test
-  void itIsFollowedFromThereToo() throws IOException {
+  void followsFromALineCountedFromTheStart() throws IOException {
     fs.append("/followed", "one\ntwo\n".getBytes(UTF_8));
     Process tail = tail("-fn", "+2", "/followed");
     try {

@@ -25,7 +25,7 @@ class TransactionCommandsTest {
 
   @TempDir private Path directory;
 
-  private static Ran exits(int exit, String line) {
+  private static CommandResult exits(int exit, String line) {
     return cluster.exits(exit, line.split(" ", -1));
   }
 

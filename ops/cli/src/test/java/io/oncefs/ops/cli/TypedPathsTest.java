@@ -17,10 +17,10 @@ class TypedPathsTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
   @TempDir private Path directory;
 
-  private static Ran exits(int exit, String... line) {
-    Ran ran = cluster.run(line);
-    assertEquals(exit, ran.exit(), List.of(line) + ": " + ran);
-    return ran;
+  private static CommandResult exits(int exit, String... line) {
+    CommandResult result = cluster.run(line);
+    assertEquals(exit, result.exit(), List.of(line) + ": " + result);
+    return result;
   }
 
   private static List<String> listed(String path) {

@@ -13,23 +13,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command whose cluster cannot serve it for a while. */
+/** Tests a command whose cluster is unavailable for a while. */
 @Timeout(120)
 class WaitingTest {
-  private static final String PATIENT = "-Doncefs.client.request-timeout=2m";
+  private static final String LONG_TIMEOUT = "-Doncefs.client.request-timeout=2m";
 
   @TempDir private static Path directory;
 
   @Test
-  void itSaysWhatItWaitsForAndGoesOn() throws Exception {
+  void reportsTheWaitAndThenSucceeds() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(new DeploymentHome(directory), 1, 0)) {
       cluster.killMaster(0);
-      List<String> line = List.of("ls", "/", "-m", cluster.masters(), PATIENT);
+      List<String> line = List.of("ls", "/", "-m", cluster.masters(), LONG_TIMEOUT);
       Process waiting = new ProcessBuilder(JavaCommand.sameClassPath("64m", line)).start();
       try (BufferedReader err = waiting.errorReader()) {
-        String why = firstSaid(err);
-        assertTrue(why.startsWith("oncefs: waiting, "), why);
-        assertTrue(why.contains("master " + cluster.masters() + ": UNREACHABLE"), why);
+        String message = firstMessage(err);
+        assertTrue(message.startsWith("oncefs: waiting, "), message);
+        assertTrue(message.contains("master " + cluster.masters() + ": UNREACHABLE"), message);
         String next = String.valueOf(err.readLine());
         assertTrue(next.startsWith("  next: "), next);
         cluster.startMaster(0);
@@ -40,8 +40,8 @@ class WaitingTest {
     }
   }
 
-  /** Behind what is logged in tests. */
-  private static String firstSaid(BufferedReader err) {
+  /** Returns the command's first message, skipping any log lines. */
+  private static String firstMessage(BufferedReader err) {
     return err.lines().filter(each -> each.startsWith("oncefs: ")).findFirst().orElse("nothing");
   }
 }

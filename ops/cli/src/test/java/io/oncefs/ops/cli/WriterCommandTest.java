@@ -23,16 +23,16 @@ class WriterCommandTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
   private final OnceFs fs = cluster.fs();
 
-  private static Ran writer(String... arguments) {
+  private static CommandResult writer(String... arguments) {
     List<String> line = new ArrayList<>(List.of("writer"));
     line.addAll(List.of(arguments));
     line.addAll(List.of("-o", "json"));
     return cluster.run(line.toArray(String[]::new));
   }
 
-  private static JsonNode json(Ran ran) throws Exception {
-    assertEquals(0, ran.exit(), ran.err());
-    return new ObjectMapper().readTree(ran.out());
+  private static JsonNode json(CommandResult result) throws Exception {
+    assertEquals(0, result.exit(), result.err());
+    return new ObjectMapper().readTree(result.out());
   }
 
   @Test
@@ -48,13 +48,14 @@ class WriterCommandTest {
       JsonNode shown = json(writer("show", "/log", "ingest-7"));
       assertEquals("ACTIVE", shown.get("state").asText(), shown::toString);
 
-      Ran asked = writer("fence", "/log", "ingest-7");
-      assertEquals(2, asked.exit(), asked.out());
-      assertTrue(asked.err().contains("oncefs writer fence --yes /log ingest-7"), asked.err());
+      CommandResult unconfirmed = writer("fence", "/log", "ingest-7");
+      assertEquals(2, unconfirmed.exit(), unconfirmed.out());
+      assertTrue(
+          unconfirmed.err().contains("oncefs writer fence --yes /log ingest-7"), unconfirmed.err());
       JsonNode fenced = json(writer("fence", "--yes", "/log", "ingest-7"));
       assertTrue(fenced.get("epoch").asLong() > shown.get("epoch").asLong(), fenced::toString);
       assertThrows(WriterFenced.class, () -> running.append(42, RECORD));
-    } catch (WriterFenced toldAgainWhenItCloses) {
+    } catch (WriterFenced thrownAgainByClose) {
       assertEquals(2L * RECORD.length, fs.length("/log"));
     }
 

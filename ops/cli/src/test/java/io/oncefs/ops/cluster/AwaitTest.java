@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class AwaitTest {
   @Test
-  void whoWaitedInVainHearsWhatWasMissing() {
+  void aTimeoutGivesTheLastReason() {
     assertEquals(
         "waited 0 s for x to be ready, last: disk: full",
         failure(
@@ -21,7 +21,7 @@ class AwaitTest {
   }
 
   @Test
-  void anExceptionIsNamed() {
+  void aTimeoutNamesTheLastException() {
     assertEquals(
         "waited 0 s for x to be ready, last: java.io.IOException: refused",
         failure(

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What may be too much to keep is handed on page by page. */
+/** Tests that the chunks of a file are streamed page by page. */
 class ChunkInspectorTest {
   private static final int PAGE = 10;
   private static final int ALL = 95;
 
-  private int mostAhead;
-  private int given;
+  private int maxBuffered;
+  private int fetched;
 
-  /** Notes how much was given that was not handed on. */
-  private void give(int count, int handedOn) {
-    given += count;
-    mostAhead = Math.max(mostAhead, given - handedOn);
+  /** Tracks the greatest number of chunks that were fetched but not yet visited. */
+  private void recordFetch(int count, int visited) {
+    fetched += count;
+    maxBuffered = Math.max(maxBuffered, fetched - visited);
   }
 
   private static ChunkInfo chunk(long number) {
@@ -35,7 +35,7 @@ class ChunkInspectorTest {
   }
 
   @Test
-  void everyChunkOfAFileIsNamedOnce() throws Exception {
+  void visitsEveryChunkOnce() throws Exception {
     List<Long> seen = new ArrayList<>();
     ChunkInspector.forEachExtent(
         offset -> {
@@ -44,11 +44,11 @@ class ChunkInspectorTest {
               LongStream.range(covering, Math.min(ALL, covering + PAGE))
                   .mapToObj(each -> chunk(each + 1))
                   .toList();
-          give(page.size(), seen.size());
+          recordFetch(page.size(), seen.size());
           return new MasterReply.Chunks(page, covering + PAGE >= ALL);
         },
         (each, layout) -> seen.add(each.description().chunk().value()));
     assertEquals(LongStream.rangeClosed(1, ALL).boxed().toList(), seen);
-    assertTrue(mostAhead <= 2 * PAGE, () -> mostAhead + " were kept");
+    assertTrue(maxBuffered <= 2 * PAGE, () -> maxBuffered + " were buffered");
   }
 }

@@ -16,13 +16,13 @@ class ChunkStoresTest {
   @TempDir private Path directory;
 
   @Test
-  void whatACrashLeavesOfAStoreIsNoChunkserverAndGoesWithTheNextOne() throws Exception {
+  void anInterruptedFormatIsIgnoredAndThenRemoved() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
-    Path left = home.data("chunkserver-9650.unfinished");
-    Files.createDirectories(left.resolve("rocksdb"));
+    Path leftover = home.data("chunkserver-9650.unfinished");
+    Files.createDirectories(leftover.resolve("rocksdb"));
     assertEquals(List.of(), home.chunkservers());
     ChunkStores.format(home.data("chunkserver-9650"), new ClusterId(new Id128(1, 2)));
     assertEquals(List.of("chunkserver-9650"), home.chunkservers());
-    assertFalse(Files.exists(left));
+    assertFalse(Files.exists(leftover));
   }
 }

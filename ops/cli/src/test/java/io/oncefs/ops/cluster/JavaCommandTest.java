@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class JavaCommandTest {
   @Test
-  void ofTwoCollectorsTheOneThatWinsIsLeft() {
+  void keepsOnlyTheOverridingCollector() {
     assertEquals(
         "-Xmx1g -XX:+UseParallelGC -Xms8m",
         JavaCommand.mergeFlags("-XX:+UseG1GC -Xmx1g", " -XX:+UseParallelGC  -Xms8m"));

@@ -24,7 +24,7 @@ class PidFileTest {
   }
 
   @Test
-  void findsTheProcessThatWasNoted() throws Exception {
+  void findsTheRecordedProcess() throws Exception {
     PidFile file = file("a.pid");
     assertTrue(file.running().isEmpty());
     file.write(ProcessHandle.current());
@@ -32,21 +32,21 @@ class PidFileTest {
   }
 
   @Test
-  void anotherProcessUnderTheSameIdIsNotTheOneThatWasNoted() throws Exception {
+  void ignoresAProcessThatReusesTheId() throws Exception {
     Path path = directory.resolve("a.pid");
     Files.writeString(path, ProcessHandle.current().pid() + " 1000\n");
     assertTrue(file("a.pid").running().isEmpty());
   }
 
   @Test
-  void aProcessIsTheSameWhateverTheClockSaysByNow() throws Exception {
+  void findsTheProcessAfterAClockStep() throws Exception {
     assumeTrue(Files.isReadable(Path.of("/proc/self/stat")), "there is no /proc here");
     PidFile file = file("a.pid");
     file.write(inAnHour(ProcessHandle.current()));
     assertTrue(file.running().isPresent());
   }
 
-  /** As it is seen while the clock is an hour ahead. */
+  /** Returns the process as it appears after the clock has stepped forward by an hour. */
   private static ProcessHandle inAnHour(ProcessHandle process) {
     Instant started = process.info().startInstant().orElseThrow().plus(Duration.ofHours(1));
     ProcessHandle.Info ahead =
@@ -54,7 +54,7 @@ class PidFileTest {
     return proxy(ProcessHandle.class, process, "info", ahead);
   }
 
-  /** That object, but for what one of its methods returns. */
+  /** Wraps an object, and overrides the result of one method. */
   private static <T> T proxy(Class<T> type, T object, String method, Object returned) {
     return type.cast(
         Proxy.newProxyInstance(
@@ -65,7 +65,7 @@ class PidFileTest {
   }
 
   @Test
-  void aFileAsEarlierVersionsWroteItIsUnderstood() throws Exception {
+  void readsTheOlderFormat() throws Exception {
     Path path = directory.resolve("a.pid");
     ProcessHandle process = ProcessHandle.current();
     long started = process.info().startInstant().orElseThrow().toEpochMilli();
@@ -74,17 +74,17 @@ class PidFileTest {
   }
 
   @Test
-  void whatAPowerCutLeftOfAFileNamesNoProcess() throws Exception {
+  void ignoresATruncatedFile() throws Exception {
     Path path = directory.resolve("a.pid");
-    for (String left : List.of("", "\0\0\0\0", "123")) {
-      Files.writeString(path, left);
+    for (String content : List.of("", "\0\0\0\0", "123")) {
+      Files.writeString(path, content);
       assertTrue(file("a.pid").running().isEmpty());
     }
   }
 
   @Test
-  void aProcessThatEndedAndNobodyAskedAfterDoesNotRun() throws Exception {
-    // The shell becomes a process that never asks what became of its child.
+  void aZombieIsNotRunning() throws Exception {
+    // The shell is replaced by a process that never reaps its child.
     Process parent = new ProcessBuilder("sh", "-c", "sleep 1 & echo $!; exec sleep 60").start();
     try (BufferedReader lines = parent.inputReader()) {
       ProcessHandle child = ProcessHandle.of(Long.parseLong(lines.readLine())).orElseThrow();
@@ -99,7 +99,7 @@ class PidFileTest {
   }
 
   @Test
-  void aServerBelongsToWhereItsDataAreAndNotToACopy() throws Exception {
+  void aServerBelongsToItsDirectoryAndNotToACopy() throws Exception {
     String name = "master-9640";
     DeploymentHome home = new DeploymentHome(directory.resolve("home"));
     DeploymentHome copy = new DeploymentHome(directory.resolve("copy"));
@@ -124,7 +124,7 @@ class PidFileTest {
 
   /** {@code replace-master} takes a directory of any name. */
   @Test
-  void aServerOfAnotherNameIsKnownByWhatWasNotedOfIt() throws Exception {
+  void recognizesARunningServerWithAnUnusualName() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
     home.prepare();
     home.pid("m1").write(ProcessHandle.current());

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerProcessTest {
   @TempDir Path directory;
 
-  /** Starts a server, says its process id, and waits. */
+  /** Starts a server, prints its process id, and waits. */
   static final class Parent {
     private Parent() {}
 
@@ -27,7 +27,7 @@ class ServerProcessTest {
   }
 
   @Test
-  void aServerEndsWithAParentThatIsAskedToEnd() throws Exception {
+  void aServerExitsWhenItsParentIsTerminated() throws Exception {
     Process parent =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -23,7 +23,7 @@ class HistoryCheckerTest {
   private final List<Observation> reads = new ArrayList<>();
 
   @Test
-  void anHonestHistoryHasNoAnomaly() {
+  void aCorrectHistoryHasNoAnomaly() {
     acknowledged(first, 0, 10, 0);
     acknowledged(second, 20, 30, 40);
     attempts.add(new Attempt("f", other, 5, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
@@ -113,7 +113,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void comparesReadsOfEveryLengthAcrossTheStepsItReadsIn() {
+  void comparesReadsAcrossBufferBoundaries() {
     NumberedRecord big = new NumberedRecord(3, 1, 100_000);
     acknowledged(first, 0, 1, 0);
     acknowledged(big, 2, 3, 40);

@@ -10,7 +10,7 @@ import io.oncefs.client.FilePermissions;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.QuotaInfo;
 import io.oncefs.client.Retention;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.protocol.CallContext.Role;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -56,8 +56,8 @@ class CopyModelTest {
   private Random random;
 
   private record Account(String name, List<String> groups, Path certificates, OnceFs fs) {
-    Ran run(String line) {
-      return Ran.command(
+    CommandResult run(String line) {
+      return CommandResult.run(
           (line + " --config " + CLUSTER.home.configuration() + " -Doncefs.tls.dir=" + certificates)
               .split(" "));
     }
@@ -106,7 +106,7 @@ class CopyModelTest {
       damage(tree, USERS);
 
       for (String target : List.of(tree, tree + "-elsewhere")) {
-        Ran ran = admin.run("snapshot restore -f -o json " + tree + "-saved " + target);
+        CommandResult ran = admin.run("snapshot restore -f -o json " + tree + "-saved " + target);
 
         String context = "seed " + seed + ": " + ran;
         assertEquals(0, ran.exit(), context);
@@ -130,8 +130,8 @@ class CopyModelTest {
     CLUSTER.admin.createSnapshot("/homes", "/nightly");
     Map<String, State> saved = describe("/homes/ann/private");
 
-    Ran unnamed = ann.run("snapshot restore /nightly/ann/private");
-    Ran named = ann.run("snapshot restore /nightly/ann/private /homes/ann/back");
+    CommandResult unnamed = ann.run("snapshot restore /nightly/ann/private");
+    CommandResult named = ann.run("snapshot restore /nightly/ann/private /homes/ann/back");
 
     assertEquals(2, unnamed.exit(), unnamed.toString());
     assertTrue(unnamed.err().contains("name the path to restore it to"), unnamed.toString());
@@ -157,7 +157,8 @@ class CopyModelTest {
       damage(tree, owners);
       Map<String, State> damaged = describe(tree);
 
-      Ran ran = user.run("snapshot restore " + (seed % 2 == 0 ? "-f " : "") + home + "/saved");
+      CommandResult ran =
+          user.run("snapshot restore " + (seed % 2 == 0 ? "-f " : "") + home + "/saved");
 
       Map<String, State> after = describe(tree);
       assertTrue(ENTRIES.containsAll(after.keySet()), "left behind: " + after.keySet());
@@ -236,7 +237,7 @@ class CopyModelTest {
 
       for (String flags : List.of("-r", "--no-clone -r")) {
         String target = home + "/" + flags.length();
-        Ran ran = user.run("cp " + flags + " " + tree + " " + target);
+        CommandResult ran = user.run("cp " + flags + " " + tree + " " + target);
 
         assertEquals(0, ran.exit(), "seed " + seed + ": " + ran);
         Map<String, State> copy = describe(target);
@@ -308,7 +309,7 @@ class CopyModelTest {
             .overwrite(true)
             .put(new ByteArrayInputStream("new".getBytes(UTF_8)));
       } else {
-        Ran ran =
+        CommandResult ran =
             user.run(way.replace("SOURCE", source).replace("TARGET", target).replace("HOME", home));
         assertEquals(0, ran.exit(), "seed " + seed + ": " + ran);
       }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.FilePermissions;
 import io.oncefs.client.TokenInfo;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.protocol.CallContext.Role;
 import io.oncefs.wire.security.CertificateIdentity;
 import io.oncefs.wire.security.PemFiles;
@@ -31,14 +31,14 @@ class SecurityCommandsTest {
 
   @TempDir Path directory;
 
-  private static Ran exits(int exit, String... arguments) {
-    Ran ran = Ran.command(arguments);
-    assertEquals(exit, ran.exit(), List.of(arguments) + ": " + ran);
-    return ran;
+  private static CommandResult exits(int exit, String... arguments) {
+    CommandResult result = CommandResult.run(arguments);
+    assertEquals(exit, result.exit(), List.of(arguments) + ": " + result);
+    return result;
   }
 
   /** Runs a line on the cluster, as its administrator unless the line says otherwise. */
-  private static Ran run(int exit, String line) {
+  private static CommandResult run(int exit, String line) {
     return exits(exit, (line + " --config " + CLUSTER.home.configuration()).split(" "));
   }
 
@@ -93,7 +93,7 @@ class SecurityCommandsTest {
     }
     assertTrue(run(11, "raft status -Doncefs.tls.dir=").err().contains("expects TLS"));
     assertFalse(
-        Ran.command("doctor", "--config", CLUSTER.home.configuration().toString())
+        CommandResult.run("doctor", "--config", CLUSTER.home.configuration().toString())
             .out()
             .contains("admin-http"));
   }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.TokenInfo;
 import io.oncefs.client.TokenRequest;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.pki.PkiDirectory;
 import io.oncefs.ops.s3.AccessKey;
 import io.oncefs.ops.s3.AccessKeys;
@@ -34,10 +34,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StolenCertificateTest {
   @RegisterExtension static final SecureCluster CLUSTER = new SecureCluster(1, 2, Map.of());
 
-  private static Ran run(int exit, String line) {
-    Ran ran = Ran.command((line + " --config " + CLUSTER.home.configuration()).split(" "));
-    assertEquals(exit, ran.exit(), line + ": " + ran);
-    return ran;
+  private static CommandResult run(int exit, String line) {
+    CommandResult result =
+        CommandResult.run((line + " --config " + CLUSTER.home.configuration()).split(" "));
+    assertEquals(exit, result.exit(), line + ": " + result);
+    return result;
   }
 
   private static ConditionFactory await() {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Chunkservers that stopped, one of them damaged, are started as an operator does it. */
+/** Tests restarting stopped chunkservers, one of them damaged, with an operator's commands. */
 @Tag("long")
 class AddChunkserverTest {
   private static final int PORTS = 3;
 
   /** Another address of this machine. */
-  private static final String ELSEWHERE = "127.0.0.2";
+  private static final String OTHER_HOST = "127.0.0.2";
 
   @TempDir private Path home;
 
@@ -36,14 +36,14 @@ class AddChunkserverTest {
     run("stop");
   }
 
-  private Ran run(String... line) {
-    return Ran.command(
+  private CommandResult run(String... line) {
+    return CommandResult.run(
         Stream.concat(Stream.of(line), Stream.of("--dir", home.toString())).toArray(String[]::new));
   }
 
   private void ok(String... line) {
-    Ran ran = run(line);
-    assertEquals(0, ran.exit(), ran.toString());
+    CommandResult result = run(line);
+    assertEquals(0, result.exit(), result.toString());
   }
 
   private void setJavaOptions(String kind, String options) throws IOException {
@@ -53,78 +53,80 @@ class AddChunkserverTest {
         StandardOpenOption.APPEND);
   }
 
-  /** The VM makes it when it starts. */
-  private Path logOfVm(String kind) {
+  /** Returns the GC log, which the JVM creates at start-up. */
+  private Path gcLog(String kind) {
     return home.resolve("vm-" + kind + ".log");
   }
 
-  private static int started(Ran ran) {
-    return ran.out().split("  started", -1).length - 1;
+  private static int started(CommandResult result) {
+    return result.out().split("  started", -1).length - 1;
   }
 
   @Test
-  void aDamagedOneKeepsNoOtherFromStartingAndIsMadeAnewAsItSays() throws Exception {
+  void aDamagedServerDoesNotBlockOthersAndIsReformattedAsAdvised() throws Exception {
     int master = new Ports().freeRange(PORTS);
     int first = new Ports().freeRange(2 * PORTS);
     ok("bootstrap-quorum", "--local", "1", "--port", String.valueOf(master));
-    ok("add-chunkserver", "--count", "1", "--port", String.valueOf(first), "--host", ELSEWHERE);
+    ok("add-chunkserver", "--count", "1", "--port", String.valueOf(first), "--host", OTHER_HOST);
     ok("add-chunkserver", "--count", "2", "--port", String.valueOf(first + PORTS));
     String damaged = "chunkserver-" + first;
     ok("stop", damaged, "chunkserver-" + (first + PORTS));
     Path data = home.resolve(damaged);
     Files.writeString(data.resolve("damaged"), "Corruption: block checksum mismatch");
 
-    Ran told = run("add-chunkserver", "--count", "2");
-    assertEquals(1, told.exit(), told.toString());
-    assertEquals(1, started(told), told.toString());
+    CommandResult reported = run("add-chunkserver", "--count", "2");
+    assertEquals(1, reported.exit(), reported.toString());
+    assertEquals(1, started(reported), reported.toString());
     String advice = "mv " + data + " " + data + ".damaged && oncefs format chunkserver";
-    assertTrue(told.err().contains(advice), told.toString());
+    assertTrue(reported.err().contains(advice), reported.toString());
 
-    Ran incomplete = run("rolling-restart");
+    CommandResult incomplete = run("rolling-restart");
     assertEquals(10, incomplete.exit(), incomplete.toString());
     assertTrue(incomplete.err().contains(damaged + " is not running"), incomplete.toString());
 
     Files.move(data, home.resolve(damaged + ".damaged"));
-    Ran lost = run("add-chunkserver", "--existing");
+    CommandResult lost = run("add-chunkserver", "--existing");
     assertEquals(3, lost.exit(), lost.toString());
     assertTrue(lost.err().contains(data + " is missing"), lost.toString());
 
     String cluster = ClusterFile.read(home.resolve("oncefs.conf")).cluster().toString();
-    Ran formatted =
-        Ran.command("format", "chunkserver", "--cluster", cluster, "--dir", data.toString());
+    CommandResult formatted =
+        CommandResult.run("format", "chunkserver", "--cluster", cluster, "--dir", data.toString());
     assertEquals(0, formatted.exit(), formatted.toString());
-    Ran again = run("add-chunkserver", "--existing");
-    assertEquals(0, again.exit(), again.toString());
-    assertEquals(1, started(again), again.toString());
+    CommandResult retried = run("add-chunkserver", "--existing");
+    assertEquals(0, retried.exit(), retried.toString());
+    assertEquals(1, started(retried), retried.toString());
 
     for (String kind : List.of("master", "chunkserver")) {
-      setJavaOptions(kind, "-Xlog:gc=error:file=" + logOfVm(kind));
+      setJavaOptions(kind, "-Xlog:gc=error:file=" + gcLog(kind));
     }
-    Ran restarted = run("rolling-restart");
+    CommandResult restarted = run("rolling-restart");
     assertEquals(0, restarted.exit(), restarted.toString());
-    assertTrue(Files.exists(logOfVm("master")));
-    assertTrue(Files.exists(logOfVm("chunkserver")));
+    assertTrue(Files.exists(gcLog("master")));
+    assertTrue(Files.exists(gcLog("chunkserver")));
     assertEquals(3, restarted.out().split("  restarted", -1).length - 1, restarted.toString());
-    Ran listed = Ran.command("server", "ls", "--config", home.resolve("oncefs.conf").toString());
-    assertTrue(listed.out().contains(ELSEWHERE + ":" + first), listed.toString());
+    CommandResult listed =
+        CommandResult.run("server", "ls", "--config", home.resolve("oncefs.conf").toString());
+    assertTrue(listed.out().contains(OTHER_HOST + ":" + first), listed.toString());
     assertTrue(listed.out().contains("127.0.0.1:" + (first + PORTS)), listed.toString());
   }
 
-  /** What stands in for it writes that down and ends. */
+  /** A fake launcher records the options and exits. */
   @Test
-  void theLauncherIsToldTheOptionsForTheVmOfAChunkserver() throws Exception {
-    Path told = home.resolve("told");
+  void passesTheChunkserversJvmOptionsToTheLauncher() throws Exception {
+    Path reported = home.resolve("reported");
     Path launcher = home.resolve("launcher");
     Files.writeString(
-        launcher, "#!/usr/bin/env bash\necho \"$ONCEFS_JAVA_OPTS\" >'" + told + "'\n");
+        launcher, "#!/usr/bin/env bash\necho \"$ONCEFS_JAVA_OPTS\" >'" + reported + "'\n");
     assertTrue(launcher.toFile().setExecutable(true));
     ClusterId cluster = new ClusterId(new Id128(1, 2));
     ClusterFile.write(home.resolve("oncefs.conf"), new Quorum(cluster, List.of("127.0.0.1:9640")));
     setJavaOptions("chunkserver", "-Xmx1g");
-    Map<String, String> more =
+    Map<String, String> environment =
         Map.of("ONCEFS_LAUNCHER", launcher.toString(), "ONCEFS_JAVA_OPTS", "-Xms8m");
-    Command ended = Command.run(home, "256m", more, "add-chunkserver", "--dir", home.toString());
-    assertEquals(1, ended.exit(), ended.toString());
-    assertEquals("-Xmx1g -Xms8m", Files.readString(told).strip());
+    ProcessResult exited =
+        ProcessResult.run(home, "256m", environment, "add-chunkserver", "--dir", home.toString());
+    assertEquals(1, exited.exit(), exited.toString());
+    assertEquals("-Xmx1g -Xms8m", Files.readString(reported).strip());
   }
 }

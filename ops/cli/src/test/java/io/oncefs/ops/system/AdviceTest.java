@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.common.ShellWord;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.Await;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.JavaCommand;
@@ -63,7 +63,7 @@ class AdviceTest {
 
   @AfterEach
   void stop() {
-    Ran.command("stop", "--dir", home.directory().toString());
+    CommandResult.run("stop", "--dir", home.directory().toString());
   }
 
   /** Returns what the line printed. */
@@ -92,8 +92,9 @@ class AdviceTest {
 
   /** The advice for a problem; empty if the cluster does not have it. */
   private String fix(String code) throws IOException {
-    Ran health =
-        Ran.command("cluster", "health", "-o", "json", "--config", home.configuration().toString());
+    CommandResult health =
+        CommandResult.run(
+            "cluster", "health", "-o", "json", "--config", home.configuration().toString());
     for (JsonNode each : new ObjectMapper().readTree(health.out()).path("problems")) {
       if (each.path("code").asText().equals(code)) {
         return each.path("fix").asText();
@@ -161,7 +162,8 @@ class AdviceTest {
     shell(0, launcher + " mkdir '/my tree/below'" + config);
     String refusal = shell(2, launcher + " rm -r '/my tree'" + config);
     shell(0, nextSteps(refusal).get(0).replace("next:", ""));
-    assertEquals(3, Ran.command("stat", "/my tree", "--config=" + home.configuration()).exit());
+    assertEquals(
+        3, CommandResult.run("stat", "/my tree", "--config=" + home.configuration()).exit());
 
     for (String step : afterBootstrap) {
       shell(0, step);

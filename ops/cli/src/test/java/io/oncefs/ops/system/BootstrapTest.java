@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
 import java.io.IOException;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A quorum as an operator makes it. What ends by itself runs in this process, but for one of each
- * command that is a process of its own.
+ * Tests creating a quorum as an operator does. Most commands run in this process, which is faster;
+ * a few run as separate processes.
  */
 @Tag("long")
 class BootstrapTest {
@@ -44,15 +44,15 @@ class BootstrapTest {
 
   @AfterEach
   void stop() {
-    Ran.command("stop", "--dir", home().toString());
+    CommandResult.run("stop", "--dir", home().toString());
   }
 
   private Path home() {
     return directory.resolve("home");
   }
 
-  private Command run(String... arguments) throws Exception {
-    return Command.run(directory, "256m", arguments);
+  private ProcessResult run(String... arguments) throws Exception {
+    return ProcessResult.run(directory, "256m", arguments);
   }
 
   private String[] line() {
@@ -63,8 +63,8 @@ class BootstrapTest {
     return line.toArray(String[]::new);
   }
 
-  private Ran bootstrap() {
-    return Ran.command(line());
+  private CommandResult bootstrap() {
+    return CommandResult.run(line());
   }
 
   private String master(int index) {
@@ -76,25 +76,26 @@ class BootstrapTest {
   }
 
   @Test
-  void secondRunChangesNothingAndALostDirectoryIsNotMadeAgain() throws Exception {
-    // What its clients may have set is no matter of the servers.
+  void aSecondRunChangesNothingAndDoesNotReformatALostDirectory() throws Exception {
+    // Variables that are meant for clients must not affect the servers.
     Map<String, String> client =
         Map.of("ONCEFS_MASTERS", masters.get(0), "ONCEFS_CLUSTER", OTHER_CLUSTER);
-    Command first = Command.run(directory, "256m", client, line());
+    ProcessResult first = ProcessResult.run(directory, "256m", client, line());
     assertEquals(0, first.exit(), first.toString());
     assertEquals(3, first.out().split("formatted and started", -1).length - 1, first.toString());
 
     Path configuration = home().resolve("oncefs.conf");
-    String set = Files.readString(configuration) + "oncefs.admin-token = \"mine\"\n";
-    Files.writeString(configuration, set);
-    Ran second = bootstrap();
+    String edited = Files.readString(configuration) + "oncefs.admin-token = \"mine\"\n";
+    Files.writeString(configuration, edited);
+    CommandResult second = bootstrap();
     assertEquals(0, second.exit(), second.toString());
     assertTrue(second.err().contains("nothing was changed"), second.toString());
-    assertEquals(set, Files.readString(configuration));
+    assertEquals(edited, Files.readString(configuration));
 
-    Ran foreign = Ran.command("format", "chunkserver", "--cluster", OTHER_CLUSTER, "--dir", data());
+    CommandResult foreign =
+        CommandResult.run("format", "chunkserver", "--cluster", OTHER_CLUSTER, "--dir", data());
     assertEquals(0, foreign.exit(), foreign.toString());
-    Command denied =
+    ProcessResult denied =
         run(
             "chunkserver",
             "-Doncefs.masters=" + String.join(",", masters),
@@ -103,69 +104,70 @@ class BootstrapTest {
     assertEquals(4, denied.exit(), denied.toString());
     assertTrue(denied.err().contains(OTHER_CLUSTER), denied.toString());
 
-    assertEquals(0, Ran.command("stop", "--dir", home().toString(), master(2)).exit());
+    assertEquals(0, CommandResult.run("stop", "--dir", home().toString(), master(2)).exit());
     Files.move(home().resolve(master(2)), home().resolve("lost"));
-    Ran wiped = bootstrap();
+    CommandResult wiped = bootstrap();
     assertEquals(5, wiped.exit(), wiped.toString());
     assertTrue(wiped.err().contains("replace-master"), wiped.toString());
 
     Files.move(home().resolve("lost"), home().resolve(master(2)));
     ClusterId cluster = ClusterFile.read(configuration).cluster();
-    // As a power cut may leave it.
+    // A power cut may leave the file empty.
     Files.writeString(configuration, "");
-    Ran back = bootstrap();
-    assertEquals(0, back.exit(), back.toString());
+    CommandResult recovered = bootstrap();
+    assertEquals(0, recovered.exit(), recovered.toString());
     assertEquals(cluster, ClusterFile.read(configuration).cluster());
-    assertEquals(1, back.out().split("  started", -1).length - 1, back.toString());
+    assertEquals(1, recovered.out().split("  started", -1).length - 1, recovered.toString());
   }
 
   @Test
-  void aMasterThatCannotBeStartedKeepsNoOtherFromIt() throws Exception {
+  void aMasterThatCannotStartDoesNotBlockTheOthers() throws Exception {
     assertEquals(0, bootstrap().exit());
-    assertEquals(0, Ran.command("stop", "--dir", home().toString()).exit());
+    assertEquals(0, CommandResult.run("stop", "--dir", home().toString()).exit());
     Path identity = home().resolve(master(0)).resolve("meta.properties");
     Files.writeString(identity, "damaged");
-    Ran damaged = bootstrap();
+    CommandResult damaged = bootstrap();
     assertEquals(1, damaged.exit(), damaged.toString());
-    assertComesBackByReplaceMaster(0, damaged);
+    assertRecoversByReplaceMaster(0, damaged);
 
-    assertEquals(0, Ran.command("stop", "--dir", home().toString()).exit());
+    assertEquals(0, CommandResult.run("stop", "--dir", home().toString()).exit());
     Files.move(home().resolve(master(1)), home().resolve("lost"));
-    Ran lost = Ran.command("bootstrap-quorum", "--existing", "--dir", home().toString());
+    CommandResult lost =
+        CommandResult.run("bootstrap-quorum", "--existing", "--dir", home().toString());
     assertEquals(5, lost.exit(), lost.toString());
-    assertComesBackByReplaceMaster(1, lost);
+    assertRecoversByReplaceMaster(1, lost);
   }
 
-  private void assertComesBackByReplaceMaster(int index, Ran told) {
-    assertEquals(2, told.out().split("  started", -1).length - 1, told.toString());
+  private void assertRecoversByReplaceMaster(int index, CommandResult failure) {
+    assertEquals(2, failure.out().split("  started", -1).length - 1, failure.toString());
     String data = home().resolve(master(index)).toString();
-    assertTrue(told.err().contains("replace-master --dir " + data), told.toString());
-    Ran replaced = Ran.command("replace-master", "--dir", data);
+    assertTrue(failure.err().contains("replace-master --dir " + data), failure.toString());
+    CommandResult replaced = CommandResult.run("replace-master", "--dir", data);
     assertEquals(0, replaced.exit(), replaced.toString());
   }
 
   @Test
-  void everyMasterThatAMajorityLacksIsNamedAndAQuorumMadeAgainIsAnotherCluster() throws Exception {
+  void namesALostMajorityAndGivesARecreatedQuorumANewId() throws Exception {
     assertEquals(0, bootstrap().exit());
     ClusterId before = ClusterFile.read(home().resolve("oncefs.conf")).cluster();
     String stored = "--cluster=" + before;
-    assertEquals(0, Ran.command("format", "chunkserver", stored, "--dir", data()).exit());
-    assertEquals(0, Ran.command("stop", "--dir", home().toString()).exit());
+    assertEquals(0, CommandResult.run("format", "chunkserver", stored, "--dir", data()).exit());
+    assertEquals(0, CommandResult.run("stop", "--dir", home().toString()).exit());
     for (int i = 0; i < 2; i++) {
       Files.move(home().resolve(master(i)), directory.resolve("old-" + i));
     }
-    Ran refused = bootstrap();
+    CommandResult refused = bootstrap();
     assertEquals(5, refused.exit(), refused.toString());
     assertTrue(refused.err().contains(master(0) + " is empty"), refused.toString());
     assertTrue(refused.err().contains(master(1) + " is empty"), refused.toString());
     assertTrue(refused.err().contains("2 of 3 masters are missing"), refused.toString());
 
-    assertEquals(0, Ran.command("stop", "--dir", home().toString()).exit());
+    assertEquals(0, CommandResult.run("stop", "--dir", home().toString()).exit());
     Files.move(home().resolve(master(2)), directory.resolve("old-2"));
     Files.delete(home().resolve("oncefs.conf"));
     assertEquals(0, bootstrap().exit());
     assertNotEquals(before, ClusterFile.read(home().resolve("oncefs.conf")).cluster());
-    Command denied =
+    ProcessResult denied =
         run(
             "chunkserver",
             "-Doncefs.masters=" + String.join(",", masters),
@@ -180,9 +182,9 @@ class BootstrapTest {
   }
 
   @Test
-  void portInUseIsNamedBeforeAnythingIsMade() throws Exception {
+  void reportsAPortInUseBeforeFormatting() throws Exception {
     try (ServerSocket taken = new ServerSocket(port(1) + 1, 1, InetAddress.getLoopbackAddress())) {
-      Ran refused = bootstrap();
+      CommandResult refused = bootstrap();
       assertEquals(5, refused.exit(), refused.toString());
       assertTrue(refused.err().contains("port " + taken.getLocalPort()), refused.toString());
       assertTrue(
@@ -192,10 +194,10 @@ class BootstrapTest {
   }
 
   @Test
-  void aMasterThatNoOtherHostCanReachIsNamedBeforeAnythingIsMade() {
+  void reportsAnUnreachableAddressBeforeFormatting() {
     String here = "localhost:" + port(0);
-    Ran refused =
-        Ran.command(
+    CommandResult refused =
+        CommandResult.run(
             "bootstrap-quorum",
             "--cluster=t",
             "--timeout=0",

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A chunkserver's directory is copied, the server goes on, and then the copy is started. */
+/** Tests starting an old copy of a chunkserver's directory while the original is running. */
 @Tag("long")
 class CopiedDirectoryTest {
   private static final int PORTS = 3;
@@ -31,7 +31,7 @@ class CopiedDirectoryTest {
   @TempDir private static Path directory;
 
   @Test
-  void aCopyIsRefusedOnceAndThenNoMoreStarted() throws Exception {
+  void theMastersRejectACopyAndItDoesNotStartAgain() throws Exception {
     DeploymentHome home = new DeploymentHome(directory.resolve("cluster"));
     Path copy = directory.resolve("copy");
     LocalCluster.start(home, 1, 1).close();
@@ -42,13 +42,13 @@ class CopiedDirectoryTest {
       CompletableFuture<String> rejection = new CompletableFuture<>();
       try (RunningChunkserver started =
           RunningChunkserver.start(config, "", new HaltOnFault(), rejection::complete)) {
-        String why = rejection.get(30, TimeUnit.SECONDS);
-        assertTrue(why.contains("older copy"), started.id() + ": " + why);
+        String reason = rejection.get(30, TimeUnit.SECONDS);
+        assertTrue(reason.contains("older copy"), started.id() + ": " + reason);
       }
       StoreUnusable refused =
           assertThrows(
               StoreUnusable.class,
-              () -> RunningChunkserver.start(config, "", new HaltOnFault(), why -> {}).close());
+              () -> RunningChunkserver.start(config, "", new HaltOnFault(), reason -> {}).close());
       assertTrue(refused.getMessage().contains("oncefs format"), refused.getMessage());
       cluster.awaitReady();
     }
@@ -61,7 +61,7 @@ class CopiedDirectoryTest {
         ConfigFactory.parseMap(
                 Map.of(
                     "oncefs.cluster", quorum.cluster().toString(),
-                    "oncefs.masters", quorum.line(),
+                    "oncefs.masters", quorum.masterList(),
                     "oncefs.chunkserver.address", address,
                     "oncefs.chunkserver.dir", store.toString(),
                     "oncefs.chunkserver.memory", "64 MiB"))

@@ -9,7 +9,7 @@ import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
 import io.oncefs.client.OnceFsException;
 import io.oncefs.client.Unavailable;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All chunkservers are full, and somebody deletes files. */
+/** Tests freeing space when all chunkservers are full. */
 @Tag("long")
 class FullClusterTest {
   private static final byte[] PIECE = new byte[1 << 19];
@@ -35,7 +35,7 @@ class FullClusterTest {
   @TempDir private static Path directory;
 
   @Test
-  void appendsGoOnOnceTheTrashIsEmptied() throws Exception {
+  void appendsResumeAfterTheTrashIsEmptied() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.start(new DeploymentHome(directory), 1, 2, SMALL_DISKS);
         OnceFs fs =
@@ -47,11 +47,12 @@ class FullClusterTest {
       Unavailable full = assertThrows(Unavailable.class, () -> fs.append("/new", PIECE));
       assertTrue(full.getMessage().contains("oncefs trash empty"), full.getMessage());
 
-      Ran shown = Ran.command("trash", "empty", "-m", cluster.masters());
+      CommandResult shown = CommandResult.run("trash", "empty", "-m", cluster.masters());
       assertEquals(2, shown.exit(), shown::toString);
       assertTrue(shown.err().contains("1 deleted directory,"), shown.err());
       assertEquals("/old", fs.deleted().get(0).path(), "nothing was done");
-      Ran emptied = Ran.command("trash", "empty", "--yes", "/old/", "-m", cluster.masters());
+      CommandResult emptied =
+          CommandResult.run("trash", "empty", "--yes", "/old/", "-m", cluster.masters());
       assertEquals(0, emptied.exit(), emptied::toString);
       assertEquals(0, fs.deleted().size());
       await()

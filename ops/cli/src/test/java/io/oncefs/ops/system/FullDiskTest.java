@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A chunkserver starts though another program has left no byte on its disk. */
+/** Tests that a chunkserver starts after another program has filled its disk. */
 @Tag("long")
 class FullDiskTest {
   private static final int PORTS = 3;
@@ -27,21 +27,21 @@ class FullDiskTest {
 
   @TempDir private Path directory;
 
-  /** In a process of its own, to have RocksDB unpacked where there is room, as it is installed. */
+  /** Runs a separate process, so that RocksDB's library can be unpacked outside the full disk. */
   private String run(Path home, String... line) throws Exception {
-    Command ran =
-        Command.run(
+    ProcessResult result =
+        ProcessResult.run(
             directory,
             "256m",
             Map.of("ROCKSDB_SHAREDLIB_DIR", directory.toString()),
             Stream.concat(Stream.of(line), Stream.of("--dir", home.toString()))
                 .toArray(String[]::new));
-    assertEquals(0, ran.exit(), ran.toString());
-    return ran.out();
+    assertEquals(0, result.exit(), result.toString());
+    return result.out();
   }
 
   @Test
-  void aChunkserverIsStartedAndEndedByTheScripts() throws Exception {
+  void startsAndStopsAChunkserverOnAFullDisk() throws Exception {
     try (SmallDisk disk = SmallDisk.mount(directory, 320)) {
       Path home = Files.createDirectory(disk.path().resolve("home"));
       Path configuration = home.resolve("oncefs.conf");
@@ -53,9 +53,9 @@ class FullDiskTest {
       run(home, "add-chunkserver", "--count", "1", "--port", String.valueOf(port));
       run(home, "stop");
       String name = "chunkserver-" + port;
-      // As it becomes while the server runs.
+      // A running server would have created this ballast.
       Files.write(home.resolve(name).resolve("ballast"), new byte[BALLAST_BYTES]);
-      // What is in it makes room when the next one begins it anew.
+      // Empty the output file, because truncating it at the next start would free some space.
       Files.write(home.resolve("log").resolve(name + ".out"), new byte[0]);
       disk.fill();
 

@@ -28,12 +28,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file that is read by the port for large reads, and where another program has that. */
+/** Tests large reads through the bulk port, and when another program holds that port. */
 class LargeReadsTest {
   @TempDir private static Path directory;
 
   @Test
-  void bytesAreTheSameWhoeverHasThePortForLargeReads() throws Exception {
+  void readsTheSameBytesWithAndWithoutTheBulkPort() throws Exception {
     byte[] content = new byte[20 << 20];
     new Random(21).nextBytes(content);
     List<Integer> ports = new ArrayList<>();
@@ -44,8 +44,8 @@ class LargeReadsTest {
           appender.append(Arrays.copyOfRange(content, from, from + (1 << 20)));
         }
       }
-      assertWhole(fs, content);
-      assertWhole(fs, content);
+      assertContent(fs, content);
+      assertContent(fs, content);
       for (LocalCluster.Endpoint each : cluster.endpoints()) {
         if (each.name().startsWith("chunkserver")) {
           ports.add(Quorum.port(each.grpc()) + 1);
@@ -56,13 +56,13 @@ class LargeReadsTest {
         ServerSocket other = new ServerSocket(ports.get(1), 9, InetAddress.getLoopbackAddress());
         LocalCluster cluster = LocalCluster.start(new DeploymentHome(directory), 1, 2);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
-      assertWhole(fs, content);
+      assertContent(fs, content);
       assertTrue(one.isBound() && other.isBound());
     }
   }
 
   @Test
-  void adminHttpKeepsThePortForLargeReadsIfItWasGivenThat() throws Exception {
+  void startsWhenAdminHttpIsConfiguredOnTheBulkPort() throws Exception {
     int port = new Ports().freeRange(2);
     Path store = directory.resolve("alone");
     ClusterId cluster = new ClusterId(new Id128(0, 7));
@@ -89,7 +89,7 @@ class LargeReadsTest {
     RunningChunkserver.start(config, "", new HaltOnFault(), rejected -> {}).close();
   }
 
-  private static void assertWhole(OnceFs fs, byte[] content) throws Exception {
+  private static void assertContent(OnceFs fs, byte[] content) throws Exception {
     try (InputStream in = fs.open("/large")) {
       assertArrayEquals(content, in.readAllBytes());
     }

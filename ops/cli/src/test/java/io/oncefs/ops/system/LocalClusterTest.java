@@ -38,7 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers, real disks, real sockets, in this JVM. What breaks servers comes last. */
+/** Tests real servers, disks and sockets in this JVM. The tests that kill servers run last. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(OrderAnnotation.class)
 @Tag("long")
@@ -69,7 +69,7 @@ class LocalClusterTest {
 
   @Test
   @Order(1)
-  void whatGoesInComesOutOverManyChunks() throws Exception {
+  void readsBackAFileOfManyChunks() throws Exception {
     byte[] bytes = new byte[5_300_000];
     new Random(1).nextBytes(bytes);
     fs.create("/many/chunks", SMALL_CHUNKS);
@@ -86,7 +86,7 @@ class LocalClusterTest {
 
   @Test
   @Order(1)
-  void theSameSequencesAgainAddNothing() throws Exception {
+  void repeatedSequenceNumbersAddNothing() throws Exception {
     long[] offsets = new long[20];
     for (int run = 0; run < 2; run++) {
       try (Appender appender = fs.appender("/again").writer("w").open()) {
@@ -119,9 +119,9 @@ class LocalClusterTest {
 
   @Test
   @Order(1)
-  void everyMasterTellsItsStatusAndOneLeads() throws Exception {
+  void everyMasterReportsItsStatusAndOneLeads() throws Exception {
     AdminClient admin = new AdminClient();
-    // A pause of this process may make another master lead while it is asked.
+    // A pause of this process may change the leader between the requests.
     Await.until("one leader", Duration.ofMinutes(1), () -> leadersAmongReady(admin) == 1);
   }
 
@@ -179,7 +179,7 @@ class LocalClusterTest {
 
   @Test
   @Order(3)
-  void everythingIsThereAfterARestartOfAll() throws Exception {
+  void dataSurvivesARestartOfAllServers() throws Exception {
     fs.append("/kept", "kept".getBytes(UTF_8));
     fs.close();
     cluster.close();

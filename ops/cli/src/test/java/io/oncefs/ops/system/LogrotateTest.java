@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.LocalCluster;
@@ -74,9 +74,10 @@ class LogrotateTest {
   }
 
   private void shipOnce() {
-    Ran ran =
-        Ran.command(Stream.concat(follow().stream(), Stream.of("--once")).toArray(String[]::new));
-    assertEquals(0, ran.exit(), ran.err());
+    CommandResult result =
+        CommandResult.run(
+            Stream.concat(follow().stream(), Stream.of("--once")).toArray(String[]::new));
+    assertEquals(0, result.exit(), result.err());
   }
 
   private List<String> shipped() throws IOException {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.client.OnceFs;
 import io.oncefs.master.tables.DurableFiles;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import java.nio.file.Path;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What commands say of files none of whose chunkservers is there. */
+/** Tests what commands report about files whose chunkservers are all lost. */
 @Tag("long")
 class LostChunkserversTest {
   @TempDir private static Path directory;
 
   @Test
-  void lengthsThatNobodyKnowsAreNotShownAsKnown() throws Exception {
+  void reportsUnknownLengthsAsUnknown() throws Exception {
     DeploymentHome home = new DeploymentHome(directory);
     try (LocalCluster cluster = LocalCluster.start(home, 1, 2);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
@@ -31,11 +31,12 @@ class LostChunkserversTest {
       DurableFiles.deleteTree(home.data(each));
     }
     try (LocalCluster cluster = LocalCluster.start(home, 1, 2)) {
-      Ran list = Ran.command("ls", "/", "-o", "plain", "--masters", cluster.masters());
+      CommandResult list =
+          CommandResult.run("ls", "/", "-o", "plain", "--masters", cluster.masters());
       assertEquals(0, list.exit(), list.err());
       assertTrue(list.out().startsWith("file\t\t1\t"), list.out());
       assertTrue(list.err().contains("the length of /open and 1 more is not known"), list.err());
-      Ran usage = Ran.command("du", "--masters", cluster.masters());
+      CommandResult usage = CommandResult.run("du", "--masters", cluster.masters());
       assertEquals(0, usage.exit(), usage.err());
       assertTrue(usage.err().contains("the length of /open and 1 more is not known"), usage.err());
     }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.client.Appender;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.config.ClusterFile;
@@ -25,21 +25,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A machine comes back with an empty disk: what was on it is made anew from the others. */
+/** Tests that the chunks of a chunkserver that returns with an empty disk are re-replicated. */
 @Tag("long")
 class LostDiskTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final FileSettings SMALL_CHUNKS = new FileSettings(3, 2, 1 << 20);
   private static final int BYTES = 8 << 20;
 
   @TempDir private static Path directory;
 
-  private static Ran oncefs(LocalCluster cluster, String... line) {
-    return Ran.command(
+  private static CommandResult oncefs(LocalCluster cluster, String... line) {
+    return CommandResult.run(
         Stream.concat(Stream.of(line), Stream.of("-m", cluster.masters())).toArray(String[]::new));
   }
 
-  private static void lose(Path disk) throws Exception {
+  private static void wipe(Path disk) throws Exception {
     try (Stream<Path> all = Files.walk(disk)) {
       for (Path each : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {
         Files.delete(each);
@@ -48,7 +48,7 @@ class LostDiskTest {
   }
 
   @Test
-  void everyChunkIsAtItsGoalAgain() throws Exception {
+  void everyChunkIsFullyReplicatedAgain() throws Exception {
     byte[] content = new byte[BYTES];
     new Random(7).nextBytes(content);
     DeploymentHome home = new DeploymentHome(directory);
@@ -62,21 +62,23 @@ class LostDiskTest {
           }
         }
       }
-      // Of a chunk that was full just now a replica may not have heard yet where it ends.
-      await().atMost(PATIENCE).until(() -> oncefs(cluster, "fsck", "/"), ran -> ran.exit() == 0);
+      // A replica of a chunk that has just filled up may not have received the seal yet.
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> oncefs(cluster, "fsck", "/"), result -> result.exit() == 0);
       List<LocalCluster.Endpoint> endpoints = cluster.endpoints();
       disk = Path.of(endpoints.get(endpoints.size() - 1).data());
     }
-    lose(disk);
+    wipe(disk);
     ChunkStores.format(disk, ClusterFile.read(home.configuration()).cluster());
     try (LocalCluster cluster = LocalCluster.start(home, 3, 4);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
-      Ran repaired = oncefs(cluster, "fsck", "--repair", "--timeout", "90", "/");
+      CommandResult repaired = oncefs(cluster, "fsck", "--repair", "--timeout", "90", "/");
       assertEquals(0, repaired.exit(), repaired::toString);
       try (InputStream in = fs.open("/f")) {
         assertArrayEquals(content, in.readAllBytes());
       }
-      Ran list = oncefs(cluster, "chunk", "ls", "/f");
+      CommandResult list = oncefs(cluster, "chunk", "ls", "/f");
       assertTrue(list.out().contains("SEALED"), list::toString);
     }
   }

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.oncefs.client.Appender;
 import io.oncefs.client.FileSettings;
 import io.oncefs.client.OnceFs;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
@@ -27,13 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A chunkserver is added and filled by the balancer, then another one is emptied. */
+/** Tests that the balancer fills a new chunkserver, and that another one can be decommissioned. */
 @Tag("long")
 class NodeLifeTest {
   private static final FileSettings SMALL_CHUNKS = new FileSettings(3, 2, 1 << 20);
   private static final int BYTES = 40 << 20;
   private static final int PORTS = 3;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Map<String, String> SMALL_DISKS =
       Map.of(
           "oncefs.chunkserver.capacity", "320 MiB",
@@ -42,19 +42,19 @@ class NodeLifeTest {
 
   @TempDir private static Path directory;
 
-  private static Ran oncefs(LocalCluster cluster, String... line) {
-    return Ran.command(
+  private static CommandResult oncefs(LocalCluster cluster, String... line) {
+    return CommandResult.run(
         Stream.concat(Stream.of(line), Stream.of("-m", cluster.masters())).toArray(String[]::new));
   }
 
   private static JsonNode json(LocalCluster cluster, String... line) throws Exception {
     String[] more = Stream.concat(Stream.of(line), Stream.of("-o", "json")).toArray(String[]::new);
-    Ran command = oncefs(cluster, more);
+    CommandResult command = oncefs(cluster, more);
     assertEquals(0, command.exit(), command::toString);
     return new ObjectMapper().readTree(command.out());
   }
 
-  /** Missing while no such server is known. */
+  /** Returns the server's row, or a missing node if it is not registered yet. */
   private static JsonNode server(LocalCluster cluster, String address) throws Exception {
     for (JsonNode each : json(cluster, "server", "ls")) {
       if (each.path("address").asText().equals(address)) {
@@ -69,14 +69,14 @@ class NodeLifeTest {
     return (balance.isArray() ? balance.get(0) : balance).path("moved").asLong();
   }
 
-  private static void assertWhole(OnceFs fs, byte[] content) throws Exception {
+  private static void assertContent(OnceFs fs, byte[] content) throws Exception {
     try (InputStream in = fs.open("/f")) {
       assertArrayEquals(content, in.readAllBytes());
     }
   }
 
   @Test
-  void bytesMoveToANewServerAndAwayFromOneThatLeaves() throws Exception {
+  void replicasMoveToANewServerAndOffADecommissionedOne() throws Exception {
     byte[] content = new byte[BYTES];
     new Random(11).nextBytes(content);
     DeploymentHome home = new DeploymentHome(directory);
@@ -97,24 +97,24 @@ class NodeLifeTest {
     try (LocalCluster cluster = LocalCluster.start(home, 3, 4, SMALL_DISKS);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> server(cluster, added).path("chunks").asLong() >= 8);
-      assertWhole(fs, content);
-      await().atMost(PATIENCE).until(() -> moved(cluster) >= 8);
+      assertContent(fs, content);
+      await().atMost(TIMEOUT).until(() -> moved(cluster) >= 8);
 
-      Ran leave =
+      CommandResult leave =
           oncefs(cluster, "server", "decommission", server(cluster, old).path("store").asText());
       assertEquals(0, leave.exit(), leave::toString);
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(200))
           .until(() -> server(cluster, old).path("duty").asText().equals("LEFT"));
       assertEquals("safe to stop permanently", server(cluster, old).path("note").asText());
-      assertWhole(fs, content);
-      Ran checked = oncefs(cluster, "fsck", "/");
+      assertContent(fs, content);
+      CommandResult checked = oncefs(cluster, "fsck", "/");
       assertEquals(0, checked.exit(), checked::toString);
-      Ran refused =
+      CommandResult refused =
           oncefs(cluster, "server", "forget", "--yes", server(cluster, old).path("store").asText());
       assertEquals(5, refused.exit(), refused::toString);
     }

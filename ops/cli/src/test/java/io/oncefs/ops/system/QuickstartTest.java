@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first command of a newcomer, as a newcomer runs it. */
+/** Runs the quickstart as a separate process, as a new user does. */
 @Tag("long")
 class QuickstartTest {
   @TempDir private Path directory;
 
   @Test
-  void verifiesEverythingAndSaysWhereItIs() throws Exception {
+  void passesItsChecksAndPrintsTheEndpoints() throws Exception {
     Path home = directory.resolve("home");
-    Command quickstart =
-        Command.run(directory, "1g", "quickstart", "--exit", "--dir", home.toString());
+    ProcessResult quickstart =
+        ProcessResult.run(directory, "1g", "quickstart", "--exit", "--dir", home.toString());
     assertEquals(0, quickstart.exit(), quickstart.toString());
     assertTrue(
         quickstart.out().matches("(?s).*read /quickstart/modules back +yes.*"),
@@ -28,10 +28,10 @@ class QuickstartTest {
   }
 
   @Test
-  void leavesADirectoryAloneThatIsNotItsOwn() throws Exception {
+  void refusesADirectoryWithOtherFiles() throws Exception {
     Files.writeString(directory.resolve("thesis.txt"), "years of work");
-    Command refused =
-        Command.run(directory, "256m", "quickstart", "--exit", "--dir", directory.toString());
+    ProcessResult refused =
+        ProcessResult.run(directory, "256m", "quickstart", "--exit", "--dir", directory.toString());
     assertEquals(5, refused.exit(), refused.toString());
     assertTrue(refused.err().contains("--dir"), refused.toString());
   }

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher tells nobody if it fails: every process would only start more slowly. */
+/** Tests the class archive training, whose failure would otherwise show only as slower start-up. */
 @Tag("long")
 class RehearsalTest {
   @Test
-  void itComesToItsEnd(@TempDir Path directory) throws Exception {
-    Command rehearsal = Command.run(directory, "512m", "rehearse");
+  void completesSuccessfully(@TempDir Path directory) throws Exception {
+    ProcessResult rehearsal = ProcessResult.run(directory, "512m", "rehearse");
     assertEquals(0, rehearsal.exit(), rehearsal::toString);
   }
 }

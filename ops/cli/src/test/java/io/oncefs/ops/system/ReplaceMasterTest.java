@@ -12,7 +12,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.master.ratis.storage.MasterIdentity;
 import io.oncefs.master.ratis.storage.MasterStorage;
 import io.oncefs.master.tables.DurableFiles;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.http.MasterPorts;
 import java.io.IOException;
@@ -31,11 +31,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Masters whose directories are gone or damaged, brought back by the commands that refusals name.
+ * Tests recovering masters with lost or damaged directories, by the commands that the errors
+ * suggest.
  */
 @Tag("long")
 class ReplaceMasterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private final List<String> masters = new ArrayList<>();
@@ -51,7 +52,7 @@ class ReplaceMasterTest {
 
   @AfterEach
   void stop() {
-    Ran.command("stop", "--dir", home().toString());
+    CommandResult.run("stop", "--dir", home().toString());
   }
 
   private Path home() {
@@ -66,23 +67,23 @@ class ReplaceMasterTest {
     return home().resolve(name(master));
   }
 
-  private static Ran ok(String... arguments) {
-    Ran ran = Ran.command(arguments);
-    assertEquals(0, ran.exit(), ran.toString());
-    return ran;
+  private static CommandResult ok(String... arguments) {
+    CommandResult result = CommandResult.run(arguments);
+    assertEquals(0, result.exit(), result.toString());
+    return result;
   }
 
   private String configuration() {
     return home().resolve("oncefs.conf").toString();
   }
 
-  /** What an operator does to start what is down; it never formats over a loss. */
-  private Ran start() {
+  /** Starts the stopped masters. This never formats a lost directory. */
+  private CommandResult start() {
     List<String> line =
         new ArrayList<>(
             Arrays.asList("bootstrap-quorum", "--cluster", "t", "--dir", home().toString()));
     line.addAll(masters);
-    return Ran.command(line.toArray(String[]::new));
+    return CommandResult.run(line.toArray(String[]::new));
   }
 
   private JsonNode raftStatus() throws Exception {
@@ -96,7 +97,9 @@ class ReplaceMasterTest {
     Files.write(file, bytes);
   }
 
-  /** Its longest file: the last one has no entry yet right after an election. */
+  /**
+   * Returns the largest log segment, because the last one is still empty right after an election.
+   */
   private static Path log(Path data) throws IOException {
     try (Stream<Path> files = Files.walk(data)) {
       return files
@@ -106,7 +109,7 @@ class ReplaceMasterTest {
     }
   }
 
-  /** As if a run of replace-master had been cut short, and the disk were bad. */
+  /** Leaves the directory of an interrupted replace-master, and damages it. */
   private void leaveADamagedReplacement(int master) throws IOException {
     MasterIdentity other = MasterStorage.identityIn(data(0)).orElseThrow();
     String raft = MasterPorts.raft(masters.get(master));
@@ -120,26 +123,26 @@ class ReplaceMasterTest {
 
     ok("stop", "--dir", home().toString(), name(2));
     Files.move(data(2), directory.resolve("lost"));
-    Ran refused = start();
+    CommandResult refused = start();
     assertEquals(5, refused.exit(), refused.toString());
     assertTrue(refused.err().contains("replace-master --dir " + data(2)), refused.toString());
     leaveADamagedReplacement(2);
-    Ran replaced = ok("replace-master", "--dir", data(2).toString());
+    CommandResult replaced = ok("replace-master", "--dir", data(2).toString());
     assertTrue(replaced.out().contains("replaced"), replaced.toString());
-    Ran again = ok("replace-master", "--dir", data(2).toString());
-    assertTrue(again.out().contains("nothing, it runs and votes"), again.toString());
+    CommandResult repeated = ok("replace-master", "--dir", data(2).toString());
+    assertTrue(repeated.out().contains("nothing, it runs and votes"), repeated.toString());
 
-    // Its copy and its vote count: without the other one, two of three go on.
+    // The replacement must vote: with another master stopped, it is needed for a majority.
     ok("stop", "--dir", home().toString(), name(1));
     ok("mkdir", "/after", "--config", configuration());
 
     flipABit(log(data(1)));
-    Ran damaged = start();
+    CommandResult damaged = start();
     assertEquals(1, damaged.exit(), damaged.toString());
     assertTrue(damaged.err().contains("replace-master --dir " + data(1)), damaged.toString());
-    Ran mended = ok("replace-master", "--dir", data(1).toString());
+    CommandResult repaired = ok("replace-master", "--dir", data(1).toString());
     Path quarantined = home().resolve("quarantine").resolve(name(1) + "-1");
-    assertTrue(Files.isRegularFile(quarantined.resolve("meta.properties")), mended.toString());
+    assertTrue(Files.isRegularFile(quarantined.resolve("meta.properties")), repaired.toString());
 
     ok("rolling-restart", "--dir", home().toString());
     JsonNode status = raftStatus();
@@ -148,52 +151,53 @@ class ReplaceMasterTest {
     String listed = ok("ls", "/", "--config", configuration()).out();
     assertTrue(listed.contains("before") && listed.contains("after"), listed);
 
-    Ran shown = start();
+    CommandResult shown = start();
     for (String id : status.findValuesAsText("id")) {
       assertTrue(shown.out().contains(id), id + " is missing: " + shown);
     }
 
-    // One that was taken out while it was down is not taken for one that waits to be let in.
+    // A voter that was removed while it was down is not mistaken for an unfinished replacement.
     ok("stop", "--dir", home().toString(), name(2));
     ok("raft", "remove", "--yes", masters.get(2), "--config", configuration());
-    Ran back = ok("replace-master", "--dir", data(2).toString());
-    assertTrue(back.out().contains("quarantine"), back.toString());
+    CommandResult returned = ok("replace-master", "--dir", data(2).toString());
+    assertTrue(returned.out().contains("quarantine"), returned.toString());
     assertEquals(3, raftStatus().at("/quorum/voters").asInt());
   }
 
   @Test
-  void theLastOfThreeMastersBeginsANewQuorumAndTheOthersJoinIt() throws Exception {
+  void restoresAQuorumFromTheLastMasterAndTheOthersJoinIt() throws Exception {
     ok("mkdir", "/kept", "--config", configuration());
     Path backups = directory.resolve("backups");
     String[] copy = {"metadata", "backup", "--dir", data(0).toString(), "--to", backups.toString()};
     // There is nothing to copy before this master has applied something.
-    Ran backup = await().atMost(PATIENCE).until(() -> Ran.command(copy), ran -> ran.exit() == 0);
+    CommandResult backup =
+        await().atMost(TIMEOUT).until(() -> CommandResult.run(copy), result -> result.exit() == 0);
     assertTrue(backup.err().contains("metadata restore --from " + backups), backup.toString());
 
     String[] restore = {"metadata", "restore", "--yes", "--dir", data(2).toString()};
-    Ran early = Ran.command(restore);
+    CommandResult early = CommandResult.run(restore);
     assertEquals(5, early.exit(), early.toString());
     ok("stop", "--dir", home().toString());
     Files.move(data(1), directory.resolve("lost"));
-    // The survivor lives on a disk of its own, behind a link.
+    // The survivor's directory is a link to a separate disk.
     Path disk = Files.move(data(2), directory.resolve("disk"));
     Files.createDirectory(disk.resolve("lost+found"));
     Files.createSymbolicLink(data(2), disk);
-    Ran restored = ok(restore);
+    CommandResult restored = ok(restore);
     assertTrue(restored.err().contains("Later changes are missing"), restored.toString());
     assertTrue(ok("ls", "/", "--config", configuration()).out().contains("kept"));
-    Ran health = Ran.command("cluster", "health", "--config", configuration());
+    CommandResult health = CommandResult.run("cluster", "health", "--config", configuration());
     Path away = Files.move(data(0), directory.resolve("away"));
-    Ran alone = start();
+    CommandResult alone = start();
     Files.move(away, data(0));
     assertAll(
         () -> assertTrue(health.out().contains("only 1 of the 3 masters"), health.toString()),
         () -> assertFalse(alone.err().contains("a majority must be running"), alone.toString()));
 
-    // One that was not lost after all is no master of the new quorum.
-    Ran back = start();
-    assertEquals(5, back.exit(), back.toString());
-    assertTrue(back.err().contains("belongs to the old quorum"), back.toString());
+    // A master that was not lost after all does not belong to the new quorum.
+    CommandResult returned = start();
+    assertEquals(5, returned.exit(), returned.toString());
+    assertTrue(returned.err().contains("belongs to the old quorum"), returned.toString());
     ok("replace-master", "--dir", data(0).toString());
     ok("replace-master", "--dir", data(1).toString());
     ok("mkdir", "/after", "--config", configuration());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
 import java.io.IOException;
@@ -32,9 +32,9 @@ class UnusableAddressTest {
   }
 
   private static void assertRefused(String reason, String... line) {
-    Ran ran = Ran.command(line);
-    assertEquals(2, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains(reason), ran.toString());
+    CommandResult result = CommandResult.run(line);
+    assertEquals(2, result.exit(), result.toString());
+    assertTrue(result.err().contains(reason), result.toString());
   }
 
   @ParameterizedTest

@@ -148,7 +148,7 @@ final class RunningGateway implements Gateway {
     try {
       clients.expireUploads(host.clock().wallMillis() - settings.uploadExpiry().toMillis());
     } catch (Interrupted | ClientClosed stopping) {
-      // Another gateway, or the next start, does it.
+      // Another gateway, or this one after a restart, will remove the uploads.
     } catch (OnceFsException | IllegalArgumentException failed) {
       LOG.warn("cannot remove expired uploads: {}", failed.getMessage());
     }

@@ -9,7 +9,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.typesafe.config.ConfigFactory;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.wire.proto.ChunkCall;
 import io.oncefs.wire.proto.MasterCall;
@@ -52,7 +52,7 @@ class DeclaredInterfacesTest {
   @Test
   void commandsFlagsAndExitCodes() throws Exception {
     List<String> lines = new ArrayList<>();
-    describe(Ran.allCommands().getCommandSpec(), "oncefs", lines);
+    describe(CommandResult.allCommands().getCommandSpec(), "oncefs", lines);
     for (ExitCode code : ExitCode.values()) {
       lines.add("exit " + code.number() + " " + code);
     }

@@ -11,7 +11,7 @@ import io.oncefs.chunk.DropwizardMeter;
 import io.oncefs.client.metrics.MeteredClient;
 import io.oncefs.common.config.TlsSettings;
 import io.oncefs.master.context.MasterMetrics;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
@@ -119,21 +119,21 @@ class ServedInterfacesTest {
     cluster.close();
   }
 
-  private static Ran run(String line) {
+  private static CommandResult run(String line) {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
     arguments.replaceAll(each -> each.equals("LOCAL") ? local : each);
     if (!line.startsWith("config")) {
       arguments.addAll(List.of("--masters", cluster.masters()));
     }
-    return Ran.command(arguments.toArray(String[]::new));
+    return CommandResult.run(arguments.toArray(String[]::new));
   }
 
   /** Repeats the command while the cluster is still settling. */
-  private static Ran succeed(String line) {
+  private static CommandResult succeed(String line) {
     return Awaitility.await(line)
         .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(1))
-        .until(() -> run(line), ran -> ran.exit() == 0);
+        .until(() -> run(line), result -> result.exit() == 0);
   }
 
   private static String master() throws Exception {
@@ -283,11 +283,11 @@ class ServedInterfacesTest {
             "version --servers",
             "feature-level show",
             "config print")) {
-      Ran ran = succeed(line + " -o json");
+      CommandResult result = succeed(line + " -o json");
       try (MappingIterator<JsonNode> documents =
           new ObjectMapper()
               .readerFor(JsonNode.class)
-              .readValues(new ObjectMapper().createParser(ran.out()))) {
+              .readValues(new ObjectMapper().createParser(result.out()))) {
         documents.forEachRemaining(each -> fields(each, "oncefs " + line + " ", lines));
       }
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Checks the layout of the help of all commands, including those from other jars. */
 class HelpTest {
-  private final CommandLine root = Ran.allCommands();
+  private final CommandLine root = CommandResult.allCommands();
 
   private static Stream<CommandLine> tree(CommandLine command) {
     return Stream.concat(
@@ -64,7 +64,7 @@ class HelpTest {
 
   @Test
   void everyVerbHasAOneLineSummaryUnderAHeading() {
-    String help = Ran.command("--help").out();
+    String help = CommandResult.run("--help").out();
     String groups = help.substring(help.indexOf("\nFiles:\n"), help.indexOf("\nExamples:\n"));
     for (String line : groups.lines().filter(each -> !each.isEmpty()).toList()) {
       assertTrue(line.matches("[A-Z][a-z -]+:|  [a-z-]+  +[A-Z].*\\."), line);
@@ -83,7 +83,7 @@ class HelpTest {
   @Test
   void theMainCommandsHaveExamples() {
     for (String verb : List.of("put", "get", "append", "tail", "bootstrap-quorum", "fsck", "sim")) {
-      String help = Ran.command(verb, "--help").out();
+      String help = CommandResult.run(verb, "--help").out();
       assertTrue(help.matches("(?s).*\nExamples:\n.*oncefs'? " + verb + " .*"), help);
     }
   }

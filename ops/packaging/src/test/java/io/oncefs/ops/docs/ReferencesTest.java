@@ -6,7 +6,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.http.Route;
 import io.oncefs.ops.http.metrics.MetricDescriptions;
 import io.oncefs.ops.text.Hints;
@@ -36,7 +36,7 @@ class ReferencesTest {
             This is the output of `--help` for every command. All commands also take `-h` (`--help`) and `-V` (`--version`).
             [The command line](../cli.md) explains output formats and exit codes.
             """);
-    describe(Ran.allCommands(), page);
+    describe(CommandResult.allCommands(), page);
     assertCurrent("cli.md", page);
   }
 

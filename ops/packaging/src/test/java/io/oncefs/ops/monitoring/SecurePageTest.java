@@ -2,7 +2,7 @@ package io.oncefs.ops.monitoring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
 import io.oncefs.ops.cluster.LocalCluster;
@@ -30,9 +30,9 @@ class SecurePageTest {
   private static String run(DeploymentHome home, String line) {
     List<String> arguments = new ArrayList<>(List.of(line.split(" ", -1)));
     arguments.addAll(List.of("--config", home.configuration().toString()));
-    Ran ran = Ran.command(arguments.toArray(String[]::new));
-    assertEquals(0, ran.exit(), ran.err());
-    return ran.out().strip();
+    CommandResult result = CommandResult.run(arguments.toArray(String[]::new));
+    assertEquals(0, result.exit(), result.err());
+    return result.out().strip();
   }
 
   private static void signIn(Browser browser, String token) throws Exception {

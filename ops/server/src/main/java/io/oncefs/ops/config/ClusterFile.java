@@ -11,7 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The configuration file that says which cluster this is; any command takes it with --config. */
+/** The configuration file that identifies a cluster. Any command accepts it as {@code --config}. */
 public final class ClusterFile {
   private ClusterFile() {}
 
@@ -27,7 +27,7 @@ public final class ClusterFile {
             + quorum.cluster()
             + "\"\n"
             + "oncefs.masters = \""
-            + quorum.line()
+            + quorum.masterList()
             + "\"\n";
     Path tls = tlsBeside(file);
     if (Files.exists(tls)) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The masters a cluster begins with; the id and the list give the same members on every host.
+ * The initial masters of a cluster. The same id and list give the same members on every host.
  *
- * @param masters host:port of their gRPC services
+ * @param masters the masters' gRPC addresses, as host:port
  */
 public record Quorum(ClusterId cluster, List<String> masters) {
   public Quorum {
@@ -24,7 +24,7 @@ public record Quorum(ClusterId cluster, List<String> masters) {
   }
 
   /**
-   * Masters on this machine, on neighbouring ports.
+   * Returns the addresses of masters on this machine, on consecutive ports.
    *
    * @param firstPort the gRPC port of the first one
    */
@@ -36,7 +36,7 @@ public record Quorum(ClusterId cluster, List<String> masters) {
     return masters;
   }
 
-  /** As the log knows them. */
+  /** Returns the members of the Raft group. */
   public MasterQuorum members() {
     return MasterQuorum.of(cluster, masters.stream().map(MasterPorts::raft).toList());
   }
@@ -47,13 +47,13 @@ public record Quorum(ClusterId cluster, List<String> masters) {
         .orElseThrow(() -> new IllegalArgumentException(master + " is not among " + masters));
   }
 
-  /** As {@code --masters} takes it. */
-  public String line() {
+  /** Returns the masters in the form that {@code --masters} accepts. */
+  public String masterList() {
     return String.join(",", masters);
   }
 
   /**
-   * Of an address as operators write it.
+   * Returns the host of an address.
    *
    * @throws IllegalArgumentException if it is not HOST:PORT
    */
@@ -62,7 +62,7 @@ public record Quorum(ClusterId cluster, List<String> masters) {
   }
 
   /**
-   * Of an address as operators write it.
+   * Returns the port of an address.
    *
    * @throws IllegalArgumentException if it is not HOST:PORT
    */
@@ -70,32 +70,32 @@ public record Quorum(ClusterId cluster, List<String> masters) {
     return HostPort.parse(address).port();
   }
 
-  /** Whether an address is one of this machine's. */
-  public static boolean isHere(String address) {
+  /** Returns whether an address belongs to this machine. */
+  public static boolean isLocal(String address) {
     try {
       InetAddress resolved = InetAddress.getByName(host(address));
       return resolved.isLoopbackAddress() || NetworkInterface.getByInetAddress(resolved) != null;
-    } catch (UnknownHostException | SocketException notOurs) {
+    } catch (UnknownHostException | SocketException unresolved) {
       return false;
     }
   }
 
-  /** Whether an address is one of that machine's. */
-  public static boolean isAt(String address, InetAddress machine) {
+  /** Returns whether an address resolves to the given machine. */
+  public static boolean resolvesTo(String address, InetAddress machine) {
     try {
       return List.of(InetAddress.getAllByName(host(address))).contains(machine);
-    } catch (UnknownHostException nowhere) {
+    } catch (UnknownHostException unresolved) {
       return false;
     }
   }
 
-  /** What an address stands for on this machine, if that is loopback: no other one reaches it. */
+  /** Returns the IP address to which an address resolves here, if that is a loopback address. */
   public static Optional<String> loopback(String address) {
     try {
       return Optional.of(InetAddress.getByName(host(address)))
           .filter(InetAddress::isLoopbackAddress)
           .map(InetAddress::getHostAddress);
-    } catch (UnknownHostException notHere) {
+    } catch (UnknownHostException unresolved) {
       return Optional.empty();
     }
   }

@@ -8,17 +8,15 @@ import io.oncefs.ops.http.BuildVersion;
 import java.nio.file.Path;
 import java.util.Map;
 
-/**
- * What the servers of a cluster on loopback are started with: the defaults, and their addresses.
- */
+/** Builds the configurations of the servers of a cluster on loopback, with small memory budgets. */
 public final class ServerSettings {
   private final Quorum quorum;
-  private final Map<String, String> changed;
+  private final Map<String, String> overrides;
 
-  /** With some settings other than the defaults. */
-  public ServerSettings(Quorum quorum, Map<String, String> changed) {
+  /** Creates the settings, with overrides that apply to every server. */
+  public ServerSettings(Quorum quorum, Map<String, String> overrides) {
     this.quorum = quorum;
-    this.changed = Map.copyOf(changed);
+    this.overrides = Map.copyOf(overrides);
   }
 
   public MasterConfig master(String address, Path directory) {
@@ -51,13 +49,13 @@ public final class ServerSettings {
   }
 
   private Config with(Map<String, String> values) {
-    return ConfigFactory.parseMap(changed)
+    return ConfigFactory.parseMap(overrides)
         .withFallback(ConfigFactory.parseMap(values))
         .withFallback(
             ConfigFactory.parseMap(
                 Map.of(
                     "oncefs.cluster", quorum.cluster().toString(),
-                    "oncefs.masters", quorum.line())))
+                    "oncefs.masters", quorum.masterList())))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
   }

@@ -11,21 +11,21 @@ import io.oncefs.runtime.real.RealHost;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Makes the stores of new chunkservers. */
+/** Formats the stores of new chunkservers. */
 public final class ChunkStores {
   private static final String KIND = "rocksdb";
 
   private ChunkStores() {}
 
   /**
-   * Makes an empty store under a random id, in one step if the directory is new.
+   * Formats an empty store with a random id. This is atomic if the directory does not exist yet.
    *
-   * @throws StoreUnusable if there is anything in the directory
+   * @throws StoreUnusable if the directory is not empty
    */
   public static StoreId format(Path directory, ClusterId cluster) throws IOException {
     StoreId store = new StoreId(new RealHost(new HaltOnFault()).entropy().nextId());
     ChunkStoreProvider provider = ChunkServer.provider(KIND);
-    DurableFiles.make(directory, made -> provider.format(made, cluster, store));
+    DurableFiles.make(directory, target -> provider.format(target, cluster, store));
     return store;
   }
 }

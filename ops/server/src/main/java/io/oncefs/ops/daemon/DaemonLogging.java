@@ -15,7 +15,7 @@ import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Turns the quiet logging of commands into that of servers. */
+/** Switches from the quiet logging of commands to the logging of servers. */
 public final class DaemonLogging {
   private DaemonLogging() {}
 
@@ -26,30 +26,30 @@ public final class DaemonLogging {
     System.getProperties().putIfAbsent("oncefs.log.level", settings.logLevel());
   }
 
-  /** Of a daemon: everything from INFO on to standard output. */
+  /** Logs to standard output, as a daemon does. */
   public static void toStandardOutput() {
     configure("logback-daemon.xml");
   }
 
-  /** Of servers in a process that talks to a person: to a file that is rolled over. */
+  /** Logs to a rolling file, which keeps standard output free for the user. */
   public static void toFile(Path file) {
     System.setProperty("oncefs.log.file", file.toString());
     configure("logback-file.xml");
   }
 
-  /** Of simulated servers, whose alarms and warnings are what faults are for: nothing. */
+  /** Disables logging, for simulations, in which warnings are the expected result of faults. */
   public static void silence() {
     setLevel(Level.OFF);
   }
 
-  /** Of simulated servers that somebody wants to understand: all that a daemon would say. */
+  /** Logs at INFO, as a daemon would, to debug a simulation. */
   public static void show() {
     setLevel(Level.INFO);
   }
 
   private static void setLevel(Level level) {
-    if (LoggerFactory.getLogger("io.oncefs") instanceof Logger ours) {
-      ours.setLevel(level);
+    if (LoggerFactory.getLogger("io.oncefs") instanceof Logger logger) {
+      logger.setLevel(level);
     }
   }
 

@@ -55,9 +55,9 @@ final class Disk {
   }
 
   /** Takes the disk out of service. Returns at once, and may be called on any thread. */
-  void fail(String why) {
-    if (failure.compareAndSet(null, why)) {
-      LOG.error("disk {} is out of service: {}", config.directory(), why);
+  void fail(String reason) {
+    if (failure.compareAndSet(null, reason)) {
+      LOG.error("disk {} is out of service: {}", config.directory(), reason);
       Threads.start(
           "disk-failure", () -> Optional.ofNullable(started.join()).ifPresent(ChunkServer::kill));
     }

@@ -4,25 +4,25 @@ import io.oncefs.chunk.store.ChunkStore;
 import io.oncefs.chunk.store.StoreException;
 import io.oncefs.ops.http.view.ReadinessCheck;
 
-/** Whether a chunkserver's disk can be written to. */
+/** Checks whether a chunkserver's disk is writable. */
 final class DiskCheck {
   private static final String NAME = "disk";
 
-  /** A write that takes longer is not merely slow. */
+  /** A write that takes longer means that the disk hangs. */
   private static final long STORING_MILLIS_MAX = 10_000;
 
   private DiskCheck() {}
 
-  /** Says how full a store is. */
+  /** Reports how full a store is. */
   interface Space {
     ChunkStore.Usage usage() throws StoreException;
   }
 
   /**
-   * Looks at one moment.
+   * Checks the disk now.
    *
-   * @param storingMillis for how long the disk has not answered a write
-   * @param space is not asked while the disk hangs: it could, too
+   * @param storingMillis how long the current write has been pending
+   * @param space is not called while the disk hangs, because it could hang too
    */
   static ReadinessCheck of(long storingMillis, Space space) {
     if (storingMillis > STORING_MILLIS_MAX) {

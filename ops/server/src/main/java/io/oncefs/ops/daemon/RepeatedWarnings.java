@@ -14,18 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Lets each class of the libraries below us say a warning a few times a minute: with a peer down
- * they repeat themselves several times a second, for as long as it is down. What we say ourselves,
- * and errors, always pass.
+ * Limits each logger of Ratis and gRPC to a few warnings a minute. While a peer is down, they
+ * repeat a warning several times a second. Errors and the messages of OnceFS always pass.
  */
 public final class RepeatedWarnings extends TurboFilter {
   private static final int PER_MINUTE = 4;
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Clock clock;
-  private final Map<String, Minute> minutes = new HashMap<>();
+  private final Map<String, Window> windows = new HashMap<>();
 
-  /** As logback makes it. */
+  /** Called by Logback. */
   public RepeatedWarnings() {
     this(new RealHost(new HaltOnFault()).clock());
   }
@@ -34,10 +33,10 @@ public final class RepeatedWarnings extends TurboFilter {
     this.clock = clock;
   }
 
-  /** What one logger said within a minute. */
-  private static final class Minute {
-    private long begin;
-    private int said;
+  /** Counts the warnings of one logger within a minute. */
+  private static final class Window {
+    private long startNanos;
+    private int count;
   }
 
   @Override
@@ -57,12 +56,12 @@ public final class RepeatedWarnings extends TurboFilter {
 
   private synchronized boolean mayPass(String logger) {
     long now = clock.nanos();
-    Minute minute = minutes.computeIfAbsent(logger, name -> new Minute());
-    if (minute.said == 0 || now - minute.begin >= MINUTE_NANOS) {
-      minute.begin = now;
-      minute.said = 0;
+    Window window = windows.computeIfAbsent(logger, name -> new Window());
+    if (window.count == 0 || now - window.startNanos >= MINUTE_NANOS) {
+      window.startNanos = now;
+      window.count = 0;
     }
-    minute.said++;
-    return minute.said <= PER_MINUTE;
+    window.count++;
+    return window.count <= PER_MINUTE;
   }
 }

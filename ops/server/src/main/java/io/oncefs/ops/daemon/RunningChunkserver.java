@@ -33,7 +33,10 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
   private final long started;
   private final AdminServer http;
 
-  /** The admin HTTP's, which outlives the disk that it comes from. */
+  /**
+   * The authenticator of the admin HTTP server. It comes from a disk, and outlives a failure of
+   * that disk.
+   */
   private final Authenticator authenticator;
 
   private final EventLoop reloads;
@@ -78,7 +81,7 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
     }
   }
 
-  /** Starts a chunkserver with one disk, which takes changes only from its own host. */
+  /** Starts a chunkserver with one disk, which accepts admin changes only from its own host. */
   public static RunningChunkserver start(
       ChunkConfig config, String configuration, FaultHandler faults, Consumer<String> onRejected)
       throws IOException {
@@ -91,8 +94,9 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
    *
    * @param configs one for each disk, all with the same admin HTTP address
    * @param configuration as it is shown on {@code /config}
-   * @param guard whose changes it takes
-   * @param onRejected hears, at most once, why the masters will never take this server
+   * @param guard authorizes admin changes
+   * @param onRejected called at most once, with the reason, if the masters permanently reject this
+   *     server
    */
   public static RunningChunkserver start(
       List<ChunkConfig> configs,
@@ -176,7 +180,7 @@ public final class RunningChunkserver implements ChunkserverView, AutoCloseable 
     return configuration;
   }
 
-  /** Ends it at once: no goodbye to the masters, no answer any more. */
+  /** Stops the server abruptly, without notifying the masters. */
   public void kill() {
     disks.kill();
     http.close();

@@ -59,10 +59,10 @@ public final class RunningMaster implements MasterView, AutoCloseable {
   }
 
   /**
-   * Starts both.
+   * Starts a master and its admin HTTP server.
    *
    * @param configuration as it is shown on {@code /config}
-   * @param guard whose changes it takes
+   * @param guard authorizes admin changes
    */
   public static RunningMaster start(
       MasterConfig config, String configuration, AdminGuard guard, FaultHandler faults)
@@ -222,12 +222,14 @@ public final class RunningMaster implements MasterView, AutoCloseable {
     server.service().handle(caller, request, answer);
   }
 
-  /** Has another master lead if this one does, within a second: it is about to be closed. */
+  /**
+   * Transfers leadership before a shutdown, if this master is the leader. Waits at most a second.
+   */
   public void handOver() {
     server.handOver();
   }
 
-  /** Ends at once, without a goodbye and without a flush. */
+  /** Stops the master abruptly, without transferring leadership or flushing. */
   public void kill() {
     http.close();
     server.kill();

@@ -3,16 +3,16 @@ package io.oncefs.ops.http;
 import java.util.Map;
 
 /**
- * Changes something when a path is posted to. May wait a few seconds for other machines, but not as
- * long as the change takes.
+ * Handles a POST to one path. It may wait a few seconds for other machines, but not until a long
+ * change completes.
  */
 @FunctionalInterface
 public interface Action {
   /**
-   * Does it.
+   * Performs the action.
    *
-   * @param query the parameters after {@code ?}
-   * @throws IllegalArgumentException if they are not what the action wants
+   * @param query the query parameters
+   * @throws IllegalArgumentException if they are invalid
    */
   HttpResponse post(Map<String, String> query) throws InterruptedException;
 }

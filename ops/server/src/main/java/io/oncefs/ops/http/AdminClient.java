@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the admin HTTP of servers. */
+/** A client for the admin HTTP ports of servers. */
 public final class AdminClient {
   private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration GET_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final Duration PATIENCE_FOR_CHANGES = Duration.ofSeconds(15);
+  private static final Duration POST_TIMEOUT = Duration.ofSeconds(15);
 
   private final Supplier<Credentials> credentials;
   private @Nullable Credentials builtFor;
@@ -59,7 +59,7 @@ public final class AdminClient {
   private synchronized HttpClient client(Credentials current) {
     if (client == null || !current.equals(builtFor)) {
       HttpClient.Builder builder =
-          HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(PATIENCE);
+          HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).connectTimeout(GET_TIMEOUT);
       if (current.isEnabled()) {
         builder
             .sslContext(current.jdkContext(Set.of(Role.MASTER, Role.CHUNKSERVER, Role.GATEWAY)))
@@ -90,13 +90,9 @@ public final class AdminClient {
     return current.isEnabled() ? plain.exceptionallyCompose(unanswered -> secure.get()) : plain;
   }
 
-  /**
-   * What a page said.
-   *
-   * @param body as text
-   */
+  /** The status and the text body of a response. */
   public record Reply(int status, String body) {
-    /** The body as JSON. */
+    /** Parses the body as JSON. */
     public JsonNode json() throws IOException {
       return new ObjectMapper().readTree(body);
     }
@@ -106,23 +102,23 @@ public final class AdminClient {
    * Gets one page.
    *
    * @param server host:port
-   * @throws IOException if nobody answers in time
+   * @throws IOException if the server does not answer in time
    */
   public Reply get(String server, String path) throws IOException, InterruptedException {
-    return ask(server, path, PATIENCE).reply();
+    return getAsync(server, path, GET_TIMEOUT).reply();
   }
 
   /**
-   * Asks for a change.
+   * Posts an action.
    *
    * @param server host:port
    * @param token {@code oncefs.admin-token}; empty if none is set
-   * @throws IOException if nobody answers in time
+   * @throws IOException if the server does not answer in time
    */
   public Reply post(String server, String path, String token)
       throws IOException, InterruptedException {
-    return new Asked(
-            server, send(server, path, token.isEmpty() ? "none" : token), PATIENCE_FOR_CHANGES)
+    return new PendingReply(
+            server, send(server, path, token.isEmpty() ? "none" : token), POST_TIMEOUT)
         .reply();
   }
 
@@ -130,10 +126,10 @@ public final class AdminClient {
    * Gets one page from several servers at once, and leaves out those that do not answer in time.
    */
   public Map<String, Reply> getAll(Collection<String> servers, String path, Duration timeout) {
-    Map<String, Asked> requests = new LinkedHashMap<>();
+    Map<String, PendingReply> requests = new LinkedHashMap<>();
     for (String each : servers) {
       try {
-        requests.put(each, ask(each, path, timeout));
+        requests.put(each, getAsync(each, path, timeout));
       } catch (IllegalArgumentException malformed) {
         LOG.debug("cannot ask {} for {}", each, path, malformed);
       }
@@ -152,9 +148,9 @@ public final class AdminClient {
     return replies;
   }
 
-  /** Asks for one page and does not wait. */
-  public Asked ask(String server, String path, Duration patience) {
-    return new Asked(server, send(server, path, null), patience);
+  /** Requests one page without waiting for it. */
+  public PendingReply getAsync(String server, String path, Duration timeout) {
+    return new PendingReply(server, send(server, path, null), timeout);
   }
 
   private static HttpRequest request(String url, String bearer, @Nullable String postToken) {
@@ -190,37 +186,40 @@ public final class AdminClient {
         : failed;
   }
 
-  /** A request under way. Its own timeout would end with the headers, and spare the body. */
-  public final class Asked {
+  /**
+   * A request in flight. It has its own deadline, because HttpClient's timeout covers only the
+   * headers.
+   */
+  public final class PendingReply {
     private final String server;
     private final long deadlineNanos;
     private final CompletableFuture<HttpResponse<String>> exchange;
 
-    private Asked(
-        String server, CompletableFuture<HttpResponse<String>> exchange, Duration patience) {
+    private PendingReply(
+        String server, CompletableFuture<HttpResponse<String>> exchange, Duration timeout) {
       this.server = server;
       this.exchange = exchange;
-      this.deadlineNanos = clock.nanos() + patience.toNanos();
+      this.deadlineNanos = clock.nanos() + timeout.toNanos();
     }
 
     /**
-     * Waits for the whole answer, and hangs up if it does not come.
+     * Waits for the whole response, and cancels the request at the deadline.
      *
-     * @throws IOException if nobody answers in time
+     * @throws IOException if the server does not answer in time
      */
     public Reply reply() throws IOException, InterruptedException {
       try {
         HttpResponse<String> response =
             exchange.get(deadlineNanos - clock.nanos(), TimeUnit.NANOSECONDS);
         return new Reply(response.statusCode(), response.body());
-      } catch (TimeoutException late) {
+      } catch (TimeoutException expired) {
         throw new HttpTimeoutException("request timed out");
       } catch (ExecutionException failed) {
-        if (failed.getCause() instanceof IllegalArgumentException noAddress) {
-          throw noAddress;
+        if (failed.getCause() instanceof IllegalArgumentException malformed) {
+          throw malformed;
         }
-        throw failed.getCause() instanceof IOException unheard
-            ? explained(server, unheard)
+        throw failed.getCause() instanceof IOException cause
+            ? explained(server, cause)
             : new IOException(failed);
       } finally {
         exchange.cancel(true);

@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may change something over the admin HTTP: whoever shows the token. Where none is set, only
- * somebody on the machine of a master, and no browser: a page from elsewhere could make it post,
- * but not with this header.
+ * Authorizes changes over the admin HTTP port. A caller must present the admin token. If none is
+ * set, the caller must be on this machine or a master's. The header is required either way, because
+ * a foreign web page can make a browser post, but not with this header.
  */
 public final class AdminGuard {
   static final String HEADER = "Authorization";
@@ -23,10 +23,10 @@ public final class AdminGuard {
   private final Predicate<InetAddress> masters;
 
   /**
-   * For one token.
+   * Creates a guard.
    *
    * @param token {@code oncefs.admin-token}; empty if none is set
-   * @param masters whether another machine is that of a master
+   * @param masters tests whether an address is that of a master's host
    */
   public AdminGuard(String token, Predicate<InetAddress> masters) {
     this.token = token;
@@ -34,17 +34,17 @@ public final class AdminGuard {
   }
 
   /**
-   * Why the caller is refused; null if it is not.
+   * Returns the response that refuses the caller, or null if it is authorized.
    *
-   * @param shown what it sent as {@link #HEADER}
+   * @param headers the request's values of {@link #HEADER}
    */
-  public @Nullable HttpResponse refusal(List<String> shown, InetAddress caller) {
-    HttpResponse missing = refusalWithoutHeader(shown);
+  public @Nullable HttpResponse refusal(List<String> headers, InetAddress caller) {
+    HttpResponse missing = refusalWithoutHeader(headers);
     if (missing != null) {
       return missing;
     }
     if (token.isEmpty()) {
-      return isHere(caller) || masters.test(caller)
+      return isLocal(caller) || masters.test(caller)
           ? null
           : HttpResponse.failure(
               403,
@@ -55,7 +55,7 @@ public final class AdminGuard {
                   + " command, or run the command on a master's host");
     }
     byte[] expected = token.getBytes(UTF_8);
-    byte[] given = shown.get(0).substring(SCHEME.length()).getBytes(UTF_8);
+    byte[] given = headers.get(0).substring(SCHEME.length()).getBytes(UTF_8);
     return MessageDigest.isEqual(expected, given)
         ? null
         : HttpResponse.failure(
@@ -63,14 +63,14 @@ public final class AdminGuard {
   }
 
   /** A browser sends its certificate for any page's request, but never this header. */
-  static @Nullable HttpResponse refusalWithoutHeader(List<String> shown) {
-    return shown.size() == 1 && shown.get(0).startsWith(SCHEME)
+  static @Nullable HttpResponse refusalWithoutHeader(List<String> headers) {
+    return headers.size() == 1 && headers.get(0).startsWith(SCHEME)
         ? null
         : HttpResponse.failure(
             401, "NO_TOKEN", "a change requires the header '" + HEADER + ": Bearer'");
   }
 
-  private static boolean isHere(InetAddress caller) {
+  private static boolean isLocal(InetAddress caller) {
     try {
       return caller.isLoopbackAddress() || NetworkInterface.getByInetAddress(caller) != null;
     } catch (SocketException unknown) {

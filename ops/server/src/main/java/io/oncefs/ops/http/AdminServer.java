@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small HTTP server for people and scripts: GET and HEAD of a fixed set of pages, POST to a few
- * actions, bounded connections, and those that hang are cut.
+ * A small HTTP server for operators and scripts. It serves GET and HEAD for a fixed set of pages,
+ * and POST for a few actions. It limits the number of connections, and closes those that hang.
  */
 public final class AdminServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -31,8 +31,8 @@ public final class AdminServer implements AutoCloseable {
   private static final int BACKLOG = 64;
 
   /**
-   * With a thread for each that is at work: the JDK waits on it for the rest of a request, and for
-   * who does not take the answer.
+   * Each active connection needs a thread, because the JDK blocks on a slow request or a slow
+   * reader.
    */
   private static final int CONNECTIONS_MAX = DescriptorBudget.ofProcess().httpConnections();
 
@@ -72,7 +72,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Starts to answer; nothing can be changed.
+   * Starts a read-only server.
    *
    * @param port 0 for any free one
    * @param pages by path
@@ -84,11 +84,11 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Starts to answer.
+   * Starts a plaintext server.
    *
    * @param port 0 for any free one
    * @param pages by path
-   * @param actions by path; who may, the guard says
+   * @param actions by path; the guard authorizes them
    * @throws BindException if the port is in use
    */
   public static AdminServer start(
@@ -97,7 +97,7 @@ public final class AdminServer implements AutoCloseable {
     return start(host, port, pages, actions, guard, Authenticator.NONE);
   }
 
-  /** The same for a server that may have certificates. The guard applies to anonymous callers. */
+  /** Starts a server that may use TLS. The guard applies to anonymous callers. */
   public static AdminServer start(
       String host,
       int port,
@@ -166,24 +166,25 @@ public final class AdminServer implements AutoCloseable {
     }
     Action action = method.equals("POST") ? actions.get(path) : null;
     if (action == null) {
-      return refused(exchange, method);
+      return methodNotAllowed(exchange, method);
     }
-    List<String> shown = exchange.getRequestHeaders().getOrDefault(AdminGuard.HEADER, List.of());
+    List<String> authorization =
+        exchange.getRequestHeaders().getOrDefault(AdminGuard.HEADER, List.of());
     HttpResponse refusal =
         caller.method() == CallContext.Method.NONE
-            ? guard.refusal(shown, exchange.getRemoteAddress().getAddress())
-            : AdminGuard.refusalWithoutHeader(shown);
-    HttpResponse response = refusal == null ? act(action, path, query) : refusal;
+            ? guard.refusal(authorization, exchange.getRemoteAddress().getAddress())
+            : AdminGuard.refusalWithoutHeader(authorization);
+    HttpResponse response = refusal == null ? runAction(action, path, query) : refusal;
     access.audit(caller, query == null ? path : path + "?" + query, response);
     return response;
   }
 
-  private static HttpResponse act(Action action, String path, @Nullable String query) {
+  private static HttpResponse runAction(Action action, String path, @Nullable String query) {
     LOG.info("POST {}?{}", path, query);
     try {
       return action.post(parameters(query));
-    } catch (IllegalArgumentException wrong) {
-      return HttpResponse.failure(400, "INVALID", String.valueOf(wrong.getMessage()));
+    } catch (IllegalArgumentException invalid) {
+      return HttpResponse.failure(400, "INVALID", String.valueOf(invalid.getMessage()));
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
       return HttpResponse.failure(503, "CLOSING", "this server is shutting down");
@@ -193,7 +194,7 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private static HttpResponse refused(HttpExchange exchange, String method) {
+  private static HttpResponse methodNotAllowed(HttpExchange exchange, String method) {
     exchange.getResponseHeaders().set("Allow", "GET, HEAD");
     return HttpResponse.failure(
         405, "METHOD_NOT_ALLOWED", method + " is not allowed here; use GET");

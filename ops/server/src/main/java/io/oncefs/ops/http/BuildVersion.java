@@ -19,7 +19,7 @@ public final class BuildVersion {
 
   private BuildVersion() {}
 
-  /** Such as {@code 0.2.0}. */
+  /** Returns the version, such as {@code 0.2.0}. */
   public static String current() {
     return BUILD.getProperty("version");
   }

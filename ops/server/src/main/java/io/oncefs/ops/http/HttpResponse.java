@@ -8,7 +8,7 @@ import java.util.Map;
 public record HttpResponse(int status, String contentType, String body) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** A document of records, maps, lists, numbers and texts. */
+  /** Serializes a document of records, maps, lists, numbers and strings. */
   public static HttpResponse json(int status, Object document) {
     try {
       String body = JSON.writerWithDefaultPrettyPrinter().writeValueAsString(document);

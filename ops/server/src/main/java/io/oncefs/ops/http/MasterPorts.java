@@ -3,34 +3,34 @@ package io.oncefs.ops.http;
 import io.oncefs.common.HostPort;
 
 /**
- * A master takes three ports in a row: gRPC, raft, HTTP. Knowing one address of it is knowing all,
- * so nobody has to list them three times.
+ * A master uses three consecutive ports: gRPC, Raft and admin HTTP. One of its addresses therefore
+ * determines the others.
  */
 public final class MasterPorts {
   private static final int RAFT = 1;
   private static final int HTTP = 2;
 
-  /** How many ports in a row one master takes. */
+  /** The number of consecutive ports of one master. */
   public static final int COUNT = 3;
 
   private MasterPorts() {}
 
-  /** Of the master whose gRPC service is there. */
+  /** Returns the Raft address for a gRPC address. */
   public static String raft(String grpc) {
     return HostPort.parse(grpc).requireRoomFor(COUNT).above(RAFT).toString();
   }
 
-  /** Of the master whose gRPC service is there. */
+  /** Returns the admin HTTP address for a gRPC address. */
   public static String http(String grpc) {
     return HostPort.parse(grpc).requireRoomFor(COUNT).above(HTTP).toString();
   }
 
-  /** Of the master whose log is there. */
+  /** Returns the admin HTTP address for a Raft address. */
   public static String httpOfRaft(String raft) {
     return shifted(raft, HTTP - RAFT);
   }
 
-  /** Of the master whose log is there. */
+  /** Returns the gRPC address for a Raft address. */
   public static String grpcOfRaft(String raft) {
     return shifted(raft, -RAFT);
   }

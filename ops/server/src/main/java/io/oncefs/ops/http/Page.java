@@ -4,19 +4,19 @@ import io.oncefs.protocol.CallContext;
 import java.util.Map;
 
 /**
- * Answers one path. Few threads answer all of them: one that asks another machine waits for it a
- * second at most, on some of the threads at most.
+ * Handles a GET of one path. All pages share a few threads, so a page that calls another machine
+ * must limit both its wait and its concurrency.
  */
 @FunctionalInterface
 public interface Page {
   /**
-   * What the page shows now.
+   * Returns the current content.
    *
-   * @param query the parameters after {@code ?}; one without a value has the empty text
+   * @param query the query parameters; one without a value maps to the empty string
    */
   HttpResponse get(Map<String, String> query);
 
-  /** The same for a page that depends on who asks. */
+  /** Returns the current content of a page that depends on the caller. */
   default HttpResponse get(Map<String, String> query, CallContext caller) {
     return get(query);
   }

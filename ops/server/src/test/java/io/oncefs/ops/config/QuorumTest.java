@@ -18,8 +18,8 @@ class QuorumTest {
 
   @Test
   void knowsWhichMastersRunHere() {
-    assertFalse(Quorum.isHere(HOSTS.get(0)));
-    assertTrue(Quorum.isHere(HOSTS.get(1)));
+    assertFalse(Quorum.isLocal(HOSTS.get(0)));
+    assertTrue(Quorum.isLocal(HOSTS.get(1)));
   }
 
   @Test

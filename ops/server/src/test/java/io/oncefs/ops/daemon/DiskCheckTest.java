@@ -12,7 +12,7 @@ class DiskCheckTest {
   }
 
   @Test
-  void aDiskWithRoomThatAnswersHolds() {
+  void passesForAResponsiveDiskWithFreeSpace() {
     assertTrue(DiskCheck.of(0, free(50)).holds());
     assertTrue(DiskCheck.of(9_000, free(50)).holds(), "it is slow");
     assertFalse(DiskCheck.of(0, free(0)).holds());

@@ -35,7 +35,7 @@ class RepeatedWarningsTest {
   }
 
   @Test
-  void errorsAndOurOwnWordsAlwaysPass() {
+  void errorsAndOurOwnWarningsAlwaysPass() {
     assertEquals(100, passed("org.apache.ratis.grpc.Appender", Level.ERROR));
     assertEquals(100, passed("io.oncefs.master.MasterServer", Level.WARN));
   }

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 class AdminGuardTest {
   private static final List<String> NO_TOKEN = List.of("Bearer ");
 
-  /** {@code replace-master} runs on the host of the lost master, and asks the leading one. */
+  /** {@code replace-master} runs on the host of the lost master, and calls the leader. */
   @Test
-  void withoutATokenTheMachinesOfMastersMayChangeSomething() throws Exception {
+  void withoutATokenAcceptsOnlyLocalAndMasterHosts() throws Exception {
     InetAddress master = InetAddress.getByName("203.0.113.1");
     AdminGuard guard = new AdminGuard("", master::equals);
     assertNull(guard.refusal(NO_TOKEN, master));
@@ -24,7 +24,7 @@ class AdminGuardTest {
   }
 
   @Test
-  void withATokenNobodyDoesWithoutIt() throws Exception {
+  void withATokenRequiresItFromEveryCaller() throws Exception {
     InetAddress master = InetAddress.getByName("203.0.113.1");
     AdminGuard guard = new AdminGuard("sesame", master::equals);
     assertNotNull(guard.refusal(NO_TOKEN, master));

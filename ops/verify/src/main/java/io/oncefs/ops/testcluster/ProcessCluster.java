@@ -192,7 +192,7 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** host:port of the masters, as clients take it. */
   public String masters() {
-    return quorum.line();
+    return quorum.masterList();
   }
 
   public List<String> masterAddresses() {

@@ -64,7 +64,7 @@ public final class SnapshotProgress {
     return Scans.keys(source.rows(ChunkTables.AWAITED).scan(null, null), max);
   }
 
-  /** Returns whether {@link Command.ContinueSnapshot} has work to do. */
+  /** Returns whether {@link ProcessResult.ContinueSnapshot} has work to do. */
   public boolean canContinue() {
     return building() != null && (isAbandoned() || isCopying() || awaitedChunks(1).isEmpty());
   }

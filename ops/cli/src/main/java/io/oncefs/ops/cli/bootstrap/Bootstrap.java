@@ -46,7 +46,7 @@ final class Bootstrap {
     List<String> localMasters = request.localMasters();
     if (localMasters.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.USAGE, "none of " + request.line() + " is an address of this machine");
+          ExitCode.USAGE, "none of " + request.masterList() + " is an address of this machine");
     }
     HomeLock.withLock(home, () -> run(localMasters));
   }
@@ -111,9 +111,9 @@ final class Bootstrap {
           ExitCode.EXISTS,
           home.directory()
               + " belongs to the masters "
-              + existing.get().line()
+              + existing.get().masterList()
               + ", not to "
-              + request.line(),
+              + request.masterList(),
           "choose another --dir");
     }
   }
@@ -177,7 +177,7 @@ final class Bootstrap {
   private void awaitLeader(MasterProbe masters) throws InterruptedException, CommandFailure {
     try {
       Await.until(
-          "a leader among " + request.line(),
+          "a leader among " + request.masterList(),
           request.remoteMasters().isEmpty() ? LEADER_TIMEOUT : timeout,
           () -> hasLeader(masters));
     } catch (Await.TimedOut expired) {

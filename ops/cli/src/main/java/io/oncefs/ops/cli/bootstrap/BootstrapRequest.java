@@ -19,19 +19,19 @@ record BootstrapRequest(String name, List<String> masters) {
 
   /** Returns a digest that is equal on two hosts if both were given the same arguments. */
   String digest() {
-    String line = "oncefs/" + name + "/" + String.join(",", masters);
-    return UUID.nameUUIDFromBytes(line.getBytes(UTF_8)).toString();
+    String arguments = "oncefs/" + name + "/" + String.join(",", masters);
+    return UUID.nameUUIDFromBytes(arguments.getBytes(UTF_8)).toString();
   }
 
   List<String> localMasters() {
-    return masters.stream().filter(Quorum::isHere).toList();
+    return masters.stream().filter(Quorum::isLocal).toList();
   }
 
   List<String> remoteMasters() {
-    return masters.stream().filter(each -> !Quorum.isHere(each)).toList();
+    return masters.stream().filter(each -> !Quorum.isLocal(each)).toList();
   }
 
-  String line() {
+  String masterList() {
     return String.join(",", masters);
   }
 }

@@ -123,7 +123,7 @@ final class LocalChunkservers {
       throws IOException, CommandFailure, InterruptedException {
     Set<String> listed = new HashSet<>();
     Set<String> needed = new HashSet<>();
-    for (JsonNode servers : new Masters(quorum.line()).fetch("/v1/servers").values()) {
+    for (JsonNode servers : new Masters(quorum.masterList()).fetch("/v1/servers").values()) {
       for (JsonNode each : servers) {
         String address = each.path("address").asText();
         listed.add(address);
@@ -189,7 +189,7 @@ final class LocalChunkservers {
 
   private String hostOfAMaster() throws CommandFailure {
     return quorum.masters().stream()
-        .filter(Quorum::isHere)
+        .filter(Quorum::isLocal)
         .map(Quorum::host)
         .findFirst()
         .orElseThrow(
@@ -197,7 +197,7 @@ final class LocalChunkservers {
                 new CommandFailure(
                     ExitCode.USAGE,
                     "none of the masters "
-                        + quorum.line()
+                        + quorum.masterList()
                         + " is on this machine, so the chunkservers have no default address",
                     "use --host ADDRESS to give this machine's reachable address"));
   }

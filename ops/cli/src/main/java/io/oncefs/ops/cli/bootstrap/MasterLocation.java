@@ -53,7 +53,7 @@ record MasterLocation(
     String master = self == null ? address(data, quorum) : self;
     if (!quorum.masters().contains(master)) {
       throw new CommandFailure(
-          ExitCode.USAGE, master + " is not among " + quorum.line() + " of " + configuration);
+          ExitCode.USAGE, master + " is not among " + quorum.masterList() + " of " + configuration);
     }
     return new MasterLocation(data, master, configuration, quorum, options);
   }
@@ -66,7 +66,7 @@ record MasterLocation(
     String name = String.valueOf(data.getFileName());
     List<String> named =
         quorum.masters().stream()
-            .filter(Quorum::isHere)
+            .filter(Quorum::isLocal)
             .filter(each -> name.equals(Bootstrap.name(each)))
             .toList();
     if (named.size() == 1) {
@@ -74,7 +74,7 @@ record MasterLocation(
     }
     throw new CommandFailure(
         ExitCode.USAGE,
-        "cannot tell which of " + quorum.line() + " used " + data,
+        "cannot tell which of " + quorum.masterList() + " used " + data,
         "name the master with --self HOST:PORT");
   }
 

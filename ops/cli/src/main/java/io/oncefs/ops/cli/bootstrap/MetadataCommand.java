@@ -113,7 +113,7 @@ public final class MetadataCommand {
     long index;
     try {
       index =
-          new QuorumChanges(new Masters(location.quorum().line()), token)
+          new QuorumChanges(new Masters(location.quorum().masterList()), token)
               .snapshot(location.master());
     } catch (CommandFailure failure) {
       if (!QuorumChanges.wasUnreachable(failure)) {

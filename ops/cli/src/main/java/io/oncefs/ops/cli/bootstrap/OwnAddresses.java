@@ -43,7 +43,7 @@ final class OwnAddresses {
   }
 
   private static boolean isLocal(String host) {
-    return WILDCARDS.contains(host) || Quorum.isHere(host + ":1");
+    return WILDCARDS.contains(host) || Quorum.isLocal(host + ":1");
   }
 
   /** Fails unless a server on this machine can listen on the host. */

@@ -36,7 +36,7 @@ final class Replacement {
 
   Replacement(MasterLocation location, String adminToken, OutputOptions options) {
     this.location = location;
-    this.changes = new QuorumChanges(new Masters(location.quorum().line()), adminToken);
+    this.changes = new QuorumChanges(new Masters(location.quorum().masterList()), adminToken);
     this.options = options;
   }
 
@@ -91,7 +91,7 @@ final class Replacement {
       throw new CommandFailure(
           ExitCode.DENIED,
           "the masters at "
-              + location.quorum().line()
+              + location.quorum().masterList()
               + " belong to another cluster (expected "
               + location.quorum().cluster()
               + ", found "

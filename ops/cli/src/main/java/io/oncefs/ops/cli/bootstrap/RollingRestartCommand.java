@@ -68,7 +68,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
     Daemons daemons = new Daemons(home);
     LocalChunkservers chunkservers = new LocalChunkservers(home, quorum, null, options);
     List<String> wanted = selected.isEmpty() ? localServers(home, quorum) : selected;
-    Masters masters = new Masters(quorum.line());
+    Masters masters = new Masters(quorum.masterList());
     List<String> down = notRunning(wanted, daemons);
     if (selected.isEmpty() && !down.isEmpty() && down.size() < wanted.size()) {
       Set<String> decommissioned = chunkservers.decommissioned();
@@ -107,7 +107,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
   /** Returns the servers of this cluster that have a directory on this machine. */
   private static List<String> localServers(DeploymentHome home, Quorum quorum) throws IOException {
     List<String> voting =
-        quorum.masters().stream().filter(Quorum::isHere).map(Bootstrap::name).toList();
+        quorum.masters().stream().filter(Quorum::isLocal).map(Bootstrap::name).toList();
     List<String> localServers = new ArrayList<>(home.masters());
     localServers.retainAll(voting);
     localServers.addAll(home.chunkservers());
@@ -147,7 +147,7 @@ public final class RollingRestartCommand implements Callable<Integer> {
       throws CommandFailure, InterruptedException {
     String leader = MasterPorts.grpcOfRaft(changes.leader().at("/node/address").asText());
     List<String> localServers =
-        new ArrayList<>(quorum.masters().stream().filter(Quorum::isHere).toList());
+        new ArrayList<>(quorum.masters().stream().filter(Quorum::isLocal).toList());
     localServers.sort((a, b) -> Boolean.compare(a.equals(leader), b.equals(leader)));
     return localServers;
   }

@@ -68,7 +68,7 @@ public final class ChunkserverCommand implements Callable<Integer> {
     AdminGuard guard =
         new AdminGuard(
             settings.adminToken(),
-            caller -> masters.stream().anyMatch(each -> Quorum.isAt(each, caller)));
+            caller -> masters.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)));
     try (RunningChunkserver server =
         RunningChunkserver.start(
             disks, settings.render(), guard, new HaltOnFault(), rejection::complete)) {

@@ -93,7 +93,7 @@ public final class FormatCommand {
     quorum.masters().forEach(each -> HostPort.parseAdvertised(each, MasterPorts.COUNT));
     if (!quorum.masters().contains(self)) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--self " + self + " is not among --masters " + quorum.line());
+          ExitCode.USAGE, "--self " + self + " is not among --masters " + quorum.masterList());
     }
     MasterIdentity identity =
         MasterStorage.format(
@@ -110,7 +110,7 @@ public final class FormatCommand {
         "next: oncefs master -Doncefs.cluster="
             + identity.cluster()
             + " -Doncefs.masters="
-            + ShellQuote.of(quorum.line())
+            + ShellQuote.of(quorum.masterList())
             + " -Doncefs.master.address="
             + ShellQuote.of(self)
             + " -Doncefs.master.dir="

@@ -58,7 +58,7 @@ public final class GatewayCommand implements Callable<Integer> {
     AdminGuard guard =
         new AdminGuard(
             settings.adminToken(),
-            caller -> masterAddresses.stream().anyMatch(each -> Quorum.isAt(each, caller)));
+            caller -> masterAddresses.stream().anyMatch(each -> Quorum.resolvesTo(each, caller)));
     CountDownLatch cleanedUp = new CountDownLatch(1);
     try (Gateway gateway = provider.start(settings.gateway(), settings.render(), guard)) {
       options.say("gateway on " + gateway.endpoint() + ", admin port " + gateway.httpAddress());

@@ -85,6 +85,6 @@ public final class MasterCommand implements Callable<Integer> {
     } catch (CommandFailure | IllegalArgumentException unreadable) {
       LOG.warn("using the previous list of masters: {}", unreadable.getMessage());
     }
-    return masters.stream().anyMatch(each -> Quorum.isAt(each, caller));
+    return masters.stream().anyMatch(each -> Quorum.resolvesTo(each, caller));
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.http.AdminServer;
 import io.oncefs.ops.http.HttpResponse;
 import io.oncefs.ops.http.MasterPorts;
@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What {@code cluster health} makes of what masters say. */
+/** Tests how {@code cluster health} merges the replies of the masters. */
 class ClusterHealthTest {
   private final List<AdminServer> masters = new ArrayList<>();
 
@@ -24,49 +24,52 @@ class ClusterHealthTest {
     masters.forEach(AdminServer::close);
   }
 
-  /** Starts a master that says this; returns where commands look for it. */
+  /** Starts a fake master with this health document, and returns its gRPC address. */
   private String master(String role, String health, Map<?, ?>... problems) throws IOException {
-    Map<String, Object> says =
+    Map<String, Object> document =
         Map.of("role", role, "health", health, "problems", List.of(problems));
     AdminServer http =
         AdminServer.start(
-            "127.0.0.1", 0, Map.of("/v1/cluster/health", query -> HttpResponse.json(200, says)));
+            "127.0.0.1",
+            0,
+            Map.of("/v1/cluster/health", query -> HttpResponse.json(200, document)));
     masters.add(http);
     return "127.0.0.1:" + (http.port() + 1 - MasterPorts.COUNT);
   }
 
-  private static Ran health(String... masters) {
-    return Ran.command("cluster", "health", "-o", "json", "-m", String.join(",", masters));
+  private static CommandResult health(String... masters) {
+    return CommandResult.run("cluster", "health", "-o", "json", "-m", String.join(",", masters));
   }
 
   @Test
-  void onlyTheLeaderCanSayThatAllIsWell() throws Exception {
+  void isHealthyOnlyIfTheLeaderAnswers() throws Exception {
     String follower = master("FOLLOWER", "HEALTHY");
-    Ran alone = health(follower);
+    CommandResult alone = health(follower);
     assertEquals(10, alone.exit(), alone.toString());
     assertTrue(alone.out().contains("UNKNOWN"), alone.out());
-    Ran together = health(follower, master("LEADER", "HEALTHY"));
+    CommandResult together = health(follower, master("LEADER", "HEALTHY"));
     assertEquals(0, together.exit(), together.toString());
   }
 
   @Test
-  void fullDisksOfAllMastersAreTold() throws Exception {
+  void reportsAFullDiskOfAnyMaster() throws Exception {
     Map<?, ?> full = Map.of("code", "MASTER_DISK_FULL", "severity", "DEGRADED");
-    Map<?, ?> silent = Map.of("code", "CHUNKS_NOT_COUNTED", "severity", "DEGRADED");
-    Ran ran =
+    Map<?, ?> notCounted = Map.of("code", "CHUNKS_NOT_COUNTED", "severity", "DEGRADED");
+    CommandResult result =
         health(
-            master("FOLLOWER", "DEGRADED", silent, full),
+            master("FOLLOWER", "DEGRADED", notCounted, full),
             master("LEADER", "HEALTHY"),
-            master("FOLLOWER", "DEGRADED", silent));
-    assertEquals(10, ran.exit(), ran.toString());
-    assertTrue(ran.out().contains("MASTER_DISK_FULL"), ran.out());
-    assertFalse(ran.out().contains("CHUNKS_NOT_COUNTED"), "the leader has counted: " + ran.out());
+            master("FOLLOWER", "DEGRADED", notCounted));
+    assertEquals(10, result.exit(), result.toString());
+    assertTrue(result.out().contains("MASTER_DISK_FULL"), result.out());
+    assertFalse(
+        result.out().contains("CHUNKS_NOT_COUNTED"), "the leader has counted: " + result.out());
   }
 
   @Test
-  void whoDoesNotLeadCanSayThatSomethingIsWrong() throws Exception {
-    Ran ran = health(master("FOLLOWER", "UNHEALTHY"));
-    assertEquals(10, ran.exit(), ran.toString());
-    assertTrue(ran.out().contains("UNHEALTHY"), ran.out());
+  void aFollowerCanReportAnUnhealthyCluster() throws Exception {
+    CommandResult result = health(master("FOLLOWER", "UNHEALTHY"));
+    assertEquals(10, result.exit(), result.toString());
+    assertTrue(result.out().contains("UNHEALTHY"), result.out());
   }
 }

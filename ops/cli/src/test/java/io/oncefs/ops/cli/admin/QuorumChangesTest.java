@@ -16,25 +16,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A leading master that is asked to change who votes; the test says what it answers. */
+/** Tests a change of voters against a fake leader with scripted HTTP statuses. */
 @Timeout(30)
 class QuorumChangesTest {
-  private static final String LEADS =
+  private static final String LEADER_STATUS =
       """
       {"role":"LEADER","leaderReady":true,"node":{"id":"m1","http":"%s"}}\
       """;
   private static final String REFUSED =
       """
-      {"error":{"message":"who is to join is silent"}}\
+      {"error":{"message":"the joining master is silent"}}\
       """;
 
   @RegisterExtension private final FakeAdminHttp leader = new FakeAdminHttp();
-  private final Queue<Integer> answers = new ConcurrentLinkedQueue<>();
+  private final Queue<Integer> statuses = new ConcurrentLinkedQueue<>();
 
   @BeforeEach
-  void lead() throws IOException {
-    leader.serve("/raft/status", LEADS.formatted(MasterPorts.http(leader.address())));
-    leader.serve("/v1/raft/voters", answers::remove, REFUSED);
+  void startLeader() throws IOException {
+    leader.serve("/raft/status", LEADER_STATUS.formatted(MasterPorts.http(leader.address())));
+    leader.serve("/v1/raft/voters", statuses::remove, REFUSED);
   }
 
   private void replace() throws Exception {
@@ -42,17 +42,17 @@ class QuorumChangesTest {
   }
 
   @Test
-  void whatIsUnderWayIsAskedForUntilItIsDoneAlsoWhenAnotherMasterLeads() throws Exception {
-    answers.addAll(List.of(202, 202, 409, 200));
+  void repeatsAChangeUntilItCompletesAcrossALeaderChange() throws Exception {
+    statuses.addAll(List.of(202, 202, 409, 200));
     replace();
-    assertTrue(answers.isEmpty(), answers::toString);
+    assertTrue(statuses.isEmpty(), statuses::toString);
   }
 
   @Test
-  void aChangeThatFailsWhileItIsWaitedForEndsTheWait() {
-    answers.addAll(List.of(202, 503));
+  void stopsWaitingWhenTheChangeFails() {
+    statuses.addAll(List.of(202, 503));
     CommandFailure refused = assertThrows(CommandFailure.class, this::replace);
     assertTrue(String.valueOf(refused.getMessage()).contains("silent"), refused::toString);
-    assertEquals(0, answers.size());
+    assertEquals(0, statuses.size());
   }
 }

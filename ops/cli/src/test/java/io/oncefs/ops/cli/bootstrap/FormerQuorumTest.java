@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.master.ratis.storage.MasterStorage;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.FakeAdminHttp;
-import io.oncefs.ops.cli.Ran;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.config.ClusterFile;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A master that was given up with its quorum comes back while one of another quorum runs. */
+/** Tests a stopped master that comes back while a master of another quorum is running. */
 class FormerQuorumTest {
   private static final Id128 RESTORED = new Id128(5, 6);
 
@@ -32,18 +32,18 @@ class FormerQuorumTest {
 
   @BeforeEach
   void makeTwoMasters() throws IOException {
-    String back = "127.0.0.1:" + new Ports().freeRange(MasterPorts.COUNT);
-    quorum = new Quorum(quorum.cluster(), List.of(other.address(), back));
+    String returning = "127.0.0.1:" + new Ports().freeRange(MasterPorts.COUNT);
+    quorum = new Quorum(quorum.cluster(), List.of(other.address(), returning));
     ClusterFile.write(directory.resolve("oncefs.conf"), quorum);
   }
 
   @AfterEach
   void stop() {
-    Ran.command("stop", "--dir", directory.toString());
+    CommandResult.run("stop", "--dir", directory.toString());
   }
 
-  /** What the other master says of itself. */
-  private void runs(Id128 group, String role) throws IOException {
+  /** Makes the other master report this group and role. */
+  private void startOther(Id128 group, String role) throws IOException {
     other.serve(
         "/raft/status",
         """
@@ -56,8 +56,8 @@ class FormerQuorumTest {
     return new DeploymentHome(directory).data(Bootstrap.name(quorum.masters().get(1)));
   }
 
-  private Ran bootstrap() {
-    return Ran.command(
+  private CommandResult bootstrap() {
+    return CommandResult.run(
         "bootstrap-quorum",
         "--cluster=t",
         "--dir=" + directory,
@@ -66,29 +66,30 @@ class FormerQuorumTest {
   }
 
   @Test
-  void itIsNotStartedAndComesBackByReplaceMaster() throws Exception {
+  void refusesAMasterOfTheOldQuorumAndSuggestsReplacingIt() throws Exception {
     MasterStorage.format(
         data(), quorum.members(), quorum.member(quorum.masters().get(1)), new Id128(3, 4));
-    runs(RESTORED, "FOLLOWER");
-    Ran refused = bootstrap();
+    startOther(RESTORED, "FOLLOWER");
+    CommandResult refused = bootstrap();
     assertEquals(5, refused.exit(), refused.toString());
     assertTrue(refused.err().contains("replace-master --dir " + data()), refused.toString());
   }
 
   @Test
-  void theOneThatWasRestoredIsNotGivenUpForTheOldQuorum() throws Exception {
+  void warnsThatTheRunningQuorumMayBeTheOldOne() throws Exception {
     String raft = MasterPorts.raft(quorum.masters().get(1));
     MasterStorage.formatJoiner(data(), quorum.cluster(), RESTORED, raft, new Id128(3, 4));
-    runs(quorum.members().group(), "LEADER");
-    Ran refused = bootstrap();
+    startOther(quorum.members().group(), "LEADER");
+    CommandResult refused = bootstrap();
     assertEquals(5, refused.exit(), refused.toString());
     assertTrue(refused.err().contains("one of the two quorums was replaced"), refused.toString());
   }
 
   @Test
-  void noQuorumIsBegunWhileAnotherMasterRuns() throws Exception {
-    runs(quorum.members().group(), "CANDIDATE");
-    Ran refused = Ran.command("metadata", "restore", "--yes", "--dir", data().toString());
+  void refusesToRestoreWhileAnotherMasterRuns() throws Exception {
+    startOther(quorum.members().group(), "CANDIDATE");
+    CommandResult refused =
+        CommandResult.run("metadata", "restore", "--yes", "--dir", data().toString());
     assertEquals(5, refused.exit(), refused.toString());
     assertTrue(refused.err().contains(quorum.masters().get(0) + " is running"), refused.toString());
   }

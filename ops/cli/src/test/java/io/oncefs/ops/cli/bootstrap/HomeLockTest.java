@@ -3,14 +3,14 @@ package io.oncefs.ops.cli.bootstrap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two commands in one directory. */
+/** Tests two concurrent commands in one deployment directory. */
 class HomeLockTest {
   @TempDir private Path directory;
 
@@ -18,9 +18,10 @@ class HomeLockTest {
   void theSecondIsRefusedAndMayTryAgain() throws Exception {
     Files.createDirectory(directory.resolve("master-9640"));
     String[] stop = {"stop", "--dir", directory.toString()};
-    Ran early = HomeLock.withLock(new DeploymentHome(directory), () -> Ran.command(stop));
+    CommandResult early =
+        HomeLock.withLock(new DeploymentHome(directory), () -> CommandResult.run(stop));
     assertEquals(11, early.exit(), early.toString());
     assertTrue(early.err().contains("next: repeat this command"), early.toString());
-    assertEquals(0, Ran.command(stop).exit());
+    assertEquals(0, CommandResult.run(stop).exit());
   }
 }

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 
 class IndependentStepsTest {
   @Test
-  void aDiskThatIsFullForOneServerKeepsNoOtherFromStarting() throws Exception {
-    IndependentSteps attempts = new IndependentSteps();
+  void runsLaterStepsAfterAFailure() throws Exception {
+    IndependentSteps steps = new IndependentSteps();
     assertFalse(
-        attempts.tryRun(
+        steps.tryRun(
             () -> {
               throw new FileSystemException("a.pid", null, "No space left on device");
             }));
-    assertTrue(attempts.tryRun(() -> {}));
-    CommandFailure told = assertThrows(CommandFailure.class, attempts::throwIfAnyFailed);
-    assertEquals("local file a.pid: No space left on device", told.getMessage());
+    assertTrue(steps.tryRun(() -> {}));
+    CommandFailure failure = assertThrows(CommandFailure.class, steps::throwIfAnyFailed);
+    assertEquals("local file a.pid: No space left on device", failure.getMessage());
   }
 }

@@ -17,25 +17,25 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** After a reboot three chunkservers are there, one of which was emptied to be switched off. */
+/** Tests the start order of three chunkservers after a reboot. One of them is decommissioned. */
 class LocalChunkserversTest {
-  private static final String EMPTIED = "chunkserver-9650";
-  private static final String ENDED = "chunkserver-9653";
-  private static final String NEEDED = "chunkserver-9656";
+  private static final String DECOMMISSIONED = "chunkserver-9650";
+  private static final String STOPPED = "chunkserver-9653";
+  private static final String INTERRUPTED = "chunkserver-9656";
 
   @TempDir private Path directory;
   @RegisterExtension private final FakeAdminHttp master = new FakeAdminHttp();
 
   @BeforeEach
-  void stopThem() throws IOException {
+  void createStoppedServers() throws IOException {
     DeploymentHome home = new DeploymentHome(directory);
     home.prepare();
-    for (String each : List.of(EMPTIED, ENDED, NEEDED)) {
+    for (String each : List.of(DECOMMISSIONED, STOPPED, INTERRUPTED)) {
       Files.createDirectory(home.data(each));
       home.recordAddress(each, address(each));
     }
-    // As the machine went down with it. The other two were stopped before.
-    Files.writeString(directory.resolve("run").resolve(NEEDED + ".pid"), "1 1000\n");
+    // This one was running when the machine went down. The other two had been stopped.
+    Files.writeString(directory.resolve("run").resolve(INTERRUPTED + ".pid"), "1 1000\n");
   }
 
   private static String address(String name) {
@@ -52,45 +52,46 @@ class LocalChunkserversTest {
   }
 
   @Test
-  void whatRanBeforeARebootIsStartedFirst() throws Exception {
-    assertEquals(List.of(NEEDED, EMPTIED, ENDED), stopped());
+  void startsAServerThatRanBeforeTheRebootFirst() throws Exception {
+    assertEquals(List.of(INTERRUPTED, DECOMMISSIONED, STOPPED), stopped());
   }
 
   @Test
-  void whatWasEmptiedIsStartedLast() throws Exception {
+  void startsADecommissionedServerLast() throws Exception {
     assertStartedLast(
         """
         [{"address":"%s","duty":"LEFT"},{"address":"%s"},{"address":"%s"}]\
         """
-            .formatted(address(EMPTIED), address(ENDED), address(NEEDED)));
+            .formatted(address(DECOMMISSIONED), address(STOPPED), address(INTERRUPTED)));
   }
 
   @Test
-  void soIsWhatWasForgottenThen() throws Exception {
+  void startsAForgottenServerLast() throws Exception {
     assertStartedLast(
         """
         [{"address":"%s"},{"address":"%s"}]\
         """
-            .formatted(address(ENDED), address(NEEDED)));
+            .formatted(address(STOPPED), address(INTERRUPTED)));
   }
 
   @Test
-  void aDirectoryThatIsGoneIsLostUnlessItsServerWasEmptiedOrForgotten() throws Exception {
-    for (String each : List.of(EMPTIED, ENDED, NEEDED)) {
+  void aMissingDirectoryIsLostUnlessDecommissionedOrForgotten() throws Exception {
+    for (String each : List.of(DECOMMISSIONED, STOPPED, INTERRUPTED)) {
       Files.delete(directory.resolve(each));
     }
-    assertEquals(List.of(EMPTIED, ENDED, NEEDED), servers().lost(), "no master answers");
+    assertEquals(
+        List.of(DECOMMISSIONED, STOPPED, INTERRUPTED), servers().lost(), "no master answers");
     master.serve(
         "/v1/servers",
         """
         [{"address":"%s","duty":"LEFT"},{"address":"%s"}]\
         """
-            .formatted(address(EMPTIED), address(NEEDED)));
-    assertEquals(List.of(NEEDED), servers().lost());
+            .formatted(address(DECOMMISSIONED), address(INTERRUPTED)));
+    assertEquals(List.of(INTERRUPTED), servers().lost());
   }
 
   private void assertStartedLast(String servers) throws Exception {
     master.serve("/v1/servers", servers);
-    assertEquals(List.of(NEEDED, ENDED, EMPTIED), stopped());
+    assertEquals(List.of(INTERRUPTED, STOPPED, DECOMMISSIONED), stopped());
   }
 }

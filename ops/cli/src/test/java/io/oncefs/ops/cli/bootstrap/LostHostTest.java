@@ -21,10 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One host of a quorum lost everything, and the line it was made with is run there again. */
+/** Tests running {@code bootstrap-quorum} again on a host that has lost all its data. */
 class LostHostTest {
   private static final ClusterId RUNNING = new ClusterId(new Id128(1, 2));
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
   private String lost = "";
@@ -45,55 +45,58 @@ class LostHostTest {
     return new LocalMasters(home(), List.of(lost), new OutputOptions());
   }
 
-  /** The master is not started, and the command that is named instead finds what it needs. */
-  private void assertIsReplaced(
-      BootstrapRequest invitation, LocalMasters local, EarlierQuorum earlier) throws Exception {
-    IndependentSteps attempts = new IndependentSteps();
-    earlier.restoreClusterFile(home(), invitation);
-    local.markLost(earlier, attempts);
+  /**
+   * Asserts that the master is not started, and that the suggested command finds its cluster file.
+   */
+  private void assertSuggestsReplacement(
+      BootstrapRequest request, LocalMasters local, EarlierQuorum earlier) throws Exception {
+    IndependentSteps steps = new IndependentSteps();
+    earlier.restoreClusterFile(home(), request);
+    local.markLost(earlier, steps);
     assertTrue(local.areAllLost());
-    CommandFailure told = assertThrows(CommandFailure.class, attempts::throwIfAnyFailed);
+    CommandFailure failure = assertThrows(CommandFailure.class, steps::throwIfAnyFailed);
     Path data = home().data(Bootstrap.name(lost));
-    assertTrue(String.valueOf(told.next()).endsWith("replace-master --dir " + data), told::next);
-    MasterLocation place = MasterLocation.of(data, null, null, new OutputOptions());
-    assertEquals(lost, place.master());
-    assertEquals(RUNNING, place.quorum().cluster());
+    assertTrue(
+        String.valueOf(failure.next()).endsWith("replace-master --dir " + data), failure::next);
+    MasterLocation location = MasterLocation.of(data, null, null, new OutputOptions());
+    assertEquals(lost, location.master());
+    assertEquals(RUNNING, location.quorum().cluster());
   }
 
   @Test
-  void itsMasterIsReplacedWithWhatTheOthersSayOfTheCluster() throws Exception {
+  void recoversTheClusterIdFromARunningMaster() throws Exception {
     try (MasterProbe masters = new MasterProbe();
-        MasterElsewhere running = new MasterElsewhere(other, RUNNING)) {
-      BootstrapRequest invitation = new BootstrapRequest("logs", List.of(lost, running.address()));
-      assertIsReplaced(
-          invitation, local(), EarlierQuorum.find(home(), invitation, masters).orElseThrow());
+        FakeRemoteMaster running = new FakeRemoteMaster(other, RUNNING)) {
+      BootstrapRequest request = new BootstrapRequest("logs", List.of(lost, running.address()));
+      assertSuggestsReplacement(
+          request, local(), EarlierQuorum.find(home(), request, masters).orElseThrow());
     }
   }
 
-  /** The others did not answer when it looked for them first. */
-  private void assertNoticesTheOthers(List<String> line) throws Exception {
-    BootstrapRequest invitation = new BootstrapRequest("logs", line);
+  /** The other master starts to answer only after the first check. */
+  private void assertDetectsTheRunningQuorum(List<String> addresses) throws Exception {
+    BootstrapRequest request = new BootstrapRequest("logs", addresses);
     LocalMasters local = local();
     try (MasterProbe masters = new MasterProbe()) {
-      assertEquals(Optional.empty(), EarlierQuorum.find(home(), invitation, masters));
-      try (MasterElsewhere running = new MasterElsewhere(other, RUNNING)) {
+      assertEquals(Optional.empty(), EarlierQuorum.find(home(), request, masters));
+      try (FakeRemoteMaster running = new FakeRemoteMaster(other, RUNNING)) {
         List<String> others = List.of(running.address());
-        NewQuorum quorum = new NewQuorum(home(), invitation, others, masters, PATIENCE, said -> {});
-        assertIsReplaced(invitation, local, quorum.format(local).orElseThrow());
-        // Run again it does not start what it made in vain either.
-        assertIsReplaced(
-            invitation, local(), EarlierQuorum.find(home(), invitation, masters).orElseThrow());
+        NewQuorum quorum = new NewQuorum(home(), request, others, masters, TIMEOUT, message -> {});
+        assertSuggestsReplacement(request, local, quorum.format(local).orElseThrow());
+        // A second run does not start the needlessly formatted directory either.
+        assertSuggestsReplacement(
+            request, local(), EarlierQuorum.find(home(), request, masters).orElseThrow());
       }
     }
   }
 
   @Test
-  void theHostThatChoosesTheClustersIdBeginsNoOther() throws Exception {
-    assertNoticesTheOthers(List.of(lost, other));
+  void theFirstHostDoesNotCreateASecondCluster() throws Exception {
+    assertDetectsTheRunningQuorum(List.of(lost, other));
   }
 
   @Test
   void anotherHostDoesNotWaitForAnIdThatNobodyChooses() throws Exception {
-    assertNoticesTheOthers(List.of(other, lost));
+    assertDetectsTheRunningQuorum(List.of(other, lost));
   }
 }

@@ -27,7 +27,7 @@ class RendezvousTest {
   private static final ClusterId CHOSEN = new ClusterId(new Id128(1, 2));
   private static final ClusterId OTHER = new ClusterId(new Id128(3, 4));
 
-  private BootstrapRequest invitation = new BootstrapRequest("logs", List.of());
+  private BootstrapRequest request = new BootstrapRequest("logs", List.of());
   private String one = "";
   private String two = "";
 
@@ -36,16 +36,16 @@ class RendezvousTest {
     Ports ports = new Ports();
     one = "127.0.0.1:" + ports.freeRange(3);
     two = "127.0.0.1:" + ports.freeRange(3);
-    invitation = new BootstrapRequest("logs", List.of(one, two));
+    request = new BootstrapRequest("logs", List.of(one, two));
   }
 
   @Test
-  void theOtherHostLearnsWhatTheFirstHasChosenAndBothSeeWhenAllIsMade() throws Exception {
+  void hostsAgreeOnTheFirstHostsClusterId() throws Exception {
     try (MasterProbe masters = new MasterProbe();
-        Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
+        Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
       assertEquals(List.of(two), first.missing(List.of(two)));
-      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(invitation, List.of(two, one)));
-      try (Rendezvous second = Rendezvous.open(invitation, CHOSEN, List.of(two), masters)) {
+      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(request, List.of(two, one)));
+      try (Rendezvous second = Rendezvous.open(request, CHOSEN, List.of(two), masters)) {
         assertEquals(List.of(), first.missing(List.of(two)));
         assertEquals(List.of(), second.missing(List.of(one)));
         first.requireAgreement();
@@ -54,38 +54,38 @@ class RendezvousTest {
   }
 
   @Test
-  void secureHostsMeetOverTlsAndTellNobodyElse(@TempDir Path directory) throws Exception {
+  void secureHostsAnswerOnlyOverTls(@TempDir Path directory) throws Exception {
     PkiDirectory pki = new PkiDirectory(directory.resolve("pki"));
     pki.init("logs");
     DeploymentHome home = new DeploymentHome(directory.resolve("home"));
     DeploymentTls.link(home, pki.issueHost(List.of("127.0.0.1"), PkiDirectory.LIFETIME));
     DeploymentTls.useAsDefault(home);
     try (MasterProbe masters = new MasterProbe();
-        Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
-      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(invitation, List.of(one)));
+        Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
+      assertEquals(Optional.of(CHOSEN), Rendezvous.chosen(request, List.of(one)));
       assertEquals(List.of(two), first.missing(List.of(two)));
       Credentials.setProcessDefault(Credentials.PLAINTEXT);
-      assertEquals(Optional.empty(), Rendezvous.chosen(invitation, List.of(one)));
+      assertEquals(Optional.empty(), Rendezvous.chosen(request, List.of(one)));
     } finally {
       Credentials.setProcessDefault(Credentials.PLAINTEXT);
     }
   }
 
   @Test
-  void anotherLineIsNotThisQuorum() throws Exception {
+  void ignoresAHostWithOtherArguments() throws Exception {
     try (MasterProbe masters = new MasterProbe();
-        Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters)) {
-      BootstrapRequest other = new BootstrapRequest("events", invitation.masters());
+        Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters)) {
+      BootstrapRequest other = new BootstrapRequest("events", request.masters());
       assertEquals(Optional.empty(), Rendezvous.chosen(other, List.of(one)));
       assertFalse(first.hasConflict());
     }
   }
 
   @Test
-  void directoriesMadeForTwoClustersNeverBecomeOne() throws Exception {
+  void detectsDirectoriesOfDifferentClusters() throws Exception {
     try (MasterProbe masters = new MasterProbe();
-        Rendezvous first = Rendezvous.open(invitation, CHOSEN, List.of(one), masters);
-        Rendezvous second = Rendezvous.open(invitation, OTHER, List.of(two), masters)) {
+        Rendezvous first = Rendezvous.open(request, CHOSEN, List.of(one), masters);
+        Rendezvous second = Rendezvous.open(request, OTHER, List.of(two), masters)) {
       assertEquals(List.of(one), second.missing(List.of(one)));
       assertTrue(second.hasConflict());
       CommandFailure refused = assertThrows(CommandFailure.class, second::requireAgreement);

@@ -3,7 +3,7 @@ package io.oncefs.ops.cli.bootstrap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.LocalCluster;
 import io.oncefs.ops.cluster.Ports;
@@ -24,15 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ScriptedDisksTest {
   @TempDir private Path directory;
 
-  private Ran script(String... arguments) {
-    return Ran.command(
+  private CommandResult script(String... arguments) {
+    return CommandResult.run(
         Stream.concat(
                 Stream.of(arguments), Stream.of("--dir", directory.resolve("home").toString()))
             .toArray(String[]::new));
   }
 
-  private Ran ask(String... arguments) {
-    return Ran.command(
+  private CommandResult ask(String... arguments) {
+    return CommandResult.run(
         Stream.concat(
                 Stream.of(arguments),
                 Stream.of("--config", directory.resolve("home/oncefs.conf").toString()))
@@ -71,7 +71,7 @@ class ScriptedDisksTest {
                 .out()
                 .contains("shares a file system with " + home.data("chunkserver-" + port)));
 
-        Ran another = script("add-chunkserver");
+        CommandResult another = script("add-chunkserver");
         assertEquals(5, another.exit(), another.err());
         assertEquals(1, home.chunkservers().size());
 
@@ -86,7 +86,7 @@ class ScriptedDisksTest {
         assertEquals(0, ask("server", "drain", first).exit());
         awaitOutput("LEFT", "server", "ls");
         script("stop");
-        Ran again = script("add-chunkserver", "--existing");
+        CommandResult again = script("add-chunkserver", "--existing");
         assertTrue(again.out().contains("started"), again.out() + again.err());
       } finally {
         script("stop");

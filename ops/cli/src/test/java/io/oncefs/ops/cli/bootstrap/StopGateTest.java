@@ -19,7 +19,7 @@ class StopGateTest {
 
   private final ArrayNode servers = JSON.createArrayNode();
 
-  /** A leader's status; each of the other masters answers it or not. */
+  /** Returns a leader's status with the given health of each other master. */
   private static JsonNode status(boolean... healthy) {
     int voters = healthy.length + 1;
     int required = voters / 2 + 1;
@@ -45,22 +45,22 @@ class StopGateTest {
   }
 
   @Test
-  void aMasterIsNotStoppedWhileAnotherOneIsMissed() {
+  void aMasterIsNotStoppedWhileAnotherIsDown() {
     assertEquals("", StopGate.master(status(true, true)));
-    String why = StopGate.master(status(false, true));
-    assertTrue(why.endsWith("m0 (host0:9641)"), why);
+    String reason = StopGate.master(status(false, true));
+    assertTrue(reason.endsWith("m0 (host0:9641)"), reason);
     assertEquals("", StopGate.master(status(false, true, true, true)), "three of five are left");
   }
 
   @Test
-  void oneOrTwoMastersAreRestartedThoughNoneCanBeMissed() {
+  void aHealthyQuorumOfOneOrTwoMayBeRestarted() {
     assertEquals("", StopGate.master(status()));
     assertEquals("", StopGate.master(status(true)));
     assertTrue(!StopGate.master(status(false)).isEmpty());
   }
 
   @Test
-  void leadershipGoesToTheOneThatLacksLeastAndAnswers() {
+  void leadershipGoesToTheHealthyVoterWithTheLongestLog() {
     assertEquals(Optional.of("m1"), QuorumChanges.successor(status(true, true)));
     assertEquals(Optional.of("m0"), QuorumChanges.successor(status(true, false)));
     assertEquals(Optional.empty(), QuorumChanges.successor(status()));
@@ -80,12 +80,14 @@ class StopGateTest {
   }
 
   @Test
-  void aChunkserverIsNotStoppedWhileNewChunksNeedItsPlace() {
+  void aChunkserverIsNotStoppedWhileNewChunksNeedIt() {
     server(1, 100, "IN_SERVICE");
     server(2, 100, "IN_SERVICE");
     server(3, 5_000, "IN_SERVICE");
-    String why = againstStoppingTheFirst();
-    assertTrue(why.endsWith("none can be placed on s3"), "its lease runs, but it is gone: " + why);
+    String reason = againstStoppingTheFirst();
+    assertTrue(
+        reason.endsWith("none can be placed on s3"),
+        "its lease is valid, but its heartbeat is stale: " + reason);
     server(4, 100, "MAINTENANCE");
     assertTrue(againstStoppingTheFirst().endsWith("s3, s4"));
     server(5, 100, "IN_SERVICE");
@@ -93,7 +95,7 @@ class StopGateTest {
   }
 
   @Test
-  void whatWasReplacedOrEmptiedIsNotMissed() {
+  void ignoresReplacedAndDecommissionedChunkservers() {
     server(1, 100, "IN_SERVICE");
     server(2, 100, "IN_SERVICE");
     server(2, 90_000, "IN_SERVICE");
@@ -104,7 +106,7 @@ class StopGateTest {
   }
 
   @Test
-  void aChunkserverIsNotStoppedWhileAppendsGoToFewerReplicasThanCouldBe() {
+  void aChunkserverIsNotStoppedWhileAnOpenChunkLacksReplicas() {
     summary.put("openShort", 1);
     assertTrue(!againstStoppingTheFirst().isEmpty());
   }

@@ -17,30 +17,29 @@ import org.junit.jupiter.api.io.TempDir;
 class StoppingServerTest {
   @TempDir private Path directory;
 
-  /** An object that answers so, whatever it is asked with. */
-  private static <T> T answering(Class<T> type, Map<String, Object> answers) {
+  /** Returns a stub whose methods return these values, by method name. */
+  private static <T> T stub(Class<T> type, Map<String, Object> values) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (self, called, arguments) -> answers.get(called.getName())));
+            (self, called, arguments) -> values.get(called.getName())));
   }
 
   @Test
-  void theServerOfAnotherUserRunsOnAndIsNotForgotten() throws Exception {
-    ProcessHandle.Info info =
-        answering(ProcessHandle.Info.class, Map.of("user", Optional.of("alice")));
+  void keepsThePidFileOfAnotherUsersServer() throws Exception {
+    ProcessHandle.Info info = stub(ProcessHandle.Info.class, Map.of("user", Optional.of("alice")));
     ProcessHandle ofAlice =
-        answering(
+        stub(
             ProcessHandle.class,
             Map.of("destroy", false, "destroyForcibly", false, "pid", 4711L, "info", info));
-    PidFile noted = new PidFile(directory.resolve("a.pid"), directory.resolve("a"));
-    noted.write(ProcessHandle.current());
+    PidFile pidFile = new PidFile(directory.resolve("a.pid"), directory.resolve("a"));
+    pidFile.write(ProcessHandle.current());
 
-    StoppingServer ending = new StoppingServer("master-9640", ofAlice, noted);
-    CommandFailure denied = assertThrows(CommandFailure.class, ending::await);
+    StoppingServer stopping = new StoppingServer("master-9640", ofAlice, pidFile);
+    CommandFailure denied = assertThrows(CommandFailure.class, stopping::await);
     assertEquals(ExitCode.DENIED, denied.code());
     assertTrue(String.valueOf(denied.getMessage()).endsWith("4711 belongs to alice"));
-    assertTrue(noted.running().isPresent(), "nobody could end it later");
+    assertTrue(pidFile.running().isPresent(), "the pid file must stay");
   }
 }

@@ -8,19 +8,19 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class OrderedResultsTest {
-  private final List<String> taken = new ArrayList<>();
-  private final OrderedResults<String> window = new OrderedResults<>(3, taken::add);
+  private final List<String> delivered = new ArrayList<>();
+  private final OrderedResults<String> window = new OrderedResults<>(3, delivered::add);
 
   @Test
-  void theFirstIsWaitedForOnceThereAreAsManyAsMayBe() throws Exception {
+  void deliversTheOldestResultAtTheLimit() throws Exception {
     CompletableFuture<String> first = new CompletableFuture<>();
     window.add(first);
     window.add(CompletableFuture.completedFuture("second"));
-    assertEquals(List.of(), taken);
+    assertEquals(List.of(), delivered);
     first.complete("first");
     window.add(CompletableFuture.completedFuture("third"));
-    assertEquals(List.of("first"), taken);
+    assertEquals(List.of("first"), delivered);
     window.finish();
-    assertEquals(List.of("first", "second", "third"), taken);
+    assertEquals(List.of("first", "second", "third"), delivered);
   }
 }

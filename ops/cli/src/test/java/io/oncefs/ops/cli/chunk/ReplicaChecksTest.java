@@ -24,14 +24,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Many replicas are read at the same time, and a few by each server. */
+/** Tests that many replicas are verified concurrently, but only a few on each server. */
 class ReplicaChecksTest {
   private static final Position END = new Position(2, 100, Digest.NONE);
 
-  private final List<Asked> asked = new ArrayList<>();
+  private final List<Call> calls = new ArrayList<>();
   private final ReplicaChecks checks = new ReplicaChecks(this::ask);
 
-  private record Asked(String server, ChunkId chunk, CompletableFuture<ChunkReply> answer) {
+  private record Call(String server, ChunkId chunk, CompletableFuture<ChunkReply> answer) {
     @Override
     public String toString() {
       return server + " of " + chunk;
@@ -40,7 +40,7 @@ class ReplicaChecksTest {
 
   private CompletableFuture<ChunkReply> ask(ReplicaLocation replica, ChunkRequest request) {
     CompletableFuture<ChunkReply> answer = new CompletableFuture<>();
-    asked.add(new Asked(replica.address(), request.chunk(), answer));
+    calls.add(new Call(replica.address(), request.chunk(), answer));
     return answer;
   }
 
@@ -56,8 +56,8 @@ class ReplicaChecksTest {
         new ChunkDescription(new ChunkId(number), new FileId(1), 0, 100, replicas, null), END);
   }
 
-  private List<String> questions() {
-    return asked.stream().map(Asked::toString).toList();
+  private List<String> callNames() {
+    return calls.stream().map(Call::toString).toList();
   }
 
   @Test
@@ -74,20 +74,20 @@ class ReplicaChecksTest {
             "cs2 of chunk-2",
             "cs3 of chunk-4",
             "cs4 of chunk-4"),
-        questions());
-    asked.get(0).answer().complete(new ChunkReply.Done());
-    assertEquals("cs1 of chunk-3", asked.get(6).toString());
-    assertEquals(7, asked.size());
+        callNames());
+    calls.get(0).answer().complete(new ChunkReply.Done());
+    assertEquals("cs1 of chunk-3", calls.get(6).toString());
+    assertEquals(7, calls.size());
     assertTrue(found.stream().noneMatch(CompletableFuture::isDone));
   }
 
   @Test
-  void whatIsFoundIsToldInTheOrderOfTheReplicas() {
+  void returnsResultsInReplicaOrder() {
     CompletableFuture<List<ReplicaCheck>> found = checks.start(chunk(1, 1, 2, 3));
-    asked.get(2).answer().complete(new Refused(Refused.Code.CORRUPT, 0, "damaged"));
-    asked.get(1).answer().complete(new Refused(Refused.Code.NOT_HERE, 0, "nothing"));
+    calls.get(2).answer().complete(new Refused(Refused.Code.CORRUPT, 0, "damaged"));
+    calls.get(1).answer().complete(new Refused(Refused.Code.NOT_HERE, 0, "nothing"));
     assertFalse(found.isDone());
-    asked.get(0).answer().complete(new ChunkReply.Done());
+    calls.get(0).answer().complete(new ChunkReply.Done());
     assertEquals(
         List.of(Finding.WHOLE, Finding.MISSING, Finding.DAMAGED),
         found.join().stream().map(ReplicaCheck::finding).toList());

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A tree that changes while it is checked, each file with chunks of a hundred bytes. */
+/** Tests checking a tree that changes meanwhile. Every chunk has 100 bytes. */
 @Timeout(60)
 class TreeCheckTest {
   private static final int LENGTH = 100;
@@ -52,25 +52,25 @@ class TreeCheckTest {
   private final Map<Long, ChunkInfo> chunks = new TreeMap<>();
 
   /** The extents of files that share the chunks of others. */
-  private final Map<FileId, List<ChunkInfo>> borrowed = new HashMap<>();
+  private final Map<FileId, List<ChunkInfo>> sharedExtents = new HashMap<>();
 
   private final AtomicInteger verifications = new AtomicInteger();
 
-  /** A server and a chunk that it does not have. */
+  /** The missing replicas, each as a server and a chunk. */
   private final Set<String> missing = new HashSet<>();
 
-  /** What happens as soon as a question of a kind was answered. */
-  private final Map<Class<?>, Runnable> meanwhile = new HashMap<>();
+  /** Changes to make right after a request of a given type is answered. */
+  private final Map<Class<?>, Runnable> afterRequest = new HashMap<>();
 
-  private final ChunkInspector inquiry = inquire();
-  private final TreeCheck check = new TreeCheck(inquiry, false);
+  private final ChunkInspector inspector = newInspector();
+  private final TreeCheck check = new TreeCheck(inspector, false);
 
-  private ChunkInspector inquire() {
+  private ChunkInspector newInspector() {
     RealHost host = new RealHost(new FailOnFault());
     MasterCalls masters =
         (master, request, nanos, listener) -> {
           MasterReply reply = answer(request);
-          meanwhile.getOrDefault(request.getClass(), () -> {}).run();
+          afterRequest.getOrDefault(request.getClass(), () -> {}).run();
           listener.onReply(reply);
         };
     ChunkCalls servers =
@@ -93,8 +93,8 @@ class TreeCheckTest {
     } else if (request instanceof MasterRequest.ListDirectory list) {
       return found(paths.get(list.path()), this::entries);
     } else if (request instanceof MasterRequest.ListChunks list) {
-      if (borrowed.containsKey(list.file())) {
-        return new MasterReply.Chunks(borrowed.get(list.file()), true);
+      if (sharedExtents.containsKey(list.file())) {
+        return new MasterReply.Chunks(sharedExtents.get(list.file()), true);
       }
       List<ChunkInfo> all =
           chunks.values().stream()
@@ -107,8 +107,8 @@ class TreeCheckTest {
     throw new IllegalStateException("not asked for here: " + request);
   }
 
-  private static <T> MasterReply found(T there, Function<T, MasterReply> answer) {
-    return there == null ? new Failed(Failed.Code.NOT_FOUND, "gone") : answer.apply(there);
+  private static <T> MasterReply found(T value, Function<T, MasterReply> answer) {
+    return value == null ? new Failed(Failed.Code.NOT_FOUND, "gone") : answer.apply(value);
   }
 
   private MasterReply entries(FileStatus directory) {
@@ -126,7 +126,7 @@ class TreeCheckTest {
     paths.put(path, status(path, true));
   }
 
-  /** With a chunk at each of these places. */
+  /** Adds a file with a chunk at each of these offsets. */
   private void file(String path, long... starts) {
     FileStatus file = status(path, false);
     paths.put(path, file);
@@ -171,11 +171,11 @@ class TreeCheckTest {
 
   @AfterEach
   void close() {
-    inquiry.close();
+    inspector.close();
   }
 
   @Test
-  void whatIsDeletedMeanwhileIsPassedOver() throws Exception {
+  void skipsWhatIsDeletedDuringTheCheck() throws Exception {
     directory("/");
     directory("/a");
     directory("/b");
@@ -183,7 +183,7 @@ class TreeCheckTest {
     file("/b/1", 0);
     file("/c", 0);
     file("/d", 0);
-    meanwhile.put(
+    afterRequest.put(
         MasterRequest.ListDirectory.class,
         () -> {
           paths.remove("/b");
@@ -196,34 +196,34 @@ class TreeCheckTest {
   }
 
   @Test
-  void whatServersDropWithADeletedFileIsNotMissing() throws Exception {
+  void replicasOfADeletedFileAreNotMissing() throws Exception {
     file("/f", 0);
     missing.add("cs1 chunk-1");
-    meanwhile.put(MasterRequest.ListChunks.class, chunks::clear);
+    afterRequest.put(MasterRequest.ListChunks.class, chunks::clear);
     check.run("/f");
     assertEquals(List.of(), problems());
   }
 
   @Test
-  void aReplicaThatIsMovedMeanwhileIsReadWhereItIs() throws Exception {
+  void verifiesAMovedReplicaAtItsNewServer() throws Exception {
     file("/f", 0);
     missing.add("cs1 chunk-1");
     FileId file = paths.get("/f").file();
-    meanwhile.put(MasterRequest.ListChunks.class, () -> chunk(1, file, 0, 2, 3));
+    afterRequest.put(MasterRequest.ListChunks.class, () -> chunk(1, file, 0, 2, 3));
     check.run("/f");
     assertEquals(List.of(), problems());
     assertEquals(2, check.findings().replicas());
   }
 
   @Test
-  void nobodyWaitsForWhatIsDeletedToBeMended() throws Exception {
+  void aDeletedChunkCountsAsRepaired() throws Exception {
     file("/f", 0);
     missing.add("cs1 chunk-1");
     check.run("/f");
-    FaultyChunk trouble = check.findings().faulty().get(0);
-    assertFalse(check.isRepaired(trouble));
+    FaultyChunk faulty = check.findings().faulty().get(0);
+    assertFalse(check.isRepaired(faulty));
     chunks.clear();
-    assertTrue(check.isRepaired(trouble));
+    assertTrue(check.isRepaired(faulty));
   }
 
   @Test
@@ -231,7 +231,7 @@ class TreeCheckTest {
     directory("/");
     file("/a", 0, 100);
     file("/b");
-    borrowed.put(
+    sharedExtents.put(
         paths.get("/b").file(),
         List.of(
             new ChunkInfo(
@@ -253,7 +253,7 @@ class TreeCheckTest {
   }
 
   @Test
-  void aGapIsNamedOnceAndWhatIsBehindItIsCheckedAsWell() throws Exception {
+  void reportsAGapOnceAndChecksTheLaterChunks() throws Exception {
     file("/f", 0, 150, 250, 350);
     missing.add("cs2 chunk-4");
     check.run("/f");

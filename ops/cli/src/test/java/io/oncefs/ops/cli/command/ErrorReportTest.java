@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 
 class ErrorReportTest {
 
-  /** Options that say nothing of their own. */
-  static final class Standing implements MastersOrigin {
+  /** Options that use the default masters unless {@code --given} is set. */
+  static final class FakeOptions implements MastersOrigin {
     @Option(names = "--given")
     private boolean given;
 
@@ -25,10 +25,10 @@ class ErrorReportTest {
     }
   }
 
-  /** Finds nobody. */
-  @Command(name = "lonely")
-  static final class Lonely implements Callable<Integer> {
-    @Mixin private Standing masters = new Standing();
+  /** A command that fails because no master answers. */
+  @Command(name = "unreachable")
+  static final class UnreachableCommand implements Callable<Integer> {
+    @Mixin private FakeOptions masters = new FakeOptions();
 
     @Override
     public Integer call() throws CommandFailure {
@@ -39,10 +39,10 @@ class ErrorReportTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void defaultMastersAreSpokenOfWhenTheyDoNotAnswer(boolean isDefault) {
+  void mentionsTheDefaultMastersOnlyIfTheyWereUsed(boolean isDefault) {
     StringWriter err = new StringWriter();
     int exit =
-        new CommandLine(new Lonely())
+        new CommandLine(new UnreachableCommand())
             .setExecutionExceptionHandler(new ErrorReport())
             .setErr(new PrintWriter(err))
             .execute(isDefault ? new String[0] : new String[] {"--given"});

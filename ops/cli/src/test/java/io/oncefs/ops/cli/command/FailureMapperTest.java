@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class FailureMapperTest {
   @Test
-  void whatStoppedAnAppenderGivesTheCode() {
+  void aStoppedAppenderGetsTheExitCodeOfItsCause() {
     Exception stopped = new AppenderStopped("an earlier append failed");
     assertEquals(ExitCode.FAILED, FailureMapper.of(stopped).code());
     stopped.initCause(new WriterFenced("another took over", 2));
@@ -23,24 +23,25 @@ class FailureMapperTest {
   }
 
   @Test
-  void aPortThatIsTakenIsAPreconditionWhoeverSaysSo() {
+  void aWrappedBindExceptionIsAFailedPrecondition() {
     IOException start = new IOException("cannot start", new BindException("in use"));
     assertEquals(ExitCode.EXISTS, FailureMapper.of(start).code());
   }
 
   @Test
   void failuresOfLocalFilesSayMoreThanThePath() {
-    assertSays(ExitCode.DENIED, "permission", new AccessDeniedException("/f"));
-    assertSays(ExitCode.DENIED, System.getProperty("user.name"), new AccessDeniedException("/f"));
-    assertSays(ExitCode.USAGE, "not a directory", new NotDirectoryException("/f"));
-    assertSays(ExitCode.EXISTS, "not empty", new DirectoryNotEmptyException("/f"));
-    assertSays(
+    assertFailure(ExitCode.DENIED, "permission", new AccessDeniedException("/f"));
+    assertFailure(
+        ExitCode.DENIED, System.getProperty("user.name"), new AccessDeniedException("/f"));
+    assertFailure(ExitCode.USAGE, "not a directory", new NotDirectoryException("/f"));
+    assertFailure(ExitCode.EXISTS, "not empty", new DirectoryNotEmptyException("/f"));
+    assertFailure(
         ExitCode.FAILED, "local file /f: Too", new FileSystemException("/f", null, "Too many"));
-    assertSays(ExitCode.FAILED, "/full", new FileSystemException("/f", "/full", "No space"));
+    assertFailure(ExitCode.FAILED, "/full", new FileSystemException("/f", "/full", "No space"));
   }
 
-  private static void assertSays(ExitCode code, String words, Exception ended) {
-    CommandFailure failure = FailureMapper.of(ended);
+  private static void assertFailure(ExitCode code, String words, Exception exception) {
+    CommandFailure failure = FailureMapper.of(exception);
     assertEquals(code, failure.code());
     String message = String.valueOf(failure.getMessage());
     assertTrue(message.contains("/f") && message.contains(words), message);

@@ -10,7 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.config.Validated;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.config.ClusterFile;
 import io.oncefs.ops.config.Quorum;
@@ -44,8 +44,8 @@ class ConfigFileTest {
     return Files.writeString(directory.resolve("oncefs.conf"), text);
   }
 
-  private Ran print(String text) throws IOException {
-    return Ran.command("config", "print", "--config", file(text).toString());
+  private CommandResult print(String text) throws IOException {
+    return CommandResult.run("config", "print", "--config", file(text).toString());
   }
 
   @Test
@@ -110,32 +110,34 @@ class ConfigFileTest {
             "oncefs.master.election-timeout-min = 2s",
             "oncefs.master.defaults.replication = 1",
             "oncefs.cluster = mine");
-    Ran ran = print(String.join("\n", lines));
-    assertEquals(2, ran.exit(), ran.err());
+    CommandResult result = print(String.join("\n", lines));
+    assertEquals(2, result.exit(), result.err());
     for (int i = 0; i < lines.size(); i++) {
       String place = " (" + directory.resolve("oncefs.conf") + ", line " + (i + 1) + ")";
-      assertTrue(ran.err().contains(lines.get(i) + place), lines.get(i) + " in " + ran.err());
+      assertTrue(result.err().contains(lines.get(i) + place), lines.get(i) + " in " + result.err());
     }
   }
 
   @Test
   void mastersWithoutThePrefixAreRefused() throws Exception {
     for (String key : List.of("masters", "onecfs.masters", "OnceFS.masters")) {
-      Ran ran = print("\n" + key + " = \"a:1\"");
-      assertEquals(2, ran.exit(), ran.err());
+      CommandResult result = print("\n" + key + " = \"a:1\"");
+      assertEquals(2, result.exit(), result.err());
       assertTrue(
-          ran.err().contains("line 2): this key has no effect; write oncefs.masters"), ran.err());
+          result.err().contains("line 2): this key has no effect; write oncefs.masters"),
+          result.err());
     }
   }
 
   @Test
   void doubtfulSettingsAreWarningsAndOwnVariablesAreNot() throws Exception {
-    Ran ran = print("base = /data\nread-ahead = 1MiB\noncefs.client.request-timeout = 30");
-    assertEquals(0, ran.exit(), ran.err());
-    List<String> warnings = ran.err().lines().toList();
-    assertEquals(2, warnings.size(), ran.err());
-    assertTrue(warnings.get(0).endsWith("write oncefs.client.read-ahead"), ran.err());
-    assertTrue(warnings.get(1).endsWith("for seconds write 30s"), ran.err());
+    CommandResult result =
+        print("base = /data\nread-ahead = 1MiB\noncefs.client.request-timeout = 30");
+    assertEquals(0, result.exit(), result.err());
+    List<String> warnings = result.err().lines().toList();
+    assertEquals(2, warnings.size(), result.err());
+    assertTrue(warnings.get(0).endsWith("write oncefs.client.read-ahead"), result.err());
+    assertTrue(warnings.get(1).endsWith("for seconds write 30s"), result.err());
   }
 
   @Test

@@ -39,7 +39,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void theClusterOfAFileIsNotExpectedOfMastersThatAreNamedOverIt() throws Exception {
+  void overridingTheMastersDropsTheFilesClusterId() throws Exception {
     ClusterId id = new ClusterId(new Id128(1, 2));
     Path file = file("oncefs.cluster = \"" + id + "\"\noncefs.masters = ${oncefs.admin-token}a");
     Map<String, String> others = Map.of("ONCEFS_MASTERS", "environment:1");

@@ -32,7 +32,7 @@ class MasterCommandTest {
     return guard.refusal(List.of("Bearer none"), InetAddress.getByName(caller));
   }
 
-  /** The host of a new master is added to the file of those that run, and then lets itself in. */
+  /** A new master's host is added to the file of the running masters, and then asks to join. */
   @Test
   void aHostThatWasAddedSinceItStartedMayChangeTheQuorum() throws Exception {
     write("127.0.0.1:9640,203.0.113.1:9640");

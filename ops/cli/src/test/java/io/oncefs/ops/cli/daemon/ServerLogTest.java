@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cluster.JavaCommand;
 import io.oncefs.ops.cluster.Ports;
 import io.oncefs.ops.cluster.ServerProcess;
@@ -50,18 +50,24 @@ class ServerLogTest {
       server.start();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> Ran.command("log-level", http, "-o", "plain").out().contains("ROOT\terror"));
+          .until(
+              () ->
+                  CommandResult.run("log-level", http, "-o", "plain")
+                      .out()
+                      .contains("ROOT\terror"));
       String token = "-Doncefs.admin-token=secret";
-      assertEquals(4, Ran.command("log-level", http, "root", "debug").exit());
-      assertEquals(2, Ran.command("log-level", http, "io.oncefs", "loud", token).exit());
-      assertEquals(2, Ran.command("log-level", http, "root", "inherit", token).exit());
-      assertEquals(2, Ran.command("log-level", http, "io.onecfs", "info", token).exit());
+      assertEquals(4, CommandResult.run("log-level", http, "root", "debug").exit());
+      assertEquals(2, CommandResult.run("log-level", http, "io.oncefs", "loud", token).exit());
+      assertEquals(2, CommandResult.run("log-level", http, "root", "inherit", token).exit());
+      assertEquals(2, CommandResult.run("log-level", http, "io.onecfs", "info", token).exit());
       assertEquals("", Files.readString(log));
 
       assertTrue(
-          Ran.command("log-level", http, "io.oncefs", "INFO", token).out().contains("io.oncefs"));
+          CommandResult.run("log-level", http, "io.oncefs", "INFO", token)
+              .out()
+              .contains("io.oncefs"));
       assertFalse(
-          Ran.command("log-level", http, "io.oncefs", "inherit", token)
+          CommandResult.run("log-level", http, "io.oncefs", "inherit", token)
               .out()
               .contains("io.oncefs"));
       List<JsonNode> entries = new ArrayList<>();
@@ -76,6 +82,6 @@ class ServerLogTest {
                           && each.path("formattedMessage").asText().contains("level=inherit")),
           entries::toString);
     }
-    assertEquals(11, Ran.command("log-level", http).exit());
+    assertEquals(11, CommandResult.run("log-level", http).exit());
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.oncefs.common.DataDirectory;
 import io.oncefs.common.config.TlsSettings;
-import io.oncefs.ops.cli.Ran;
+import io.oncefs.ops.cli.CommandResult;
 import io.oncefs.ops.cli.doctor.CheckResult.Status;
 import io.oncefs.ops.cluster.DeploymentHome;
 import io.oncefs.ops.cluster.DeploymentTls;
@@ -39,9 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DoctorTest {
   @TempDir private Path directory;
 
-  private static List<String> found(Ran ran, String status) throws IOException {
+  private static List<String> found(CommandResult result, String status) throws IOException {
     List<String> checks = new ArrayList<>();
-    for (JsonNode each : ran.json()) {
+    for (JsonNode each : result.json()) {
       assertEquals(each.path("status").asText().equals("OK"), each.path("fix").asText().isEmpty());
       if (each.path("status").asText().equals(status)) {
         checks.add(each.path("check").asText());
@@ -58,18 +58,19 @@ class DoctorTest {
       String[] doctor = {"doctor", "--config", home.configuration().toString(), "-o", "json"};
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(() -> found(Ran.command(doctor), "WARN").contains("hosts"));
-      Ran ran = Ran.command(doctor);
-      List<String> all = ran.json().findValuesAsText("check");
+          .until(() -> found(CommandResult.run(doctor), "WARN").contains("hosts"));
+      CommandResult result = CommandResult.run(doctor);
+      List<String> all = result.json().findValuesAsText("check");
       for (String check : List.of("ports", "clock", "file-system", "privacy", "sync")) {
-        assertEquals(3, Collections.frequency(all, check), ran.out());
+        assertEquals(3, Collections.frequency(all, check), result.out());
       }
-      assertEquals(3, Collections.frequency(found(ran, "OK"), "privacy"), ran.out());
+      assertEquals(3, Collections.frequency(found(result, "OK"), "privacy"), result.out());
       // Three identities on this host, and three servers.
-      assertEquals(6, Collections.frequency(found(ran, "OK"), "certificate"), ran.out());
-      assertEquals(4, Collections.frequency(all, "limits"), ran.out());
+      assertEquals(6, Collections.frequency(found(result, "OK"), "certificate"), result.out());
+      assertEquals(4, Collections.frequency(all, "limits"), result.out());
       assertTrue(
-          found(ran, "OK").containsAll(List.of("name", "versions", "ports", "clock")), ran.out());
+          found(result, "OK").containsAll(List.of("name", "versions", "ports", "clock")),
+          result.out());
 
       PkiDirectory pki = new PkiDirectory(DeploymentTls.pki(home));
       pki.issue(
@@ -79,20 +80,20 @@ class DoctorTest {
           List.of(),
           List.of(),
           PkiDirectory.LIFETIME);
-      ran =
-          Ran.command(
+      result =
+          CommandResult.run(
               "doctor",
               "-m",
               cluster.masters(),
               "-Doncefs.tls.dir=" + pki.user("bob"),
               "-o",
               "json");
-      assertTrue(found(ran, "FAIL").contains("chunkservers"), ran.out());
+      assertTrue(found(result, "FAIL").contains("chunkservers"), result.out());
 
       cluster.killLastChunkserver();
-      ran = Ran.command(doctor);
-      assertEquals(10, ran.exit());
-      assertEquals(1, Collections.frequency(found(ran, "FAIL"), "ports"), ran.out());
+      result = CommandResult.run(doctor);
+      assertEquals(10, result.exit());
+      assertEquals(1, Collections.frequency(found(result, "FAIL"), "ports"), result.out());
     }
   }
 
@@ -134,9 +135,10 @@ class DoctorTest {
   @Test
   void itWorksBeforeAnyServerRuns() throws Exception {
     String master = "127.0.0.1:" + new Ports().freeRange(3);
-    Ran ran = Ran.command("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
-    assertEquals(10, ran.exit(), ran.err());
-    assertEquals(List.of("chunkservers", "file-system", "ports"), found(ran, "FAIL"));
+    CommandResult result =
+        CommandResult.run("doctor", "-m", master, "--dir", directory + "/unmounted", "-o", "json");
+    assertEquals(10, result.exit(), result.err());
+    assertEquals(List.of("chunkservers", "file-system", "ports"), found(result, "FAIL"));
   }
 
   @Test

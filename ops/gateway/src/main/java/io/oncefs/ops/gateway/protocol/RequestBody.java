@@ -9,8 +9,8 @@ import org.eclipse.jetty.http.HttpException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The raw body of a request. Jetty sends "100 Continue" when its stream is first asked for, so that
- * waits until the request has been accepted.
+ * The raw body of a request. Jetty sends "100 Continue" when its stream is first requested, so this
+ * class opens the stream only after the request has been accepted.
  */
 final class RequestBody extends InputStream {
   private static final long DRAIN_BYTES_MAX = 64 << 20;

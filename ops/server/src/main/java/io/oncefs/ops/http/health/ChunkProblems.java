@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with the chunks, as the leader sees them. */
+/** Finds the problems of the chunks, as the leader sees them. */
 final class ChunkProblems {
   private static final String NOT_COUNTED = "CHUNKS_NOT_COUNTED";
 
   private ChunkProblems() {}
 
   /**
-   * What a master says that does not lead: it cannot know of any.
+   * Returns the problem that a follower reports, because it does not know the state of the chunks.
    *
-   * @param leader whom to ask instead; null if it knows none
+   * @param leader the master to ask instead; null if none is known
    */
   static Problem notLeading(RaftStatus.@Nullable Leader leader) {
     return new Problem(
@@ -32,7 +32,7 @@ final class ChunkProblems {
   }
 
   static List<Problem> of(
-      ChunksSummary chunks, List<ServerInfo> servers, ServerCapacity room, Fixes fixes) {
+      ChunksSummary chunks, List<ServerInfo> servers, ServerCapacity capacity, Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     if (!chunks.counted()) {
       problems.add(
@@ -73,7 +73,7 @@ final class ChunkProblems {
         "with too few good replicas; "
             + Counted.of(chunks.copiesUnderWay(), "copy is", "copies are")
             + " under way"
-            + ServerProblems.shortOfRoom(servers, room),
+            + ServerProblems.describeFullServers(servers, capacity),
         "re-replication is automatic; if too few servers have room, " + fixes.addChunkserver());
     add(
         problems,

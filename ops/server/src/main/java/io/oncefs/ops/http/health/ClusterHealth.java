@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The document behind {@code /v1/cluster/health}: what one master thinks of the whole cluster. */
+/** The document behind {@code /v1/cluster/health}: one master's view of the whole cluster. */
 public record ClusterHealth(
     int schema, String clusterId, String node, String role, String health, List<Problem> problems) {
   private static final int SCHEMA = 1;
@@ -27,12 +27,12 @@ public record ClusterHealth(
       problems.add(RaftProblems.tooFewVoters(log, master.mastersConfigured(), fixes));
     }
     problems.addAll(SecurityStatus.problems(master));
-    ServerCapacity room = new ServerCapacity(master.chunkBytes());
+    ServerCapacity capacity = new ServerCapacity(master.chunkBytes());
     List<ServerInfo> servers = master.servers();
-    DiskProblems disks = new DiskProblems(servers, room, lookup);
-    problems.addAll(ServerProblems.of(servers, master.minimumReplicas(), room, disks, fixes));
+    DiskProblems disks = new DiskProblems(servers, capacity, lookup);
+    problems.addAll(ServerProblems.of(servers, master.minimumReplicas(), capacity, disks, fixes));
     if (log.role() == LogStatus.Role.LEADER) {
-      problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), room, fixes));
+      problems.addAll(ChunkProblems.of(master.chunks(), master.servers(), capacity, fixes));
       problems.addAll(TransactionProblems.of(master.transactions()));
     } else {
       problems.add(ChunkProblems.notLeading(RaftStatus.leader(log, master)));

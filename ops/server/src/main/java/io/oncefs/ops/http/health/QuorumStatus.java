@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The document behind {@code /raft/status?scope=cluster}: what every master says of itself, and
- * where they differ. Field names are a published interface; a change raises {@code schema}.
+ * The document behind {@code /raft/status?scope=cluster}: the status of every master, and where
+ * they disagree. Field names are a published interface; a change raises {@code schema}.
  *
- * @param asked the master that has asked the others
- * @param masters the {@code /raft/status} of each that answered, by id
- * @param silent those that did not
+ * @param asked the master that queried the others
+ * @param masters the {@code /raft/status} of each master that answered, ordered by id
+ * @param silent the masters that did not answer
  */
 public record QuorumStatus(
     int schema,
@@ -27,7 +27,7 @@ public record QuorumStatus(
 
   private static final int SCHEMA = 1;
 
-  /** A master that did not answer, and what was heard instead. */
+  /** A master that did not answer, with the error. */
   public record Silent(String id, String http, String message) {}
 
   public static QuorumStatus of(

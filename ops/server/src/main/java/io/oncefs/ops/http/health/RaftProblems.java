@@ -4,9 +4,9 @@ import io.oncefs.master.log.LogStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is wrong with the quorum, as far as one master can tell. */
+/** Finds the problems of the quorum, as far as one master can tell. */
 final class RaftProblems {
-  /** More than this many unapplied entries is not a hiccup any more. */
+  /** A greater number of unapplied entries is more than a brief delay. */
   private static final long APPLY_LAG_MAX = 10_000;
 
   private RaftProblems() {}
@@ -61,7 +61,7 @@ final class RaftProblems {
     return problems;
   }
 
-  /** As after a restore, which begins with one. */
+  /** Reports fewer voters than configured, as after a restore, which starts with one. */
   static Problem tooFewVoters(LogStatus log, int configured, Fixes fixes) {
     int voters = log.voters();
     return new Problem(

@@ -37,7 +37,7 @@ public record RaftStatus(
   /** The leader as the answering master knows it. */
   public record Leader(String id, String address, String http) {}
 
-  /** How far the answering master has come. */
+  /** The log indices of the answering master. */
   public record Log(
       long lastIndex,
       long flushedIndex,
@@ -46,7 +46,9 @@ public record RaftStatus(
       long snapshotIndex,
       long applyLag) {}
 
-  /** Null where only the leader knows. */
+  /**
+   * The size and health of the quorum. Fields that only the leader knows are null on other masters.
+   */
   public record Quorum(
       int voters, int required, @Nullable Integer responsive, @Nullable Integer failureTolerance) {}
 

@@ -13,18 +13,18 @@ import io.oncefs.protocol.ServerInfo;
 public record ServerCapacity(long chunkBytes) {
   private static final long MIB = 1 << 20;
 
-  /** Whether the masters put new chunks there, as far as space goes. */
-  boolean forNewChunks(ServerInfo server) {
+  /** Returns whether the server has enough space for new chunks. */
+  boolean hasSpaceForNewChunks(ServerInfo server) {
     return lackingBytes(server) == 0;
   }
 
-  /** Whether a chunk is copied there. */
-  boolean forCopies(ServerInfo server) {
+  /** Returns whether the server has enough space for a copy of a chunk. */
+  boolean hasSpaceForCopies(ServerInfo server) {
     return !isKnown(server)
         || CopySpace.allowsCopy(server.capacityBytes(), server.freeBytes(), chunkBytes);
   }
 
-  /** What it does not take any more for want of space, and how much it wants; empty if nothing. */
+  /** Describes what the server refuses for lack of space, or returns an empty string. */
   String shortage(ServerInfo server) {
     long lacking = lackingBytes(server);
     if (lacking > 0) {
@@ -39,7 +39,7 @@ public record ServerCapacity(long chunkBytes) {
     return isKnown(server) ? Placement.lackingBytes(server.freeBytes(), chunkBytes) : 0;
   }
 
-  /** A server that has not been heard yet has told of no disk. */
+  /** A server reports its capacity with its first heartbeat. */
   private static boolean isKnown(ServerInfo server) {
     return server.capacityBytes() > 0;
   }

@@ -7,47 +7,51 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What is wrong with the chunkservers, as one master sees them. */
+/** Finds the problems of the chunkservers, as one master sees them. */
 final class ServerProblems {
   /** Enough for the default replication. */
-  private static final int USUAL_COUNT = 3;
+  private static final int DEFAULT_COUNT = 3;
 
   private ServerProblems() {}
 
   /**
-   * All of it.
+   * Returns all problems.
    *
-   * @param minimum servers that a new chunk needs
+   * @param minimum the number of servers that a new chunk needs
    */
   static List<Problem> of(
-      List<ServerInfo> servers, int minimum, ServerCapacity room, DiskProblems disks, Fixes fixes) {
+      List<ServerInfo> servers,
+      int minimum,
+      ServerCapacity capacity,
+      DiskProblems disks,
+      Fixes fixes) {
     List<Problem> problems = new ArrayList<>();
     List<ServerInfo> live = servers.stream().filter(ServerInfo::live).toList();
-    List<ServerInfo> taking = live.stream().filter(ServerProblems::takesNewIfNeeded).toList();
-    if (count(taking) < minimum) {
-      long going = count(live) - count(taking);
+    List<ServerInfo> accepting = live.stream().filter(ServerProblems::canAcceptNewChunks).toList();
+    if (count(accepting) < minimum) {
+      long leaving = count(live) - count(accepting);
       problems.add(
           new Problem(
               "TOO_FEW_CHUNKSERVERS",
-              minimum - count(taking),
+              minimum - count(accepting),
               Problem.UNHEALTHY,
               count(live)
                   + " live"
-                  + (going > 0 ? ", " + going + " of them leaving" : "")
+                  + (leaving > 0 ? ", " + leaving + " of them leaving" : "")
                   + ", and a new chunk needs "
                   + minimum,
               servers.isEmpty()
-                  ? fixes.addChunkservers(Math.max(minimum, USUAL_COUNT))
+                  ? fixes.addChunkservers(Math.max(minimum, DEFAULT_COUNT))
                   : startOrAdd(servers, fixes)));
     }
-    Set<String> taken = live.stream().map(ServerInfo::address).collect(Collectors.toSet());
+    Set<String> liveAddresses = live.stream().map(ServerInfo::address).collect(Collectors.toSet());
     List<ServerInfo> silent =
         servers.stream().filter(each -> !each.live() && each.duty() != AdminState.LEFT).toList();
     List<ServerInfo> replaced = new ArrayList<>();
     List<ServerInfo> silentDisks = new ArrayList<>();
     List<ServerInfo> lost = new ArrayList<>();
     for (ServerInfo each : silent) {
-      if (taken.contains(each.address()) && !disks.isConfigured(each)) {
+      if (liveAddresses.contains(each.address()) && !disks.isConfigured(each)) {
         replaced.add(each);
       } else {
         (disks.isOneOfSeveral(each) ? silentDisks : lost).add(each);
@@ -73,12 +77,13 @@ final class ServerProblems {
               "oncefs server forget --yes " + replaced.get(0).store()));
     }
     List<String> full =
-        taking.stream()
-            .filter(each -> !room.shortage(each).isEmpty())
+        accepting.stream()
+            .filter(each -> !capacity.shortage(each).isEmpty())
             .map(disks::shortage)
             .toList();
     if (!full.isEmpty()) {
-      boolean enough = count(taking.stream().filter(room::forNewChunks).toList()) >= minimum;
+      boolean enough =
+          count(accepting.stream().filter(capacity::hasSpaceForNewChunks).toList()) >= minimum;
       problems.add(
           new Problem(
               "CHUNKSERVER_FULL",
@@ -99,15 +104,15 @@ final class ServerProblems {
     return stores.stream().map(DiskProblems::chunkserver).distinct().count();
   }
 
-  /** The advice for a cluster that has too few running chunkservers. */
+  /** Returns the advice for a cluster that has too few running chunkservers. */
   static String startOrAdd(List<ServerInfo> servers, Fixes fixes) {
     return servers.stream().anyMatch(each -> !each.live() && each.duty() != AdminState.LEFT)
         ? fixes.startChunkservers() + "; or " + fixes.addChunkserver()
         : fixes.addChunkserver();
   }
 
-  /** One in maintenance does while it runs, where there are too few others. */
-  private static boolean takesNewIfNeeded(ServerInfo server) {
+  /** A running server in maintenance accepts new chunks if there are too few others. */
+  private static boolean canAcceptNewChunks(ServerInfo server) {
     return server.duty().acceptsNewReplicas() || server.duty() == AdminState.MAINTENANCE;
   }
 
@@ -115,12 +120,14 @@ final class ServerProblems {
     return servers.stream().map(ServerInfo::address).collect(Collectors.joining(", "));
   }
 
-  /** Those no usual chunk can be copied to for want of room, for a message about copies. */
-  static String shortOfRoom(List<ServerInfo> servers, ServerCapacity room) {
+  /**
+   * Returns a message suffix that names the servers with no space for a copy, or an empty string.
+   */
+  static String describeFullServers(List<ServerInfo> servers, ServerCapacity capacity) {
     List<String> addresses =
         servers.stream()
             .filter(ServerInfo::live)
-            .filter(each -> !room.forCopies(each))
+            .filter(each -> !capacity.hasSpaceForCopies(each))
             .map(ServerInfo::address)
             .toList();
     return addresses.isEmpty() ? "" : "; no room for copies on " + String.join(", ", addresses);

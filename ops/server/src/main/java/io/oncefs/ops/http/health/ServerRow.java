@@ -3,9 +3,9 @@ package io.oncefs.ops.http.health;
 import io.oncefs.protocol.ServerInfo;
 
 /**
- * One chunkserver in {@code /v1/servers}; field names are a published interface.
+ * One chunkserver in {@code /v1/servers}. Field names are a published interface.
  *
- * @param shortage what it does not take for want of space, in words; empty if nothing
+ * @param shortage describes what it refuses for lack of space; empty if nothing
  */
 public record ServerRow(
     String store,
@@ -23,7 +23,7 @@ public record ServerRow(
     long depending,
     String shortage) {
 
-  public static ServerRow of(ServerInfo server, ServerCapacity room) {
+  public static ServerRow of(ServerInfo server, ServerCapacity capacity) {
     return new ServerRow(
         server.store().toString(),
         server.generation().value(),
@@ -38,6 +38,6 @@ public record ServerRow(
         server.duty().name(),
         server.dutyLeftMillis(),
         server.depending(),
-        room.shortage(server));
+        capacity.shortage(server));
   }
 }

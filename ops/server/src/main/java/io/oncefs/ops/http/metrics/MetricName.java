@@ -4,8 +4,8 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Locale;
 
 /**
- * A Dropwizard name as Prometheus wants it. {@code append.latency{stage=queue}} is the family
- * {@code oncefs_append_latency} with one label; names without braces have none.
+ * Converts a Dropwizard name to a Prometheus name. {@code append.latency{stage=queue}} is the
+ * family {@code oncefs_append_latency} with one label; names without braces have none.
  */
 record MetricName(String family, Labels labels) {
   static MetricName of(String name) {
@@ -30,7 +30,7 @@ record MetricName(String family, Labels labels) {
     return labels.build();
   }
 
-  /** Lower case words with underscores between them. */
+  /** Converts to snake case, and drops the suffixes that Prometheus reserves. */
   private static String sanitized(String name) {
     return name.replaceAll("([a-z0-9])([A-Z])", "$1_$2")
         .replaceAll("[^A-Za-z0-9]+", "_")

@@ -68,13 +68,13 @@ public final class PrometheusFamilies {
   }
 
   /** Reads the metrics, and gives each these labels in addition to those in its name. */
-  public void add(Map<String, Metric> metrics, Labels more) {
-    metrics.forEach((name, metric) -> add(name, metric, more));
+  public void add(Map<String, Metric> metrics, Labels extraLabels) {
+    metrics.forEach((name, metric) -> add(name, metric, extraLabels));
   }
 
-  private void add(String dropwizardName, Metric metric, Labels more) {
+  private void add(String dropwizardName, Metric metric, Labels extraLabels) {
     MetricName name = MetricName.of(dropwizardName);
-    Labels labels = name.labels().merge(more);
+    Labels labels = name.labels().merge(extraLabels);
     String family = name.family();
     if (metric instanceof Timer timer) {
       // The Raft timers have no summary that anyone could depend on.
@@ -90,19 +90,19 @@ public final class PrometheusFamilies {
         histogram(family.replaceFirst("_[a-z]+$", "_size$0"), labels, bucketed.buckets(), 1);
       }
     } else if (metric instanceof Gauge<?> gauge) {
-      value(dropwizardName, gauge.getValue(), more);
+      value(dropwizardName, gauge.getValue(), extraLabels);
     } else if (metric instanceof Counting counting) {
       counter(family, labels, (double) counting.getCount());
     }
   }
 
-  /** What is no number, or not known now, is left out. */
-  private void value(String dropwizardName, @Nullable Object value, Labels more) {
+  /** Adds a gauge's value. A value that is null or not a number is skipped. */
+  private void value(String dropwizardName, @Nullable Object value, Labels extraLabels) {
     if (value instanceof Map<?, ?> several) {
-      several.forEach((each, one) -> value(dropwizardName + "." + each, one, more));
+      several.forEach((each, one) -> value(dropwizardName + "." + each, one, extraLabels));
     } else if (value instanceof Number number) {
       MetricName name = MetricName.of(dropwizardName);
-      Labels labels = name.labels().merge(more);
+      Labels labels = name.labels().merge(extraLabels);
       RenamedMetric renamed = RenamedMetric.ALL.get(name.family());
       if (renamed == null || deprecated) {
         gauge(name.family(), labels, number.doubleValue());
@@ -135,7 +135,7 @@ public final class PrometheusFamilies {
         .add(CounterDataPointSnapshot.builder().value(Math.max(0, value)).labels(labels).build());
   }
 
-  /** Without a sum: Dropwizard keeps none over all time, and an estimate could go back. */
+  /** The summary has no sum, because Dropwizard keeps none and an estimate could decrease. */
   private void summary(String family, Labels labels, Sampling sampling, long count, double unit) {
     Snapshot snapshot = sampling.getSnapshot();
     List<Quantile> quantiles = new ArrayList<>();

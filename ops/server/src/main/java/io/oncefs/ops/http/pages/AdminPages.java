@@ -30,11 +30,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which path shows what. */
+/** Maps each route to its page or action. */
 public final class AdminPages {
   private AdminPages() {}
 
-  /** Of a master. */
+  /** Returns the pages of a master. */
   public static Map<String, Page> of(MasterView master) {
     Map<String, Page> pages = common(master);
     pages.put(Route.RAFT_STATUS.path(), new RaftStatusPage(master));
@@ -43,14 +43,14 @@ public final class AdminPages {
     pages.put(Route.SERVERS.path(), query -> HttpResponse.json(200, servers(master)));
     pages.put(Route.CHUNKS.path(), query -> HttpResponse.json(200, master.chunks()));
     AdminClient client = master.adminClient();
-    DiskCollector troubled = new DiskCollector(client);
-    pages.put(Route.HEALTH.path(), query -> health(master, troubled));
-    DiskCollector all = new DiskCollector(client);
+    DiskCollector healthDisks = new DiskCollector(client);
+    pages.put(Route.HEALTH.path(), query -> health(master, healthDisks));
+    DiskCollector allDisks = new DiskCollector(client);
     pages.put(
         Route.DISKS.path(),
         query ->
             HttpResponse.json(
-                200, all.of(master.servers().stream().filter(ServerInfo::live).toList())));
+                200, allDisks.of(master.servers().stream().filter(ServerInfo::live).toList())));
     pages.put(Route.VERSIONS.path(), query -> HttpResponse.json(200, versions(master, client)));
     pages.put(Route.FILES.path(), new FilesPage(master));
     pages.put(Route.TRANSACTIONS.path(), query -> TransactionPages.transactions(master, query));
@@ -59,7 +59,7 @@ public final class AdminPages {
     return pages;
   }
 
-  /** Of a chunkserver. */
+  /** Returns the pages of a chunkserver or gateway. */
   public static Map<String, Page> of(NodeView server) {
     Map<String, Page> pages = common(server);
     pages.put(Route.HOME.path(), new LivePage(server));
@@ -71,7 +71,7 @@ public final class AdminPages {
     return pages;
   }
 
-  /** What can be changed on a server. */
+  /** Returns the actions of a server. */
   public static Map<String, Action> actions(NodeView node) {
     Map<String, Action> actions = new HashMap<>();
     actions.put(Route.SET_LOG_LEVEL.path(), LogLevels::set);
@@ -149,7 +149,7 @@ public final class AdminPages {
         : HttpResponse.json(200, leader);
   }
 
-  /** For load balancers: 200 the leader, 429 another one leads, 503 nobody does. */
+  /** For load balancers: 200 on the ready leader, 503 if no leader is known, and otherwise 429. */
   private static HttpResponse isLeader(MasterView master) {
     if (master.log().role() == Role.LEADER && master.log().leaderReady()) {
       return HttpResponse.text(200, "leader\n");
@@ -160,8 +160,8 @@ public final class AdminPages {
   }
 
   private static List<ServerRow> servers(MasterView master) {
-    ServerCapacity room = new ServerCapacity(master.chunkBytes());
-    return master.servers().stream().map(each -> ServerRow.of(each, room)).toList();
+    ServerCapacity capacity = new ServerCapacity(master.chunkBytes());
+    return master.servers().stream().map(each -> ServerRow.of(each, capacity)).toList();
   }
 
   private static HttpResponse health(MasterView master, DiskCollector disks) {

@@ -21,21 +21,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator may change about the quorum. The answer is 200 when it is done and 202 when it
- * is under way, or waits for another change; then {@code /raft/status} shows when it is done. Who
- * asks for the same change of voters again waits for its outcome.
+ * The actions that change the quorum. The status is 200 when a change is complete, and 202 while it
+ * is in progress or waits for another one; {@code /raft/status} then shows its completion.
+ * Repeating a change of voters waits for its outcome.
  */
 public final class RaftActions {
-  private static final long PATIENCE_SECONDS = 5;
+  private static final long WAIT_SECONDS = 5;
 
   private RaftActions() {}
 
-  /** By path. */
+  /** Returns the actions by path. */
   public static Map<String, Action> of(MasterView master) {
     LogAdmin log = master.logAdmin();
     return Map.of(
         Route.SNAPSHOT.path(),
-        query -> answer(log.triggerSnapshot(), index -> Map.of("done", true, "index", index)),
+        query -> respond(log.triggerSnapshot(), index -> Map.of("done", true, "index", index)),
         Route.TRANSFER.path(),
         query -> done(log.transferLeadership(new NodeId(required(query, "to")))),
         Route.STEP_DOWN.path(),
@@ -63,32 +63,32 @@ public final class RaftActions {
   }
 
   private static HttpResponse done(CompletableFuture<Void> change) throws InterruptedException {
-    return answer(change, nothing -> Map.of("done", true));
+    return respond(change, nothing -> Map.of("done", true));
   }
 
-  private static <T extends @Nullable Object> HttpResponse answer(
+  private static <T extends @Nullable Object> HttpResponse respond(
       CompletableFuture<T> change, Function<T, Map<String, Object>> document)
       throws InterruptedException {
     try {
-      return HttpResponse.json(200, document.apply(change.get(PATIENCE_SECONDS, TimeUnit.SECONDS)));
-    } catch (TimeoutException late) {
-      return underWay();
+      return HttpResponse.json(200, document.apply(change.get(WAIT_SECONDS, TimeUnit.SECONDS)));
+    } catch (TimeoutException timeout) {
+      return inProgress();
     } catch (ExecutionException failed) {
-      Throwable why = failed.getCause();
-      String message = String.valueOf(why == null ? failed.getMessage() : why.getMessage());
-      if (why instanceof VotersChanging) {
-        return underWay();
+      Throwable cause = failed.getCause();
+      String message = String.valueOf(cause == null ? failed.getMessage() : cause.getMessage());
+      if (cause instanceof VotersChanging) {
+        return inProgress();
       }
-      if (why instanceof VotersRefused) {
+      if (cause instanceof VotersRefused) {
         return HttpResponse.failure(400, "INVALID", message);
       }
-      return why instanceof NotLeader
+      return cause instanceof NotLeader
           ? HttpResponse.failure(409, "NOT_LEADER", message)
           : HttpResponse.failure(503, "UNAVAILABLE", message);
     }
   }
 
-  private static HttpResponse underWay() {
+  private static HttpResponse inProgress() {
     return HttpResponse.json(202, Map.of("done", false));
   }
 }

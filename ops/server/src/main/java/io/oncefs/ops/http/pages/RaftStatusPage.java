@@ -22,19 +22,19 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 
 /**
- * {@code /raft/status}: this master's own view; with {@code scope=cluster} what all of them say,
- * asked at the same time and waited for one second at most, by few threads at once, so that the
- * other pages go on.
+ * Serves {@code /raft/status}, this master's own view. With {@code scope=cluster} it queries all
+ * masters concurrently, and waits at most a second. Few such requests may run at once, so that the
+ * other pages stay responsive.
  */
 final class RaftStatusPage implements Page {
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
-  private static final int AT_ONCE_MAX = 2;
+  private static final Duration PEER_TIMEOUT = Duration.ofSeconds(1);
+  private static final int CONCURRENT_MAX = 2;
   private static final int OK = 200;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final MasterView master;
   private final AdminClient peers;
-  private final Semaphore asking = new Semaphore(AT_ONCE_MAX);
+  private final Semaphore permits = new Semaphore(CONCURRENT_MAX);
 
   RaftStatusPage(MasterView master) {
     this.master = master;
@@ -54,43 +54,44 @@ final class RaftStatusPage implements Page {
   }
 
   private HttpResponse cluster() {
-    if (!asking.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       return HttpResponse.failure(
           503, "BUSY", "too many requests with scope=cluster are running; try again");
     }
     try {
-      return HttpResponse.json(OK, askAll());
+      return HttpResponse.json(OK, queryAll());
     } finally {
-      asking.release();
+      permits.release();
     }
   }
 
-  private QuorumStatus askAll() {
+  private QuorumStatus queryAll() {
     LogStatus log = master.log();
-    Map<LogStatus.Peer, AdminClient.Asked> asked = new LinkedHashMap<>();
+    Map<LogStatus.Peer, AdminClient.PendingReply> requests = new LinkedHashMap<>();
     for (LogStatus.Peer each : log.peers()) {
-      asked.put(
-          each, peers.ask(master.httpAddressOf(each.id()), Route.RAFT_STATUS.path(), PATIENCE));
+      requests.put(
+          each,
+          peers.getAsync(master.httpAddressOf(each.id()), Route.RAFT_STATUS.path(), PEER_TIMEOUT));
     }
-    Map<String, JsonNode> answers = new HashMap<>();
-    answers.put(log.node().value(), JSON.valueToTree(RaftStatus.of(log, master)));
+    Map<String, JsonNode> replies = new HashMap<>();
+    replies.put(log.node().value(), JSON.valueToTree(RaftStatus.of(log, master)));
     List<Silent> silent = new ArrayList<>();
-    asked.forEach(
-        (peer, question) -> {
+    requests.forEach(
+        (peer, request) -> {
           try {
-            answers.put(peer.id().value(), question.reply().json());
-          } catch (IOException | IllegalArgumentException unheard) {
-            silent.add(silent(peer, unheard));
+            replies.put(peer.id().value(), request.reply().json());
+          } catch (IOException | IllegalArgumentException failure) {
+            silent.add(silent(peer, failure));
           } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             silent.add(silent(peer, closing));
           }
         });
     return QuorumStatus.of(
-        master.clusterId(), log.node().value(), answers, silent, new Fixes(master));
+        master.clusterId(), log.node().value(), replies, silent, new Fixes(master));
   }
 
-  private Silent silent(LogStatus.Peer peer, Exception why) {
-    return new Silent(peer.id().value(), master.httpAddressOf(peer.id()), String.valueOf(why));
+  private Silent silent(LogStatus.Peer peer, Exception cause) {
+    return new Silent(peer.id().value(), master.httpAddressOf(peer.id()), String.valueOf(cause));
   }
 }

@@ -6,12 +6,13 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.Map;
 
-/** What every thread does right now. */
+/** Serves a dump of all threads. */
 final class ThreadsPage implements Page {
   @Override
   public HttpResponse get(Map<String, String> query) {
     StringBuilder text = new StringBuilder();
-    // Without the locks they hold: to find those the VM stops all threads and walks the heap.
+    // Held locks are omitted, because finding them makes the JVM stop all threads and walk the
+    // heap.
     for (ThreadInfo each : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
       text.append('"')
           .append(each.getThreadName())

@@ -1,30 +1,30 @@
 package io.oncefs.ops.http.view;
 
 /**
- * The document behind {@code /v1/chunks/summary}; field names are a published interface.
+ * The document behind {@code /v1/chunks/summary}. Field names are a published interface.
  *
- * @param leader whether the master that answers leads: what follows {@code ever} and {@code open}
- *     is known to the leader only
- * @param counted whether the leader has looked through all chunks since it leads: before that what
- *     it would count is zero, and means nothing
- * @param ever opened
- * @param open now
- * @param openShort of these, with fewer replicas on servers that run than could be had: they are
- *     sealed, and go on with more
- * @param sealed as the leader counted them when it last looked through all of them
- * @param underGoal of these, with fewer good replicas than they should have
- * @param oneReplica with only one
- * @param unavailable with none on a live server, open ones included
- * @param sharingRack with two good replicas in a rack, though none is on another one
- * @param damaged with a bad replica and no other that was seen to be whole
- * @param copiesWaiting chunks in need of a copy that is not ordered yet, though there are servers
- *     for it
- * @param copiesUnderWay ordered
- * @param dropsUnderWay replicas that servers are to drop
- * @param trashed deletions that can be taken back
+ * @param leader whether the answering master is the leader; only the leader knows the figures after
+ *     {@code open}
+ * @param counted whether this leader has finished a pass over all chunks; until then the counts of
+ *     that pass are zero and meaningless
+ * @param ever the chunks that were ever opened
+ * @param open the chunks that are open now
+ * @param openShort the open chunks with fewer live replicas than are possible; they will be sealed,
+ *     and appends continue in a new chunk
+ * @param sealed the sealed chunks, as of the leader's last pass
+ * @param underGoal the sealed chunks with too few good replicas
+ * @param oneReplica the sealed chunks with only one good replica
+ * @param unavailable the chunks, also open ones, with no replica on a live server
+ * @param sharingRack the chunks with two good replicas in one rack while another rack has none
+ * @param damaged the chunks with a bad replica and no other that is known to be intact
+ * @param copiesWaiting the chunks that need a copy which is not ordered yet, although a server
+ *     could take it
+ * @param copiesUnderWay the copies in progress
+ * @param dropsUnderWay the replicas that servers have yet to delete
+ * @param trashed the deletions that can be undone
  * @param balancing whether replicas are moved to other racks and from full servers to empty ones
- * @param moved so many, ordered since this master leads
- * @param minimumReplicas chunkservers that a new chunk needs by default
+ * @param moved the moves that were ordered since this master became the leader
+ * @param minimumReplicas the number of chunkservers that a new chunk needs by default
  */
 public record ChunksSummary(
     int schema,

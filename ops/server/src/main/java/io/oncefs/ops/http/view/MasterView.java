@@ -14,23 +14,23 @@ import io.oncefs.protocol.ServerInfo;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What a master shows on top. */
+/** The additional state that a master exposes to its admin pages. */
 public interface MasterView extends NodeView {
   LogStatus log();
 
-  /** What can be changed about the log. */
+  /** Returns the administrative operations of the Raft log. */
   LogAdmin logAdmin();
 
-  /** How many masters the configuration names. */
+  /** Returns the number of masters in the configuration. */
   int mastersConfigured();
 
-  /** The chunkservers as this master sees them. */
+  /** Returns the chunkservers as this master sees them. */
   List<ServerInfo> servers();
 
-  /** How the chunks stand; only the leader knows of the sealed ones. */
+  /** Returns the chunk counts. Only the leader knows those of sealed chunks. */
   ChunksSummary chunks();
 
-  /** The cluster's level, as far as this master has applied the log. */
+  /** Returns the cluster's level, as far as this master has applied the log. */
   FeatureLevel featureLevel();
 
   TransactionSummary transactions();
@@ -41,13 +41,13 @@ public interface MasterView extends NodeView {
   /** Returns the last seals and transaction decisions, newest first. */
   List<LoggedDecision> decisions();
 
-  /** Chunkservers a new tail needs by default. */
+  /** Returns the number of chunkservers that a new chunk needs by default. */
   int minimumReplicas();
 
-  /** Size of the chunks of files that are made without a size of their own. */
+  /** Returns the default chunk size. */
   long chunkBytes();
 
-  /** host:port of another master's admin HTTP. */
+  /** Returns another master's admin HTTP address, as host:port. */
   String httpAddressOf(NodeId peer);
 
   /** Hands a request to this master as if the caller had sent it. */

@@ -4,30 +4,30 @@ import com.codahale.metrics.MetricRegistry;
 import io.oncefs.wire.security.Authenticator;
 import java.util.List;
 
-/** What any server shows of itself. Every method answers at once from what the server knows. */
+/** The state that every server exposes to its admin pages. No method blocks. */
 public interface NodeView {
-  /** {@code master} or {@code chunkserver}. */
+  /** Returns {@code master}, {@code chunkserver} or {@code gateway}. */
   String kind();
 
-  /** The master's node id, or the chunkserver's store id. */
+  /** Returns a master's node id, a chunkserver's store id, or a gateway's address. */
   String id();
 
   String clusterId();
 
-  /** host:port of its gRPC service. */
+  /** Returns the address of its main service, as host:port. */
   String address();
 
-  /** host:port of its admin HTTP. */
+  /** Returns its admin HTTP address, as host:port. */
   String httpAddress();
 
   long uptimeMillis();
 
-  /** Ready when all hold. */
+  /** Returns the readiness checks. The server is ready when all of them hold. */
   List<ReadinessCheck> readiness();
 
   MetricRegistry metrics();
 
-  /** The effective configuration, secrets left out. */
+  /** Returns the effective configuration, without secrets. */
   String configuration();
 
   /** Identifies the server's callers, and holds its certificates. */

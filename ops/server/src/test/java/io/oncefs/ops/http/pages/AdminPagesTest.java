@@ -75,29 +75,30 @@ class AdminPagesTest {
   }
 
   @Test
-  void requestsThatAreNotWhollySentKeepNoOtherWaiting() throws Exception {
-    List<Socket> begun = new ArrayList<>();
+  void incompleteRequestsDoNotBlockOthers() throws Exception {
+    List<Socket> sockets = new ArrayList<>();
     try {
       for (int i = 0; i < 16; i++) {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
-        begun.add(socket);
+        sockets.add(socket);
         socket.getOutputStream().write("GET /li".getBytes(US_ASCII));
       }
       assertEquals(200, get("/livez").statusCode());
-      for (Socket socket : begun) {
+      for (Socket socket : sockets) {
         socket.getOutputStream().write("vez HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
         byte[] answer = socket.getInputStream().readNBytes("HTTP/1.1 200".length());
-        assertEquals("HTTP/1.1 200", new String(answer, US_ASCII), "cut before it was answered");
+        assertEquals(
+            "HTTP/1.1 200", new String(answer, US_ASCII), "the connection was closed early");
       }
     } finally {
-      for (Socket socket : begun) {
+      for (Socket socket : sockets) {
         socket.close();
       }
     }
   }
 
   @Test
-  void raftStatusIsTheDocumentThatIsPublished() throws Exception {
+  void raftStatusMatchesThePublishedFormat() throws Exception {
     master.log = SampleMaster.leader(true);
     String published =
         """
@@ -120,7 +121,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void followerKnowsTheLeaderButNobodysIndices() throws Exception {
+  void aFollowerReportsTheLeaderButNoPeerIndices() throws Exception {
     master.log = SampleMaster.follower(true);
     JsonNode status = json("/raft/status");
     assertEquals("10.0.0.2:9642", status.at("/leader/http").asText());
@@ -141,14 +142,14 @@ class AdminPagesTest {
   }
 
   @Test
-  void statusOfTheClusterIsWhatEachMasterSaysAndWhoIsSilent() throws Exception {
+  void clusterScopeListsEachStatusAndTheSilentMasters() throws Exception {
     SampleMaster second = new SampleMaster();
     second.log = SampleMaster.follower(true);
     try (AdminServer other = AdminServer.start("127.0.0.1", 0, AdminPages.of(second));
-        ServerSocket nobody = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       master.httpOfPeers.put(new NodeId("m2"), "127.0.0.1:" + other.port());
-      master.httpOfPeers.put(new NodeId("m3"), "127.0.0.1:" + nobody.getLocalPort());
-      // Who does not answer within a second is silent, on a busy machine also the one who would.
+      master.httpOfPeers.put(new NodeId("m3"), "127.0.0.1:" + unresponsive.getLocalPort());
+      // On a busy machine a healthy master may also miss the one-second timeout, so retry.
       JsonNode status =
           await()
               .atMost(Duration.ofMinutes(1))
@@ -168,35 +169,35 @@ class AdminPagesTest {
   }
 
   @Test
-  void aPeerThatFreezesBehindItsHeadersIsSilentAndHungUpOn() throws Exception {
-    AtomicInteger hungUpOn = new AtomicInteger();
+  void disconnectsFromAPeerThatHangsAfterItsHeaders() throws Exception {
+    AtomicInteger disconnects = new AtomicInteger();
     try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Threads.start("frozen", () -> sendOnlyHeaders(frozen, hungUpOn));
+      Threads.start("frozen", () -> sendOnlyHeaders(frozen, disconnects));
       String address = "127.0.0.1:" + frozen.getLocalPort();
       master.httpOfPeers.put(new NodeId("m2"), address);
       master.httpOfPeers.put(new NodeId("m3"), address);
-      // On a busy machine the time may be up before anybody is called.
+      // On a busy machine the timeout may expire before the connection is made, so retry.
       await()
           .atMost(Duration.ofMinutes(1))
           .until(
               () ->
                   json("/raft/status?scope=cluster").path("silent").size() == 2
-                      && hungUpOn.get() > 0);
+                      && disconnects.get() > 0);
       assertThrows(HttpTimeoutException.class, () -> new AdminClient().get(address, "/livez"));
     }
   }
 
-  private static void sendOnlyHeaders(ServerSocket listening, AtomicInteger hungUpOn) {
+  private static void sendOnlyHeaders(ServerSocket listening, AtomicInteger disconnects) {
     byte[] headers = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n".getBytes(US_ASCII);
     while (!listening.isClosed()) {
-      try (Socket asking = listening.accept()) {
-        if (asking.getInputStream().read() >= 0) {
-          asking.getOutputStream().write(headers);
-          asking.getInputStream().readAllBytes();
-          hungUpOn.incrementAndGet();
+      try (Socket connection = listening.accept()) {
+        if (connection.getInputStream().read() >= 0) {
+          connection.getOutputStream().write(headers);
+          connection.getInputStream().readAllBytes();
+          disconnects.incrementAndGet();
         }
       } catch (IOException reset) {
-        hungUpOn.incrementAndGet();
+        disconnects.incrementAndGet();
       }
     }
   }
@@ -223,7 +224,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void aStoreThatAnotherTookThePlaceOfIsToBeForgotten() throws Exception {
+  void suggestsForgettingAReplacedStore() throws Exception {
     for (int i = 1; i <= 3; i++) {
       master.servers.add(SampleMaster.server(i, i != 2));
     }
@@ -238,7 +239,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void aChunkserverThatHasLeftIsNotMissed() throws Exception {
+  void ignoresADecommissionedChunkserver() throws Exception {
     master.servers.add(SampleMaster.server(1, true));
     master.servers.add(SampleMaster.server(2, true));
     master.servers.add(SampleMaster.server(3, false, AdminState.LEFT));
@@ -246,7 +247,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void chunkserversThatAreToLeaveTakeNoNewChunks() throws Exception {
+  void decommissioningChunkserversTakeNoNewChunks() throws Exception {
     master.servers.add(SampleMaster.server(1, true, AdminState.LEAVING));
     master.servers.add(SampleMaster.server(2, true));
     master.servers.add(SampleMaster.server(3, false));
@@ -255,7 +256,8 @@ class AdminPagesTest {
     assertEquals(
         "2 live, 1 of them leaving, and a new chunk needs 2", problem.get("message").asText());
     master.servers.set(0, SampleMaster.server(1, true, AdminState.MAINTENANCE));
-    assertEquals(200, get("/v1/cluster/health").statusCode(), "it does while it runs");
+    assertEquals(
+        200, get("/v1/cluster/health").statusCode(), "a running server in maintenance counts");
   }
 
   @Test
@@ -265,20 +267,20 @@ class AdminPagesTest {
     }
     assertEquals("HEALTHY", json("/v1/cluster/health").get("health").asText());
     master.servers.set(2, SampleMaster.server(3, true, 0));
-    master.underGoal = 5;
+    master.underReplicated = 5;
     JsonNode health = json("/v1/cluster/health");
     assertEquals("DEGRADED", health.get("health").asText());
     assertEquals("CHUNKSERVER_FULL", health.at("/problems/0/code").asText());
     assertTrue(health.at("/problems/0/message").asText().contains("10.0.1.3:9650"));
     assertEquals("CHUNKS_UNDER_REPLICATED", health.at("/problems/1/code").asText());
-    String why = health.at("/problems/1/message").asText();
-    assertTrue(why.endsWith("no room for copies on 10.0.1.3:9650"), why);
+    String message = health.at("/problems/1/message").asText();
+    assertTrue(message.endsWith("no room for copies on 10.0.1.3:9650"), message);
     master.servers.set(1, SampleMaster.server(2, true, 0));
     assertEquals("UNHEALTHY", json("/v1/cluster/health").get("health").asText());
   }
 
   @Test
-  void chunksThatShareARackThoughTheyNeedNotAreToldOf() throws Exception {
+  void reportsChunksThatShareARack() throws Exception {
     for (int i = 1; i <= 3; i++) {
       master.servers.add(SampleMaster.server(i, true));
     }
@@ -294,7 +296,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void aLeaderThatHasNotCountedYetDoesNotSayThatAllIsWell() throws Exception {
+  void aLeaderIsDegradedUntilItHasCountedTheChunks() throws Exception {
     for (int i = 1; i <= 3; i++) {
       master.servers.add(SampleMaster.server(i, true));
     }
@@ -303,12 +305,12 @@ class AdminPagesTest {
     assertEquals("DEGRADED", health.get("health").asText());
     assertEquals("CHUNKS_NOT_COUNTED", health.at("/problems/0/code").asText());
     assertEquals(false, json("/v1/chunks/summary").get("counted").asBoolean());
-    master.ledLately = false;
+    master.wasLeader = false;
     assertEquals(health, json("/v1/cluster/health"), "it has just begun to lead");
   }
 
   @Test
-  void whoDoesNotLeadNamesTheMasterThatKnowsOfTheChunks() throws Exception {
+  void aFollowerRefersToTheLeaderForChunkHealth() throws Exception {
     for (int i = 1; i <= 3; i++) {
       master.servers.add(SampleMaster.server(i, true));
     }
@@ -339,7 +341,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void chunkserversThatTakeNoNewChunksSayWhatTheyLack() throws Exception {
+  void reportsHowMuchSpaceAChunkserverLacks() throws Exception {
     master.servers.add(SampleMaster.server(1, true));
     for (int i = 2; i <= 3; i++) {
       master.servers.add(SampleMaster.smallServer(i, 256L << 20));
@@ -360,7 +362,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void whatIsSilentIsStartedWithTheCommandThatIsNamed(@TempDir Path home) throws Exception {
+  void suggestsTheCommandsThatStartSilentServers(@TempDir Path home) throws Exception {
     Files.createFile(home.resolve("oncefs.conf"));
     master.configuration += "oncefs.master.dir = \"" + home.resolve("master-9640") + "\"  # -D\n";
     master.log = SampleMaster.leader(false);
@@ -423,7 +425,7 @@ class AdminPagesTest {
   }
 
   @Test
-  void numbersThatBelongTogetherAreReadOnceForAPage() throws Exception {
+  void readsAGaugeOfSeveralValuesOncePerScrape() throws Exception {
     AtomicInteger read = new AtomicInteger();
     master.metrics.gauge(
         "store",

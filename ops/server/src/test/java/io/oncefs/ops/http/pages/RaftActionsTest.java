@@ -53,20 +53,20 @@ class RaftActionsTest {
   }
 
   @Test
-  void aChangeIsDoneAndSaysSo() throws Exception {
+  void aCompletedChangeAnswers200() throws Exception {
     Reply snapshot = post("/v1/raft/snapshot", TOKEN);
     assertEquals(200, snapshot.status(), snapshot.body());
     assertEquals(41, snapshot.json().path("index").asLong());
     assertEquals(
         200, post("/v1/raft/voters?remove=m3&add=m4&address=10.0.0.4:9641", TOKEN).status());
-    assertEquals(List.of("voters -[m3] +[Voter[id=m4, address=10.0.0.4:9641]]"), master.asked);
+    assertEquals(List.of("voters -[m3] +[Voter[id=m4, address=10.0.0.4:9641]]"), master.requests);
   }
 
   @Test
-  void whatTakesLongIsUnderWay() throws Exception {
+  void aSlowChangeAnswers202() throws Exception {
     Reply reply = post("/v1/raft/transfer?to=m2", TOKEN);
     assertEquals(202, reply.status(), reply.body());
-    assertEquals(List.of("transfer m2"), master.asked);
+    assertEquals(List.of("transfer m2"), master.requests);
   }
 
   @Test
@@ -89,11 +89,11 @@ class RaftActionsTest {
     Reply wrong = post("/v1/raft/voters?remove=m3", "guess");
     assertEquals(403, wrong.status());
     assertEquals("WRONG_TOKEN", code(wrong));
-    assertEquals(List.of(), master.asked);
+    assertEquals(List.of(), master.requests);
   }
 
   @Test
-  void aPostThatAnyPageCouldMakeIsRefusedAlsoWhereNoTokenIsSet() throws Exception {
+  void requiresTheHeaderEvenIfNoTokenIsSet() throws Exception {
     server.close();
     server = guarded("");
     assertEquals(200, post("/v1/raft/snapshot", "").status());
@@ -105,6 +105,6 @@ class RaftActionsTest {
                 BodyHandlers.ofString());
     assertEquals(401, plain.statusCode());
     assertTrue(plain.body().contains("NO_TOKEN"), plain.body());
-    assertEquals(List.of(), master.asked);
+    assertEquals(List.of(), master.requests);
   }
 }

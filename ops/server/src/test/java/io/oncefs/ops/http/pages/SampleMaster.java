@@ -30,14 +30,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** A master whose state a test sets. */
 final class SampleMaster implements MasterView {
-  /** Whether it has looked through all chunks. */
+  /** Whether it has finished a pass over all chunks. */
   boolean counted = true;
 
-  /** Whether it led when it last looked at itself. */
-  boolean ledLately = true;
+  /** Whether it was the leader when its status was last refreshed. */
+  boolean wasLeader = true;
 
   /** Chunks that lack a replica. */
-  long underGoal;
+  long underReplicated;
 
   long sharingRack;
   boolean balancing = true;
@@ -47,16 +47,16 @@ final class SampleMaster implements MasterView {
   final MetricRegistry metrics = new MetricRegistry();
   String configuration = "oncefs.masters = \"m1:9640\"\n";
   final List<ServerInfo> servers = new ArrayList<>();
-  final List<String> asked = new ArrayList<>();
+  final List<String> requests = new ArrayList<>();
   final Map<NodeId, String> httpOfPeers = new HashMap<>();
   LogStatus log = leader(true);
 
-  /** m1 leads; m2 follows close by; m3 may be silent. */
+  /** Returns a status in which m1 is the leader, m2 is up to date, and m3 may be silent. */
   static LogStatus leader(boolean thirdAnswers) {
     return leader(thirdAnswers, true);
   }
 
-  /** The same; its disk may be full. */
+  /** Returns the leader's status, optionally with a full disk. */
   static LogStatus leader(boolean thirdAnswers, boolean hasRoom) {
     return new LogStatus(
         "00000000-0000-0000-0000-00000000000d",
@@ -96,12 +96,12 @@ final class SampleMaster implements MasterView {
                 thirdAnswers)));
   }
 
-  /** m1 follows m2 and knows no indices of others. */
+  /** Returns a status in which m1 follows m2, and knows no indices of its peers. */
   static LogStatus follower(boolean leaderKnown) {
     return follower(leaderKnown, true);
   }
 
-  /** The same; its disk may be full. */
+  /** Returns the follower's status, optionally with a full disk. */
   static LogStatus follower(boolean leaderKnown, boolean hasRoom) {
     return new LogStatus(
         "00000000-0000-0000-0000-00000000000d",
@@ -144,12 +144,12 @@ final class SampleMaster implements MasterView {
     return server(store, number, live, 1000L << 30, 900L << 30, duty);
   }
 
-  /** With a disk of 1 GiB. */
+  /** Returns a server with a disk of 1 GiB. */
   static ServerInfo smallServer(int number, long freeBytes) {
     return server(number, true, 1 << 30, freeBytes);
   }
 
-  /** Another store at the address of this one. */
+  /** Returns a new store at the address of server {@code number}. */
   static ServerInfo successor(int number) {
     return server(new StoreId(new Id128(1, number)), number, true, 1L << 40, 1L << 39);
   }
@@ -188,15 +188,15 @@ final class SampleMaster implements MasterView {
   }
 
   /**
-   * Writes down what it is asked, and does it at once; a transfer takes for ever. Another change is
-   * under way when m1 is to go.
+   * Returns a fake that records requests. A transfer never completes, removing m1 waits for another
+   * change, and removing m2 is refused.
    */
   @Override
   public LogAdmin logAdmin() {
     return new LogAdmin() {
       @Override
       public CompletableFuture<Void> transferLeadership(NodeId target) {
-        asked.add("transfer " + target);
+        requests.add("transfer " + target);
         return new CompletableFuture<>();
       }
 
@@ -212,7 +212,7 @@ final class SampleMaster implements MasterView {
 
       @Override
       public CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining) {
-        asked.add("voters -" + leaving + " +" + joining);
+        requests.add("voters -" + leaving + " +" + joining);
         if (leaving.contains(new NodeId("m2"))) {
           return CompletableFuture.failedFuture(new VotersRefused("nobody would vote"));
         }
@@ -282,13 +282,13 @@ final class SampleMaster implements MasterView {
   public ChunksSummary chunks() {
     return new ChunksSummary(
         1,
-        ledLately,
+        wasLeader,
         counted,
         9,
         1,
         0,
         8,
-        underGoal,
+        underReplicated,
         0,
         0,
         sharingRack,

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class UsageTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
 
-  /** Else the paths of a whole level would wait, and there may be millions. */
+  /** A breadth-first walk would hold a whole level, which may have millions of paths. */
   @Test
-  void oneTreeIsGoneThroughToItsBottomBeforeTheNext() throws Exception {
+  void walksDepthFirst() throws Exception {
     OnceFs fs = cluster.fs();
     for (String each : List.of("/t/a/1", "/t/b/x/2", "/t/c/x/3")) {
       fs.create(each);

@@ -11,26 +11,26 @@ import org.junit.jupiter.api.Test;
 class SkippingOutputTest {
   private static final String TEXT = "one\ntwo\n\nfour";
 
-  /** The same however the text is cut into pieces. */
-  private static void assertPassed(String expected, long bytes, long lines) throws IOException {
+  /** Asserts the same output for every size of write. */
+  private static void assertOutput(String expected, long bytes, long lines) throws IOException {
     for (int piece = 1; piece <= TEXT.length(); piece++) {
-      ByteArrayOutputStream passed = new ByteArrayOutputStream();
-      OutputStream out = new SkippingOutput(passed, bytes, lines);
+      ByteArrayOutputStream output = new ByteArrayOutputStream();
+      OutputStream out = new SkippingOutput(output, bytes, lines);
       for (int from = 0; from < TEXT.length(); from += piece) {
         out.write(TEXT.getBytes(UTF_8), from, Math.min(piece, TEXT.length() - from));
       }
-      assertEquals(expected, passed.toString(UTF_8), "in pieces of " + piece);
+      assertEquals(expected, output.toString(UTF_8), "in pieces of " + piece);
     }
   }
 
   @Test
-  void whatComesBehindIsPassedOn() throws IOException {
-    assertPassed(TEXT, 0, 0);
-    assertPassed("two\n\nfour", 0, 1);
-    assertPassed("four", 0, 3);
-    assertPassed("", 0, 4);
-    assertPassed("wo\n\nfour", 5, 0);
-    assertPassed("", TEXT.length(), 0);
-    assertPassed("", Long.MAX_VALUE, 0);
+  void forwardsEverythingAfterTheSkippedPart() throws IOException {
+    assertOutput(TEXT, 0, 0);
+    assertOutput("two\n\nfour", 0, 1);
+    assertOutput("four", 0, 3);
+    assertOutput("", 0, 4);
+    assertOutput("wo\n\nfour", 5, 0);
+    assertOutput("", TEXT.length(), 0);
+    assertOutput("", Long.MAX_VALUE, 0);
   }
 }

@@ -12,13 +12,13 @@ class AbandonedUploadsTest {
   private static final long YESTERDAY = NOW - TimeUnit.DAYS.toMillis(1) - 1;
 
   @Test
-  void onlyFilesWithTheNameOfAnUploadThatAreOldByTheMastersClocksAreNamed() {
-    AbandonedUploads left = AbandonedUploads.asOf(file("/d/new", NOW));
-    left.check(file("/d/.put-0123456789abcdef", YESTERDAY));
-    left.check(file("/d/.put-0123456789abcdee", NOW));
-    left.check(file("/d/.put-off", YESTERDAY));
-    left.check(file("/d/log", YESTERDAY));
-    assertEquals(List.of("/d/.put-0123456789abcdef"), left.paths());
+  void reportsOnlyOldFilesWithATemporaryName() {
+    AbandonedUploads abandoned = AbandonedUploads.asOf(file("/d/new", NOW));
+    abandoned.check(file("/d/.put-0123456789abcdef", YESTERDAY));
+    abandoned.check(file("/d/.put-0123456789abcdee", NOW));
+    abandoned.check(file("/d/.put-off", YESTERDAY));
+    abandoned.check(file("/d/log", YESTERDAY));
+    assertEquals(List.of("/d/.put-0123456789abcdef"), abandoned.paths());
   }
 
   private static FileInfo file(String path, long modifiedMillis) {

@@ -51,7 +51,7 @@ class AppendFeedTest {
   }
 
   @Test
-  void anOutcomeIsThereWhileTheNextRecordIsWaitedFor() throws Exception {
+  void returnsAnOutcomeWhileTheInputBlocks() throws Exception {
     typed.add("a");
     assertNextIs(0);
     typed.add("b");
@@ -61,7 +61,7 @@ class AppendFeedTest {
   }
 
   @Test
-  void whatIsWrongWithARecordIsToldBehindThoseBefore() throws Exception {
+  void throwsAnInputErrorAfterTheEarlierOutcomes() throws Exception {
     typed.addAll(List.of("a", TOO_LONG, "b"));
     assertNextIs(0);
     assertThrows(CommandFailure.class, () -> feed.next(() -> {}));
@@ -69,7 +69,7 @@ class AppendFeedTest {
   }
 
   @Test
-  void whatWasSentWhenItEndsIsGivenBackAndNothingIsSentBehindIt() throws Exception {
+  void stoppingReturnsPendingOutcomesAndSendsNoMore() throws Exception {
     typed.addAll(List.of("a", "b"));
     assertNextIs(0);
     while (!typed.isEmpty()) {

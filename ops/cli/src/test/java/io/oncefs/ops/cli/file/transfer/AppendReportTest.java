@@ -31,55 +31,55 @@ import picocli.CommandLine.Model.CommandSpec;
 
 @Timeout(60)
 class AppendReportTest {
-  private static final CompletableFuture<AppendResult> MADE =
+  private static final CompletableFuture<AppendResult> COMMITTED =
       CompletableFuture.completedFuture(new AppendResult(0, 1, 1, false));
 
-  /** What is said of appends without sequences that came to this. */
-  private static CommandFailure after(List<CompletableFuture<AppendResult>> outcomes) {
+  /** Returns the failure reported for appends without sequence numbers that had these outcomes. */
+  private static CommandFailure failureAfter(List<CompletableFuture<AppendResult>> outcomes) {
     Iterator<CompletableFuture<AppendResult>> next = outcomes.iterator();
     AppendFeed feed =
         AppendFeed.start(() -> next.hasNext() ? new byte[1] : null, each -> next.next());
     Output output = new Output(Format.plain, new PrintWriter(new StringWriter()));
     AppendReport report = new AppendReport(output.rows("sequence"));
-    IOException cut = assertThrows(IOException.class, () -> report.printAll(feed));
-    return report.notRepeatable(cut, "/f");
+    IOException cause = assertThrows(IOException.class, () -> report.printAll(feed));
+    return report.notRepeatable(cause, "/f");
   }
 
   private static CompletableFuture<AppendResult> failed(OnceFsException failure) {
     return CompletableFuture.failedFuture(failure);
   }
 
-  private static void assertSays(ExitCode code, String words, CommandFailure failure) {
+  private static void assertFailure(ExitCode code, String words, CommandFailure failure) {
     assertEquals(code, failure.code());
     assertTrue(String.valueOf(failure.getMessage()).contains(words), failure.getMessage());
   }
 
   @Test
-  void tryAgainIsSaidOnlyIfNothingWasAppended() {
+  void isRetriableOnlyIfNothingWasAppended() {
     CompletableFuture<AppendResult> unavailable = failed(new Unavailable("nobody there"));
-    assertEquals(ExitCode.UNAVAILABLE, after(List.of(unavailable)).code());
-    CommandFailure second = after(List.of(MADE, unavailable));
-    assertSays(ExitCode.FAILED, "committed: 1; without --sequence", second);
+    assertEquals(ExitCode.UNAVAILABLE, failureAfter(List.of(unavailable)).code());
+    CommandFailure second = failureAfter(List.of(COMMITTED, unavailable));
+    assertFailure(ExitCode.FAILED, "committed: 1; without --sequence", second);
     assertEquals("oncefs tail /f", second.next());
   }
 
   @Test
-  void whatMayHaveBeenAppendedIsCounted() {
+  void countsUnknownOutcomes() {
     CompletableFuture<AppendResult> unknown = failed(new OutcomeUnknown("no answer", "w", 2));
-    assertSays(
+    assertFailure(
         ExitCode.OUTCOME_UNKNOWN,
         "committed: 1, with unknown outcome: 1;",
-        after(List.of(MADE, unknown)));
+        failureAfter(List.of(COMMITTED, unknown)));
   }
 
   @ParameterizedTest
   @CsvSource({"No space left on device,1", "Broken pipe,141"})
-  void whenTheOutputIsLostNoMoreIsSentAndWhatWasIsCounted(String why, int exit) {
+  void stopsSendingAndCountsTheAppendsWhenTheOutputFails(String message, int exit) {
     OutputStream broken =
         new OutputStream() {
           @Override
           public void write(int each) throws IOException {
-            throw new IOException(why);
+            throw new IOException(message);
           }
         };
     AtomicInteger sent = new AtomicInteger();
@@ -89,16 +89,16 @@ class AppendReportTest {
             () -> sent.get() < input ? new byte[1] : null,
             each -> {
               sent.incrementAndGet();
-              return MADE;
+              return COMMITTED;
             });
     Output output = new Output(Format.plain, new StandardOutput(broken).printer());
     AppendReport report = new AppendReport(output.rows("sequence"));
-    IOException cut = assertThrows(IOException.class, () -> report.printAll(feed));
+    IOException cause = assertThrows(IOException.class, () -> report.printAll(feed));
     assertTrue(sent.get() < input);
 
     StringWriter err = new StringWriter();
     CommandLine line = new CommandLine(CommandSpec.create()).setErr(new PrintWriter(err));
-    assertEquals(exit, new ErrorReport().report(report.notRepeatable(cut, "/f"), line));
+    assertEquals(exit, new ErrorReport().report(report.notRepeatable(cause, "/f"), line));
     assertTrue(err.toString().contains("committed: " + sent + "; without"), err.toString());
   }
 }

@@ -13,30 +13,30 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What an upload says of its target when the process is asked to end. */
+/** Tests what an upload reports about its target when the process is asked to stop. */
 class TemporaryUploadTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(1);
   private final OnceFs fs = cluster.fs();
 
   @Test
-  void beforeItTakesItsNameNothingWasWritten() throws Exception {
-    List<String> said = new ArrayList<>();
-    TemporaryUpload upload = TemporaryUpload.create(fs, "/early", NewFile.DEFAULT, said::add);
+  void reportsNothingWrittenBeforeTheRename() throws Exception {
+    List<String> messages = new ArrayList<>();
+    TemporaryUpload upload = TemporaryUpload.create(fs, "/early", NewFile.DEFAULT, messages::add);
     upload.cleanUpAtExit();
-    assertEquals(List.of("oncefs: interrupted; nothing was written to /early"), said);
+    assertEquals(List.of("oncefs: interrupted; nothing was written to /early"), messages);
     assertFalse(fs.exists(upload.path()));
   }
 
-  /** Its name was given, and another answer heard than that. */
+  /** The rename took effect, but the upload received an error. */
   @Test
-  void onceItMayHaveTakenItsNameThatIsNotDenied() throws Exception {
-    List<String> said = new ArrayList<>();
+  void reportsAnUnknownOutcomeAfterTheRenameWasRequested() throws Exception {
+    List<String> messages = new ArrayList<>();
     fs.create("/late");
-    TemporaryUpload upload = TemporaryUpload.create(fs, "/late", NewFile.DEFAULT, said::add);
+    TemporaryUpload upload = TemporaryUpload.create(fs, "/late", NewFile.DEFAULT, messages::add);
     fs.replace(upload.path(), "/late");
     assertThrows(NotFound.class, () -> upload.complete(true));
     upload.cleanUpAtExit();
-    assertEquals(1, said.size());
-    assertTrue(said.get(0).contains("not known whether /late was written"), said.get(0));
+    assertEquals(1, messages.size());
+    assertTrue(messages.get(0).contains("not known whether /late was written"), messages.get(0));
   }
 }

@@ -19,17 +19,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Lines that no cluster has to be asked about: each is refused at once, and says what is wrong. */
-class RefusedLinesTest {
+/** Tests command lines that are rejected at once, without asking a cluster. */
+class InvalidArgumentsTest {
   @TempDir private Path directory;
 
-  private void assertUsage(String says, String... line) {
+  private void assertUsage(String message, String... line) {
     for (int i = 0; i < line.length; i++) {
       line[i] = line[i].replace("HOME", directory.toString());
     }
-    Ran ran = Ran.command(line);
-    assertEquals(2, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains(says), ran.err());
+    CommandResult result = CommandResult.run(line);
+    assertEquals(2, result.exit(), result.toString());
+    assertTrue(result.err().contains(message), result.err());
   }
 
   @ParameterizedTest
@@ -40,7 +40,7 @@ class RefusedLinesTest {
   }
 
   @Test
-  void aMasterThatIsNoAddressIsCalledThat() {
+  void namesAMalformedMasterAddress() {
     assertUsage(
         "master 'garbage' is not HOST:PORT", "bootstrap-quorum", "--cluster", "two", "garbage");
   }
@@ -68,78 +68,79 @@ class RefusedLinesTest {
             + " HOME/m",
         "--minutes|server maintenance --minutes -1 00000000-0000-0000-0000-000000000001",
       })
-  void numbersAndNamesHaveBounds(String says, String line) {
-    assertUsage(says, line.split(" ", -1));
+  void numbersAndNamesHaveBounds(String message, String line) {
+    assertUsage(message, line.split(" ", -1));
   }
 
   @Test
-  void anEmptyNameIsNoDirectory() {
+  void rejectsAnEmptyDirectoryName() {
     assertUsage("empty", "bootstrap-quorum", "--local", "3", "--dir", "");
     assertUsage("empty", "stop", "--dir", "");
   }
 
-  private void belongTo(String master) throws IOException {
+  private void writeClusterFile(String master) throws IOException {
     ClusterId cluster = ClusterId.parse("11111111-2222-3333-4444-555555555555");
     ClusterFile.write(directory.resolve("oncefs.conf"), new Quorum(cluster, List.of(master)));
   }
 
-  private Path othersPidFile() throws IOException {
+  private Path foreignPidFile() throws IOException {
     Path run = Files.createDirectory(directory.resolve("run"));
     return Files.writeString(run.resolve("nginx.pid"), "1\n");
   }
 
   @Test
   void stopLeavesADirectoryWithoutServersAsItIs() throws Exception {
-    Path others = othersPidFile();
-    Ran ran = Ran.command("stop", "--dir", directory.toString());
-    assertEquals(3, ran.exit(), ran.toString());
+    Path foreign = foreignPidFile();
+    CommandResult result = CommandResult.run("stop", "--dir", directory.toString());
+    assertEquals(3, result.exit(), result.toString());
     try (Stream<Path> all = Files.walk(directory)) {
-      assertEquals(List.of(directory, others.getParent(), others), all.toList());
+      assertEquals(List.of(directory, foreign.getParent(), foreign), all.toList());
     }
   }
 
   @Test
-  void stopForgetsOnlyItsOwnServers() throws Exception {
-    belongTo("127.0.0.1:9640");
-    Path others = othersPidFile();
-    Path own = Files.writeString(others.resolveSibling("master-9640.pid"), "1 1000\n");
-    Ran ran = Ran.command("stop", "--dir", directory.toString());
-    assertEquals(0, ran.exit(), ran.toString());
-    assertTrue(Files.exists(others));
+  void stopDeletesOnlyItsOwnPidFiles() throws Exception {
+    writeClusterFile("127.0.0.1:9640");
+    Path foreign = foreignPidFile();
+    Path own = Files.writeString(foreign.resolveSibling("master-9640.pid"), "1 1000\n");
+    CommandResult result = CommandResult.run("stop", "--dir", directory.toString());
+    assertEquals(0, result.exit(), result.toString());
+    assertTrue(Files.exists(foreign));
     assertFalse(Files.exists(own));
   }
 
-  /** As {@code cron} runs it before the disk with the servers is mounted. */
+  /** {@code cron} may run these commands before the servers' disk is mounted. */
   @ParameterizedTest
   @CsvSource({"bootstrap-quorum", "add-chunkserver"})
-  void whatOnlyStartsWhatIsThereMakesNothing(String command) {
-    Ran ran = Ran.command(command, "--existing", "--dir", directory.toString());
-    assertEquals(3, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains("not mounted"), ran.err());
+  void existingCreatesNothing(String command) {
+    CommandResult result = CommandResult.run(command, "--existing", "--dir", directory.toString());
+    assertEquals(3, result.exit(), result.toString());
+    assertTrue(result.err().contains("not mounted"), result.err());
     assertArrayEquals(new String[0], directory.toFile().list());
   }
 
   @Test
-  void aChunkserverThatIsMissingIsNotMadeWhereOnlyExistingOnesAreStarted() throws Exception {
-    belongTo("127.0.0.1:9640");
-    Ran ran = Ran.command("add-chunkserver", "--existing", "--dir", directory.toString());
-    assertEquals(3, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains("1 chunkserver is missing"), ran.err());
+  void existingDoesNotCreateAMissingChunkserver() throws Exception {
+    writeClusterFile("127.0.0.1:9640");
+    CommandResult result =
+        CommandResult.run("add-chunkserver", "--existing", "--dir", directory.toString());
+    assertEquals(3, result.exit(), result.toString());
+    assertTrue(result.err().contains("1 chunkserver is missing"), result.err());
     assertEquals(List.of(), new DeploymentHome(directory).chunkservers());
   }
 
-  /** Debian's {@code /etc/hosts} has the name of the machine for 127.0.1.1. */
+  /** Debian's {@code /etc/hosts} maps the machine's name to 127.0.1.1. */
   @ParameterizedTest
   @CsvSource({"10.255.255.1,127.0.1.1", "127.0.0.1,0.0.0.0", "127.0.0.1,::"})
-  void noChunkserverIsMadeWhereOthersDoNotReachIt(String master, String host) throws Exception {
-    belongTo(master + ":9640");
+  void rejectsAChunkserverHostThatOthersCannotReach(String master, String host) throws Exception {
+    writeClusterFile(master + ":9640");
     assertUsage("reach", "add-chunkserver", "--dir", "HOME", "--host", host);
     assertEquals(List.of(), new DeploymentHome(directory).chunkservers());
   }
 
   @Test
-  void hostsOfOthersAreCalledThat() throws Exception {
-    belongTo("127.0.0.1:9640");
+  void rejectsTheAddressOfAnotherMachine() throws Exception {
+    writeClusterFile("127.0.0.1:9640");
     assertUsage(
         "10.255.255.1 is not an address of this machine",
         "add-chunkserver",
@@ -153,8 +154,9 @@ class RefusedLinesTest {
   void aFileCannotBecomeAServersDirectory() throws Exception {
     Path file = Files.writeString(directory.resolve("file"), "mine");
     String cluster = "11111111-2222-3333-4444-555555555555";
-    Ran ran = Ran.command("format", "chunkserver", "--cluster", cluster, "--dir", file.toString());
-    assertEquals(5, ran.exit(), ran.toString());
-    assertTrue(ran.err().contains(file + " cannot be formatted: it is a file"), ran.err());
+    CommandResult result =
+        CommandResult.run("format", "chunkserver", "--cluster", cluster, "--dir", file.toString());
+    assertEquals(5, result.exit(), result.toString());
+    assertTrue(result.err().contains(file + " cannot be formatted: it is a file"), result.err());
   }
 }

@@ -10,18 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The command line as a process of its own, run to its end. */
-record Command(int exit, String out, String err) {
-  private static final long LIMIT_SECONDS = 180;
+/** The exit code and output of a command that ran as a separate process. */
+record ProcessResult(int exit, String out, String err) {
+  private static final long TIMEOUT_SECONDS = 180;
 
-  /** Runs it; both outputs go through files, so that none can fill up and block. */
-  static Command run(Path directory, String heap, String... arguments)
+  /** Runs a command to completion. Its outputs go to files, so that no full pipe can block it. */
+  static ProcessResult run(Path directory, String heap, String... arguments)
       throws IOException, InterruptedException {
     return run(directory, heap, Map.of(), arguments);
   }
 
-  /** The same with something more in its environment. */
-  static Command run(Path directory, String heap, Map<String, String> more, String... arguments)
+  /** Runs a command with additional environment variables. */
+  static ProcessResult run(
+      Path directory, String heap, Map<String, String> environment, String... arguments)
       throws IOException, InterruptedException {
     Path out = Files.createTempFile(directory, "command", ".out");
     Path err = Files.createTempFile(directory, "command", ".err");
@@ -29,14 +30,14 @@ record Command(int exit, String out, String err) {
         new ProcessBuilder(JavaCommand.sameClassPath(heap, List.of(arguments)))
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
-    builder.environment().putAll(more);
+    builder.environment().putAll(environment);
     Process process = builder.start();
-    if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       process.destroyForcibly();
       throw new IOException(
-          "still running after " + LIMIT_SECONDS + " s: " + Files.readString(err, UTF_8));
+          "still running after " + TIMEOUT_SECONDS + " s: " + Files.readString(err, UTF_8));
     }
-    return new Command(
+    return new ProcessResult(
         process.exitValue(), Files.readString(out, UTF_8), Files.readString(err, UTF_8));
   }
 

@@ -10,13 +10,13 @@ import io.oncefs.wire.server.BindAddress;
 import io.oncefs.wire.server.GrpcServer;
 import java.io.IOException;
 
-/** A master that runs, as far as another host can tell: it says of which cluster it is. */
-final class MasterElsewhere implements AutoCloseable {
+/** A fake of a master on another host, which only reports its identity. */
+final class FakeRemoteMaster implements AutoCloseable {
   private final Network network = Network.open(new RealHost(new HaltOnFault()));
   private final String address;
   private final GrpcServer server;
 
-  MasterElsewhere(String address, ClusterId cluster) throws IOException {
+  FakeRemoteMaster(String address, ClusterId cluster) throws IOException {
     this.address = address;
     server =
         GrpcServer.forMaster(

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The leading master is to be restarted, and refuses to hand over. */
-class GiveLeadershipAwayTest {
-  private static final String LEADS =
+/** Tests a rolling restart of a leader that refuses to transfer leadership. */
+class TransferLeadershipTest {
+  private static final String LEADER_STATUS =
       """
       {"role":"LEADER","leaderReady":true,"node":{"id":"m1","address":"%s","http":"%s"},\
       "peers":[{"id":"m2","voter":true,"healthy":true,"matchIndex":1}]}\
@@ -29,34 +29,35 @@ class GiveLeadershipAwayTest {
       """;
 
   @RegisterExtension private final FakeAdminHttp leader = new FakeAdminHttp();
-  private final List<String> said = new ArrayList<>();
-  private volatile int verdict;
+  private final List<String> messages = new ArrayList<>();
+  private volatile int status;
 
   @BeforeEach
-  void lead() throws IOException {
+  void startLeader() throws IOException {
     String address = leader.address();
     leader.serve(
-        "/raft/status", LEADS.formatted(MasterPorts.raft(address), MasterPorts.http(address)));
-    leader.serve("/v1/raft/transfer", () -> verdict, REFUSED);
+        "/raft/status",
+        LEADER_STATUS.formatted(MasterPorts.raft(address), MasterPorts.http(address)));
+    leader.serve("/v1/raft/transfer", () -> status, REFUSED);
   }
 
-  private void giveAway() throws Exception {
+  private void transfer() throws Exception {
     QuorumChanges changes = new QuorumChanges(new Masters(leader.address()), "new");
-    RollingRestartCommand.transferLeadership(changes, leader.address(), said::add);
+    RollingRestartCommand.transferLeadership(changes, leader.address(), messages::add);
   }
 
-  /** A restart is how it gets the new one. */
+  /** The restart is how the master gets the new token. */
   @Test
-  void oneThatHasTheOldTokenIsRestartedAllTheSame() throws Exception {
-    verdict = 403;
-    giveAway();
-    assertEquals(1, said.size());
-    assertTrue(said.get(0).contains("not its token"), said::toString);
+  void continuesIfTheLeaderHasAnOldToken() throws Exception {
+    status = 403;
+    transfer();
+    assertEquals(1, messages.size());
+    assertTrue(messages.get(0).contains("not its token"), messages::toString);
   }
 
   @Test
-  void oneThatCannotHandOverIsNot() {
-    verdict = 503;
-    assertThrows(CommandFailure.class, this::giveAway);
+  void failsIfTheTransferFails() {
+    status = 503;
+    assertThrows(CommandFailure.class, this::transfer);
   }
 }

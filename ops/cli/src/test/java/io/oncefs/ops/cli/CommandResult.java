@@ -7,12 +7,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
 
-/**
- * What a command printed and how it ended, run in this process: no Java has to be started for it.
- */
-public record Ran(int exit, String out, String err) {
+/** The exit code and output of a command that ran in this process, which avoids starting a JVM. */
+public record CommandResult(int exit, String out, String err) {
 
-  /** The command line with all its commands. */
+  /** Returns a parser with all commands registered. */
   public static CommandLine allCommands() {
     return Main.commandLine(Commands.neededFor());
   }
@@ -22,8 +20,8 @@ public record Ran(int exit, String out, String err) {
     return new ObjectMapper().readTree(out);
   }
 
-  /** Runs the command line. */
-  public static Ran command(String... arguments) {
+  /** Runs a command line. */
+  public static CommandResult run(String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     CommandLine line =
@@ -31,6 +29,6 @@ public record Ran(int exit, String out, String err) {
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err));
     int exit = line.execute(arguments);
-    return new Ran(exit, out.toString(), err.toString());
+    return new CommandResult(exit, out.toString(), err.toString());
   }
 }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The verbs for files, against a cluster that can append. */
-class FileVerbsTest {
+/** Tests the file commands against a cluster that can append. */
+class FileCommandsTest {
   @RegisterExtension private static final SharedCluster cluster = new SharedCluster(2);
   @TempDir private Path directory;
   private final OnceFs fs = cluster.fs();
@@ -47,10 +47,10 @@ class FileVerbsTest {
   }
 
   @Test
-  void putWithForceTakesThePlaceOfTheOldFileWhichCanBeTakenBack() throws Exception {
+  void putWithForceMovesTheOldFileToTheTrash() throws Exception {
     fs.mkdirs("/put");
     assertEquals(0, cluster.run("put", local("old"), "/put/f").exit());
-    Ran forced = cluster.run("put", "--force", local("new"), "/put/f");
+    CommandResult forced = cluster.run("put", "--force", local("new"), "/put/f");
     assertEquals(0, forced.exit(), forced.err());
     assertEquals("new", content("/put/f"));
     assertEquals(List.of("f"), names("/put"));
@@ -63,18 +63,18 @@ class FileVerbsTest {
     String source = local("x");
     String name = Path.of(source).getFileName().toString();
     fs.mkdirs("/failed/directory/" + name);
-    Ran onto = cluster.run("put", "--force", source, "/failed/directory");
+    CommandResult onto = cluster.run("put", "--force", source, "/failed/directory");
     assertEquals(2, onto.exit(), onto.err());
     assertEquals(List.of(name), names("/failed/directory"));
   }
 
-  /** It may be fetched to the same place by another command at the same time. */
+  /** Another command may be fetching to the same target at the same time. */
   @Test
-  void getTouchesNobodyElsesPart() throws Exception {
+  void getLeavesOtherTemporaryFilesAlone() throws Exception {
     fs.append("/get", "new".getBytes(UTF_8));
     Path target = directory.resolve("got");
     Path others = Files.writeString(directory.resolve("got.oncefs-part"), "another's");
-    Ran fetched = cluster.run("get", "/get", target.toString());
+    CommandResult fetched = cluster.run("get", "/get", target.toString());
     assertEquals(0, fetched.exit(), fetched.err());
     assertEquals("new", Files.readString(target));
     assertEquals("another's", Files.readString(others));
@@ -84,20 +84,20 @@ class FileVerbsTest {
   }
 
   @Test
-  void getFetchesAFileWhoseNameIsAsLongAsNamesMayBe() throws Exception {
+  void getFetchesAFileWithTheLongestName() throws Exception {
     String name = "n".repeat(255);
     fs.append("/" + name, "x".getBytes(UTF_8));
-    Ran fetched = cluster.run("get", "/" + name, directory.resolve(name).toString());
+    CommandResult fetched = cluster.run("get", "/" + name, directory.resolve(name).toString());
     assertEquals(0, fetched.exit(), fetched.err());
     assertEquals("x", Files.readString(directory.resolve(name)));
   }
 
   @Test
-  void undeleteListsWhatCanBeTakenBack() throws Exception {
+  void undeleteListsTheTrash() throws Exception {
     fs.create("/gone/f");
     fs.delete("/gone/f", false);
     fs.delete("/gone", false);
-    Ran listed = cluster.run("undelete", "--list", "-o", "plain");
+    CommandResult listed = cluster.run("undelete", "--list", "-o", "plain");
     assertEquals(0, listed.exit(), listed.err());
     List<String> gone = listed.out().lines().filter(each -> each.startsWith("/gone")).toList();
     assertEquals(2, gone.size(), listed.out());
@@ -109,18 +109,18 @@ class FileVerbsTest {
   void getWritesToADeviceAndDoesNotReplaceIt() throws Exception {
     fs.append("/to-null", "x".getBytes(UTF_8));
     Path link = Files.createSymbolicLink(directory.resolve("null"), Path.of("/dev/null"));
-    Ran fetched = cluster.run("get", "--force", "/to-null", link.toString());
+    CommandResult fetched = cluster.run("get", "--force", "/to-null", link.toString());
     assertEquals(0, fetched.exit(), fetched.err());
     assertTrue(Files.isSymbolicLink(link));
   }
 
   @Test
-  void getReplacesWhatALinkLeadsToAndKeepsItPrivate() throws Exception {
+  void getReplacesTheTargetOfALinkAndKeepsItsPermissions() throws Exception {
     fs.append("/secret", "new".getBytes(UTF_8));
     Path file = Path.of(local("old"));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
     Path link = Files.createSymbolicLink(directory.resolve("link"), file.getFileName());
-    Ran fetched = cluster.run("get", "--force", "/secret", link.toString());
+    CommandResult fetched = cluster.run("get", "--force", "/secret", link.toString());
     assertEquals(0, fetched.exit(), fetched.err());
     assertTrue(Files.isSymbolicLink(link));
     assertEquals("new", Files.readString(file));
@@ -131,9 +131,9 @@ class FileVerbsTest {
     assertTrue(Files.isSymbolicLink(link));
   }
 
-  /** Into a pipe, from a process of its own: the standard output of this one is not a test's. */
+  /** Runs in a separate process, so that its standard output is a pipe that the test can read. */
   @Test
-  void getToStandardOutputByAnotherNameWritesNothingButTheFile() throws Exception {
+  void getToDevFd1WritesOnlyTheContent() throws Exception {
     fs.append("/piped", "data".getBytes(UTF_8));
     List<String> line = List.of("get", "/piped", "/dev/fd/1", "--masters", cluster.masters());
     Path err = directory.resolve("err");
@@ -159,10 +159,10 @@ class FileVerbsTest {
   }
 
   @Test
-  void noTreeIsMovedToWherePathsDoNotLead() throws Exception {
+  void moveRejectsATreeThatWouldExceedThePathDepth() throws Exception {
     fs.mkdirs("/deep" + "/d".repeat(250));
     fs.mkdirs("/down" + "/d".repeat(10));
-    Ran refused = cluster.run("mv", "/deep", "/down" + "/d".repeat(10) + "/deep");
+    CommandResult refused = cluster.run("mv", "/deep", "/down" + "/d".repeat(10) + "/deep");
     assertEquals(2, refused.exit(), refused.err());
     assertTrue(refused.err().contains("256 components"), refused.err());
     assertEquals(0, cluster.run("du", "/deep").exit());
@@ -171,7 +171,7 @@ class FileVerbsTest {
   }
 
   @Test
-  void rowsOfWhatWasAppendedAreThereThoughALaterLineFails() throws Exception {
+  void appendPrintsEarlierRowsWhenALaterLineFails() throws Exception {
     String[] line = {
       "append",
       "/j",
@@ -184,11 +184,11 @@ class FileVerbsTest {
       "-o",
       "json"
     };
-    Ran first = cluster.run(line);
+    CommandResult first = cluster.run(line);
     assertEquals(0, first.exit(), first.err());
     assertEquals(2, first.out().lines().count(), first.out());
     local("one\nTWO\n");
-    Ran second = cluster.run(line);
+    CommandResult second = cluster.run(line);
     assertEquals(5, second.exit(), second.err());
     JsonNode row = new ObjectMapper().readTree(second.out());
     assertEquals(1, row.get("sequence").asLong());
@@ -197,7 +197,7 @@ class FileVerbsTest {
   }
 
   @Test
-  void nothingNewIsAppendedBehindARepetitionThatIsRefused() throws Exception {
+  void appendSendsNothingNewAfterARejectedDuplicate() throws Exception {
     String[] line = {
       "append",
       "/k",
@@ -212,32 +212,32 @@ class FileVerbsTest {
     };
     assertEquals(0, cluster.run(line).exit());
     local("other\ntwo\n" + "new\n".repeat(2_000));
-    Ran second = cluster.run(line);
+    CommandResult second = cluster.run(line);
     assertEquals(5, second.exit(), second.err());
     assertEquals("one\ntwo\n", content("/k"));
     JsonNode row = new ObjectMapper().readTree(second.out());
-    assertEquals(3, row.path("sequence").asLong(), "what is there is told");
+    assertEquals(3, row.path("sequence").asLong(), "the valid duplicate is still printed");
   }
 
   @Test
-  void aLineThatStillGrowsIsLeftForTheNextRun() throws Exception {
+  void appendLeavesAnIncompleteLineForTheNextRun() throws Exception {
     String[] line = {
       "append", "/grows", local("one\ntw"), "--lines", "--writer", "me", "--sequence", "1"
     };
-    Ran early = cluster.run(line);
+    CommandResult early = cluster.run(line);
     assertEquals(5, early.exit(), early.err());
     assertTrue(early.err().contains("line 2 has no newline yet: not appended"), early.err());
     assertEquals("one\n", content("/grows"));
     local("one\ntwo\nthree\n");
-    Ran later = cluster.run(line);
+    CommandResult later = cluster.run(line);
     assertEquals(0, later.exit(), later.err());
     assertEquals("one\ntwo\nthree\n", content("/grows"));
   }
 
   @Test
-  void nothingTakesNoSequence() throws Exception {
+  void emptyInputDoesNotUseASequenceNumber() throws Exception {
     String[] line = {"append", "/late", local(""), "--writer", "me", "--sequence", "1"};
-    Ran early = cluster.run(line);
+    CommandResult early = cluster.run(line);
     assertEquals(5, early.exit(), early.err());
     assertFalse(fs.exists("/late"));
     local("here");
@@ -245,12 +245,13 @@ class FileVerbsTest {
     assertEquals("here", content("/late"));
   }
 
-  /** To open a writer ends the incarnation of it that is at work. */
+  /** Opening the writer would fence the running appender. */
   @Test
-  void aLineThatIsRefusedTakesNoWriterOver() throws Exception {
+  void invalidArgumentsDoNotFenceTheWriter() throws Exception {
     try (Appender running = fs.appender("/job").writer("job").open()) {
       running.append("a".getBytes(UTF_8));
-      Ran refused = cluster.run("append", "/job", local("b"), "--writer", "job", "--sequence", "0");
+      CommandResult refused =
+          cluster.run("append", "/job", local("b"), "--writer", "job", "--sequence", "0");
       assertEquals(2, refused.exit(), refused.err());
       running.append("c".getBytes(UTF_8));
     }
@@ -258,44 +259,44 @@ class FileVerbsTest {
   }
 
   @Test
-  void fsckSaysHowManyChunksItPassedOver() throws Exception {
+  void fsckReportsSkippedOpenChunks() throws Exception {
     fs.append("/growing/f", "a".getBytes(UTF_8));
-    Ran fsck = cluster.run("fsck", "/growing");
+    CommandResult fsck = cluster.run("fsck", "/growing");
     assertEquals(0, fsck.exit(), fsck.err());
     assertTrue(fsck.err().contains("0 replicas read, 1 open chunk skipped"), fsck.err());
   }
 
-  /** It goes through a tree for hours, and some file of it is always deleted meanwhile. */
+  /** fsck can run for hours, during which files are deleted. */
   @Test
-  void theChunksOfAFileThatWasJustDeletedAreListedOn() throws Exception {
+  void listsTheChunksOfAJustDeletedFile() throws Exception {
     fs.append("/doomed", "a".getBytes(UTF_8));
-    try (ChunkInspector inquiry = ChunkInspector.connect(List.of(cluster.masters()))) {
-      FileId file = inquiry.stat("/doomed").file();
+    try (ChunkInspector inspector = ChunkInspector.connect(List.of(cluster.masters()))) {
+      FileId file = inspector.stat("/doomed").file();
       fs.delete("/doomed", false);
       List<ChunkInfo> chunks = new ArrayList<>();
-      inquiry.forEachChunk(file, chunks::add);
+      inspector.forEachChunk(file, chunks::add);
       assertEquals(1, chunks.size());
     }
   }
 
   @Test
-  void nextLinesCanBeRunAsTheyStand() throws Exception {
+  void suggestedCommandsAreQuoted() throws Exception {
     fs.mkdirs("/two words");
-    Ran asked = cluster.run("rm", "-r", "/two words");
-    assertTrue(asked.err().contains("oncefs rm -r --yes '/two words'"), asked.err());
+    CommandResult refused = cluster.run("rm", "-r", "/two words");
+    assertTrue(refused.err().contains("oncefs rm -r --yes '/two words'"), refused.err());
   }
 
   @Test
-  void howManyAppendsARepetitionWouldMakeTwiceIsSaid() throws Exception {
+  void failedAppendReportsTheCommittedCount() throws Exception {
     String lines = local("one\ntwo\n" + "x".repeat((8 << 20) + 1));
-    Ran cut = cluster.run("append", "--lines", "--writer", "me", "/cut", lines);
-    assertEquals(2, cut.exit(), cut.err());
-    assertTrue(cut.err().contains("line 3 is longer than"), cut.err());
-    assertTrue(cut.err().contains("committed: 2; without --sequence"), cut.err());
+    CommandResult failed = cluster.run("append", "--lines", "--writer", "me", "/cut", lines);
+    assertEquals(2, failed.exit(), failed.err());
+    assertTrue(failed.err().contains("line 3 is longer than"), failed.err());
+    assertTrue(failed.err().contains("committed: 2; without --sequence"), failed.err());
   }
 
   @Test
-  void whatOneAppendCannotHoldLeavesNoEmptyFile() throws Exception {
+  void oversizedInputLeavesNoEmptyFile() throws Exception {
     String big = Files.write(directory.resolve("big"), new byte[(8 << 20) + 1]).toString();
     assertEquals(2, cluster.run("append", "/too-big", big).exit());
     assertEquals(2, cluster.run("append", "--lines", "/too-big", big).exit());

@@ -98,8 +98,8 @@ class LogrotateTest {
   }
 
   private static void requireSuccess(Process process) throws Exception {
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(0, process.waitFor(), said);
+    String messages = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, process.waitFor(), messages);
   }
 
   @Test
@@ -133,7 +133,7 @@ class LogrotateTest {
     start();
     FutureTask<Void> program = new FutureTask<>(this::writeAndRotate, null);
     Threads.start("program", program);
-    Path said = directory.resolve("said");
+    Path messages = directory.resolve("said");
     Random faults = new Random(2);
     int kills = 0;
     int outages = 0;
@@ -142,7 +142,7 @@ class LogrotateTest {
       shipper =
           new ProcessBuilder(JavaCommand.sameClassPath("256m", follow()))
               .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.appendTo(said.toFile()))
+              .redirectError(Redirect.appendTo(messages.toFile()))
               .start();
       Threads.pause(Duration.ofMillis(4_000 + faults.nextInt(8_000)));
       if (kills % 3 == 0) {
@@ -170,7 +170,7 @@ class LogrotateTest {
     // logrotate loses what is written between its copy and the truncation. That may be shipped.
     onDisk.removeAll(ordered);
     assertEquals(Set.of(), onDisk, "lines were not shipped");
-    assertFalse(Files.readString(said).contains("may be missing"), Files.readString(said));
+    assertFalse(Files.readString(messages).contains("may be missing"), Files.readString(messages));
   }
 
   /** Writes all the time, and reopens the log after a rotation that has renamed it. */

@@ -69,8 +69,8 @@ public final class FileConfig {
       return new Quorum(
           clusterId(read.config().getString(CLUSTER)),
           MasterList.parse(read.config().getString(MASTERS)));
-    } catch (ConfigException wrong) {
-      throw new IOException(wrong.getMessage(), wrong);
+    } catch (ConfigException invalid) {
+      throw new IOException(invalid.getMessage(), invalid);
     }
   }
 

@@ -55,7 +55,7 @@ final class Disks {
 
   private void start(Disk disk) throws IOException {
     try {
-      disk.start((what, cause) -> fault(disk, what, cause), why -> rejected(disk, why));
+      disk.start((what, cause) -> fault(disk, what, cause), reason -> rejected(disk, reason));
     } catch (StoreException unusable) {
       // A disk that another process serves is a mistake in the configuration.
       if (unusable.getCause() instanceof DirectoryInUse
@@ -77,18 +77,18 @@ final class Disks {
     return cause != null && (cause instanceof StoreException || isOfTheStore(cause.getCause()));
   }
 
-  private void rejected(Disk disk, String why) {
-    if (!isolate(disk, "the masters refuse it: " + why)) {
-      onRejected.accept(why);
+  private void rejected(Disk disk, String reason) {
+    if (!isolate(disk, "the masters refuse it: " + reason)) {
+      onRejected.accept(reason);
     }
   }
 
   /** Takes the disk out of service, unless no other one would be left. */
-  private synchronized boolean isolate(Disk disk, String why) {
+  private synchronized boolean isolate(Disk disk, String reason) {
     if (all.stream().allMatch(each -> each.equals(disk) || each.hasFailed())) {
       return false;
     }
-    disk.fail(why);
+    disk.fail(reason);
     return true;
   }
 

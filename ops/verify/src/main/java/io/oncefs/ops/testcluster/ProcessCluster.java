@@ -31,48 +31,49 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A whole cluster of processes, each of which can be killed, paused and started again; on loopback
- * unless the premises say otherwise. They are started as those of a deployment are, by the
- * launcher: what is measured and tested is what is shipped.
+ * A cluster of server processes, each of which can be killed, paused and restarted. The launcher
+ * starts them as in a real deployment, so tests and benchmarks exercise what is shipped.
  */
 public final class ProcessCluster implements AutoCloseable {
-  private static final Duration START_LIMIT = Duration.ofSeconds(90);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
   private final Quorum quorum;
-  private final ServerEnvironment premises;
+  private final ServerEnvironment environment;
   private final DeploymentHome home;
   private final List<ServerProcess> masters = new ArrayList<>();
   private final List<ServerProcess> chunkservers = new ArrayList<>();
   private final AdminClient admin = new AdminClient();
-  private final MasterProbe ask = new MasterProbe();
+  private final MasterProbe probe = new MasterProbe();
 
-  private ProcessCluster(Quorum quorum, ServerEnvironment premises, DeploymentHome home) {
+  private ProcessCluster(Quorum quorum, ServerEnvironment environment, DeploymentHome home) {
     this.quorum = quorum;
-    this.premises = premises;
+    this.environment = environment;
     this.home = home;
   }
 
-  /** Formats everything below an empty directory, starts it, and waits until it is ready. */
+  /**
+   * Formats a cluster on loopback in an empty directory, starts it, and waits until it is ready.
+   */
   public static ProcessCluster start(Path directory, int masters, int chunkservers)
       throws IOException, InterruptedException, TimedOut {
     return start(directory, Loopback.of(masters, chunkservers));
   }
 
-  /** The same on other premises. */
-  public static ProcessCluster start(Path directory, ServerEnvironment premises)
+  /** Formats and starts a cluster in the given environment, and waits until it is ready. */
+  public static ProcessCluster start(Path directory, ServerEnvironment environment)
       throws IOException, InterruptedException, TimedOut {
     RealHost host = new RealHost(new HaltOnFault());
     DeploymentHome home = new DeploymentHome(directory);
     home.prepare();
-    Quorum quorum = new Quorum(new ClusterId(host.entropy().nextId()), premises.masters());
+    Quorum quorum = new Quorum(new ClusterId(host.entropy().nextId()), environment.masters());
     ClusterFile.write(home.configuration(), quorum);
     DeploymentTls.useAsDefault(home);
-    ProcessCluster cluster = new ProcessCluster(quorum, premises, home);
+    ProcessCluster cluster = new ProcessCluster(quorum, environment, home);
     try {
-      for (String each : premises.masters()) {
+      for (String each : environment.masters()) {
         cluster.addMaster(each, host.entropy().nextId());
       }
-      for (String each : premises.chunkservers()) {
+      for (String each : environment.chunkservers()) {
         cluster.addChunkserver(each);
       }
       for (ServerProcess each : cluster.all()) {
@@ -86,17 +87,17 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  private void addMaster(String address, Id128 request) throws IOException, InterruptedException {
+  private void addMaster(String address, Id128 storageId) throws IOException, InterruptedException {
     Path data = home.master(address);
-    premises.prepareDirectory(name(data), data);
-    premises.formatMaster(data, quorum, address, request);
+    environment.prepareDirectory(name(data), data);
+    environment.formatMaster(data, quorum, address, storageId);
     masters.add(server("master", address, data));
   }
 
   private void addChunkserver(String address) throws IOException, InterruptedException {
     Path data = home.chunkserver(address);
-    premises.prepareDirectory(name(data), data);
-    premises.formatChunkserver(address, data, quorum.cluster());
+    environment.prepareDirectory(name(data), data);
+    environment.formatChunkserver(address, data, quorum.cluster());
     chunkservers.add(server("chunkserver", address, data));
   }
 
@@ -110,9 +111,9 @@ public final class ProcessCluster implements AutoCloseable {
                 home.configuration().toString(),
                 "-Doncefs." + kind + ".address=" + address,
                 "-Doncefs." + kind + ".dir=" + data));
-    arguments.addAll(premises.settings(name));
-    List<String> start = JavaCommand.installed(premises.flags(name), arguments);
-    return new ServerProcess(name, premises.command(name, start), home.log(name));
+    arguments.addAll(environment.settings(name));
+    List<String> start = JavaCommand.installed(environment.flags(name), arguments);
+    return new ServerProcess(name, environment.command(name, start), home.log(name));
   }
 
   private static String name(Path data) {
@@ -128,25 +129,25 @@ public final class ProcessCluster implements AutoCloseable {
 
   /** Waits until this server is ready. */
   public void awaitReady(ServerProcess server) throws IOException, InterruptedException, TimedOut {
-    awaitReady(server, START_LIMIT);
+    awaitReady(server, START_TIMEOUT);
   }
 
-  private void awaitReady(ServerProcess server, Duration limit)
+  private void awaitReady(ServerProcess server, Duration timeout)
       throws IOException, InterruptedException, TimedOut {
     String http = httpOf(server);
     Await.until(
         server.name() + " to be ready (see " + server.log() + ")",
-        limit,
+        timeout,
         () -> !server.isAlive() || Readiness.of(admin, http));
     if (!server.isAlive()) {
       throw new IOException(server.name() + " exited unexpectedly; see " + server.log());
     }
   }
 
-  /** Whether it becomes ready within the limit; if not, it is ended. */
-  public boolean becomesReady(ServerProcess server, Duration limit) throws InterruptedException {
+  /** Returns whether the server becomes ready in time, and kills it if it does not. */
+  public boolean becomesReady(ServerProcess server, Duration timeout) throws InterruptedException {
     try {
-      awaitReady(server, limit);
+      awaitReady(server, timeout);
       return true;
     } catch (IOException | TimedOut refused) {
       server.killIfRunning();
@@ -154,7 +155,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /** Replaces the store of a chunkserver that does not run by an empty one. */
+  /** Replaces the store of a stopped chunkserver with an empty one. */
   public void reformat(ServerProcess chunkserver) throws IOException {
     Path data = data(chunkserver);
     try (Stream<Path> old = Files.walk(data)) {
@@ -172,25 +173,25 @@ public final class ProcessCluster implements AutoCloseable {
     return masters.contains(server) ? MasterPorts.http(grpc) : ChunkserverPorts.http(grpc);
   }
 
-  /** Where it serves clients, as host:port. */
+  /** Returns the server's gRPC address, as host:port. */
   public String address(ServerProcess server) {
     int master = masters.indexOf(server);
     return master >= 0
         ? quorum.masters().get(master)
-        : premises.chunkservers().get(chunkservers.indexOf(server));
+        : environment.chunkservers().get(chunkservers.indexOf(server));
   }
 
-  /** Where a server takes what clients ask. */
+  /** Returns the server's gRPC port. */
   public int port(ServerProcess server) {
     return Quorum.port(address(server));
   }
 
-  /** Where a server keeps its data. */
+  /** Returns the server's data directory. */
   public Path data(ServerProcess server) {
     return home.data(server.name());
   }
 
-  /** host:port of the masters, as clients take it. */
+  /** Returns the masters' addresses in the form that clients accept. */
   public String masters() {
     return quorum.masterList();
   }
@@ -200,7 +201,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   public List<String> chunkserverAddresses() {
-    return premises.chunkservers();
+    return environment.chunkservers();
   }
 
   public ServerProcess master(int index) {
@@ -211,23 +212,23 @@ public final class ProcessCluster implements AutoCloseable {
     return chunkservers.get(index);
   }
 
-  /** Every server, masters first. */
+  /** Returns every server, masters first. */
   public List<ServerProcess> all() {
     List<ServerProcess> all = new ArrayList<>(masters);
     all.addAll(chunkservers);
     return all;
   }
 
-  /** Waits until some master leads, and says which. */
+  /** Waits until a master is the leader, and returns its index. */
   public int leader() throws InterruptedException, TimedOut {
     int[] found = {-1};
     Await.until(
         "a leader",
-        START_LIMIT,
+        START_TIMEOUT,
         () -> {
           for (int i = 0; i < masters.size(); i++) {
             if (masters.get(i).isAlive()
-                && ask.identify(quorum.masters().get(i)).filter(Identity::leader).isPresent()) {
+                && probe.identify(quorum.masters().get(i)).filter(Identity::leader).isPresent()) {
               found[0] = i;
             }
           }
@@ -236,25 +237,25 @@ public final class ProcessCluster implements AutoCloseable {
     return found[0];
   }
 
-  /** Which chunkserver is the primary of the file's last chunk. */
+  /** Returns the index of the primary of the file's last chunk. */
   public int primaryOf(String path) throws IOException, InterruptedException, TimedOut {
     return replicasOf(path).get(0);
   }
 
-  /** Which chunkservers hold replicas of the file's last chunk, the primary first. */
+  /** Returns the indices of the chunkservers that hold the file's last chunk, the primary first. */
   public List<Integer> replicasOf(String path) throws IOException, InterruptedException, TimedOut {
     String master = quorum.masters().get(leader());
-    return ask.lastChunk(master, path).replicas().stream()
-        .map(each -> premises.chunkservers().indexOf(each.address()))
+    return probe.lastChunk(master, path).replicas().stream()
+        .map(each -> environment.chunkservers().indexOf(each.address()))
         .toList();
   }
 
-  /** Ends all processes, the paused ones too. */
+  /** Kills all processes, including paused ones. */
   @Override
   public void close() {
     for (ServerProcess each : all()) {
       each.killIfRunning();
     }
-    ask.close();
+    probe.close();
   }
 }

@@ -78,8 +78,8 @@ public final class S3Servlet extends HttpServlet {
       if (caller != null) {
         body.drain();
       } else if (error.status() == HttpServletResponse.SC_FORBIDDEN) {
-        CallContext nobody = new CallContext("anonymous", Set.of()).from(http.getRemoteAddr());
-        audit.denial(nobody, http.getMethod(), http.getRequestURI(), error.code());
+        CallContext anonymous = new CallContext("anonymous", Set.of()).from(http.getRemoteAddr());
+        audit.denial(anonymous, http.getMethod(), http.getRequestURI(), error.code());
       }
       error.send(http, response);
     } finally {

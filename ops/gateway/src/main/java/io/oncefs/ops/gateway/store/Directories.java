@@ -50,7 +50,7 @@ final class Directories {
     }
     try {
       mkdir(directory);
-    } catch (AlreadyExists there) {
+    } catch (AlreadyExists existing) {
       if (!fs.stat(directory.path()).directory()) {
         throw new NotADirectory(directory.path() + " is a file");
       }

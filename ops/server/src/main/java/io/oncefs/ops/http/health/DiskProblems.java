@@ -15,7 +15,7 @@ final class DiskProblems {
   private static final long FRESH_MILLIS_MAX = 3_000;
 
   private final List<ServerInfo> servers;
-  private final ServerCapacity room;
+  private final ServerCapacity capacity;
   private final List<DiskRow> disks;
 
   /**
@@ -25,10 +25,10 @@ final class DiskProblems {
    */
   DiskProblems(
       List<ServerInfo> servers,
-      ServerCapacity room,
+      ServerCapacity capacity,
       Function<List<ServerInfo>, List<DiskRow>> lookup) {
     this.servers = servers;
-    this.room = room;
+    this.capacity = capacity;
     this.disks =
         lookup.apply(
             servers.stream()
@@ -70,7 +70,7 @@ final class DiskProblems {
 
   /** Describes a store that is short of space. */
   String shortage(ServerInfo store) {
-    return name(store) + " " + room.shortage(store);
+    return name(store) + " " + capacity.shortage(store);
   }
 
   /** Returns the store's address, and its directory if its chunkserver has several. */

@@ -73,7 +73,7 @@ final class FilesPage implements Page {
       return reply instanceof MasterReply.Page page ? listing(caller, page) : failure(reply);
     } catch (IllegalArgumentException malformed) {
       return HttpResponse.failure(400, "INVALID", String.valueOf(malformed.getMessage()));
-    } catch (TimeoutException late) {
+    } catch (TimeoutException timeout) {
       return HttpResponse.failure(503, "UNAVAILABLE", "the masters did not answer in time");
     } catch (ExecutionException defect) {
       throw new IllegalStateException(defect);

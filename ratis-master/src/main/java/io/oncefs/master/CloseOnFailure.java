@@ -5,18 +5,18 @@ import java.util.Deque;
 
 /** Collects opened resources, and closes them in reverse order if a later one fails to open. */
 final class CloseOnFailure {
-  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-  <T extends AutoCloseable> T keep(T part) {
-    parts.push(part);
-    return part;
+  <T extends AutoCloseable> T add(T resource) {
+    resources.push(resource);
+    return resource;
   }
 
-  /** Closes everything; what fails on the way is noted with the reason for closing. */
+  /** Closes every resource, and adds each failure to {@code reason} as a suppressed exception. */
   void closeAll(Exception reason) {
-    while (!parts.isEmpty()) {
+    while (!resources.isEmpty()) {
       try {
-        parts.pop().close();
+        resources.pop().close();
       } catch (Exception alsoFailed) {
         reason.addSuppressed(alsoFailed);
       }

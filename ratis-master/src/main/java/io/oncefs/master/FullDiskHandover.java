@@ -34,12 +34,12 @@ import org.slf4j.LoggerFactory;
  */
 final class FullDiskHandover {
   private static final Logger LOG = LoggerFactory.getLogger(FullDiskHandover.class);
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
-  private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long REPLY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** An election would be over by then, too. */
-  private static final long LEAVE_MILLIS_MAX = 1_000;
+  /** How long a shutdown waits for the transfer. An election would have finished by then. */
+  private static final long SHUTDOWN_WAIT_MILLIS_MAX = 1_000;
 
   private final EventLoop loop;
   private final CommandLog log;
@@ -63,57 +63,57 @@ final class FullDiskHandover {
     this.addresses = addresses;
   }
 
-  /** Looks every second from now on. */
+  /** Starts checking the disk once a second. */
   void start() {
-    loop.after(LOOK_NANOS, this::look);
+    loop.after(CHECK_INTERVAL_NANOS, this::checkDisk);
   }
 
   /**
-   * Has another master lead instead, if this one does and there is one; returns when it leads, or
-   * after a second.
+   * Transfers leadership if this master leads and another healthy voter exists. Returns when the
+   * transfer ends, or after one second.
    */
-  void leave() {
+  void transferBeforeShutdown() {
     if (!log.isReadyLeader()) {
       return;
     }
-    furthest(log.status().peers().stream().filter(FullDiskHandover::mayLead))
+    mostUpToDate(log.status().peers().stream().filter(FullDiskHandover::mayLead))
         .ifPresent(next -> awaitHandOver(next.id()));
   }
 
   private void awaitHandOver(NodeId next) {
     LOG.info("shutting down: transferring leadership to {}", next);
     try {
-      admin.transferLeadership(next).get(LEAVE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+      admin.transferLeadership(next).get(SHUTDOWN_WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException failed) {
       LOG.warn(
           "leadership transfer to {} failed; an election will follow: {}", next, failed.toString());
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void look() {
-    List<LogStatus.Peer> asked = List.of();
+  private void checkDisk() {
+    List<LogStatus.Peer> candidates = List.of();
     if (log.isReadyLeader() && !log.hasRoom() && permitsElection.getAsBoolean()) {
-      asked = log.status().peers().stream().filter(FullDiskHandover::mayLead).toList();
+      candidates = log.status().peers().stream().filter(FullDiskHandover::mayLead).toList();
     }
-    if (asked.isEmpty()) {
+    if (candidates.isEmpty()) {
       start();
       return;
     }
-    Answers answers = new Answers(asked.size());
-    for (LogStatus.Peer each : asked) {
+    ReplyCollector replies = new ReplyCollector(candidates.size());
+    for (LogStatus.Peer each : candidates) {
       String address = addresses.apply(each.id());
       if (address == null) {
-        answers.heard(null);
+        replies.onReply(null);
       } else {
         calls.call(
             address,
             new MasterRequest.Identify(),
-            ANSWER_NANOS,
+            REPLY_TIMEOUT_NANOS,
             CallListener.of(
-                reply -> loop.execute(() -> answers.heard(hasRoom(reply, each) ? each : null)),
-                (failure, detail) -> loop.execute(() -> answers.heard(null))));
+                reply -> loop.execute(() -> replies.onReply(hasRoom(reply, each) ? each : null)),
+                (failure, detail) -> loop.execute(() -> replies.onReply(null))));
       }
     }
   }
@@ -128,29 +128,29 @@ final class FullDiskHandover {
         && identity.nodeId().equals(peer.id().value());
   }
 
-  /** What the others say, until all have. */
-  private final class Answers {
-    private final List<LogStatus.Peer> roomy = new ArrayList<>();
+  /** Collects the other masters' replies, and transfers leadership once all have arrived. */
+  private final class ReplyCollector {
+    private final List<LogStatus.Peer> peersWithSpace = new ArrayList<>();
     private int missing;
 
-    Answers(int asked) {
-      this.missing = asked;
+    ReplyCollector(int candidates) {
+      this.missing = candidates;
     }
 
-    void heard(LogStatus.@Nullable Peer withRoom) {
-      if (withRoom != null) {
-        roomy.add(withRoom);
+    void onReply(LogStatus.@Nullable Peer peerWithSpace) {
+      if (peerWithSpace != null) {
+        peersWithSpace.add(peerWithSpace);
       }
       missing--;
       if (missing == 0) {
-        furthest(roomy.stream())
-            .ifPresentOrElse(each -> handOver(each.id()), FullDiskHandover.this::nobody);
+        mostUpToDate(peersWithSpace.stream())
+            .ifPresentOrElse(each -> handOver(each.id()), FullDiskHandover.this::onNoCandidate);
       }
     }
   }
 
-  /** The one that lacks least of the log. */
-  private static Optional<LogStatus.Peer> furthest(Stream<LogStatus.Peer> peers) {
+  /** Returns the peer whose log is most up to date. */
+  private static Optional<LogStatus.Peer> mostUpToDate(Stream<LogStatus.Peer> peers) {
     return peers.max(Comparator.comparing((LogStatus.Peer each) -> matchIndex(each)));
   }
 
@@ -158,9 +158,9 @@ final class FullDiskHandover {
     return Objects.requireNonNullElse(peer.matchIndex(), -1L);
   }
 
-  private void nobody() {
+  private void onNoCandidate() {
     LOG.warn("the leader's disk is full, and no other running master has free space");
-    loop.after(AGAIN_NANOS, this::look);
+    loop.after(RETRY_NANOS, this::checkDisk);
   }
 
   private void handOver(NodeId next) {
@@ -173,7 +173,7 @@ final class FullDiskHandover {
                   if (failure != null) {
                     LOG.warn("leadership transfer to {} failed: {}", next, failure.getMessage());
                   }
-                  loop.execute(() -> loop.after(AGAIN_NANOS, this::look));
+                  loop.execute(() -> loop.after(RETRY_NANOS, this::checkDisk));
                 });
   }
 }

@@ -13,20 +13,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class MasterAddresses {
   private final CommandLog log;
-  private final Map<NodeId, String> known = new ConcurrentHashMap<>();
+  private final Map<NodeId, String> cache = new ConcurrentHashMap<>();
 
   MasterAddresses(CommandLog log) {
     this.log = log;
   }
 
-  /** host:port of its gRPC service; null if the log does not know it. */
+  /**
+   * Returns the host:port of a master's gRPC service, or null if the log does not know that master.
+   */
   @Nullable String address(NodeId master) {
-    String address = known.get(master);
+    String address = cache.get(master);
     if (address == null) {
       for (LogStatus.Peer each : log.status().peers()) {
-        known.put(each.id(), MasterConfig.masterOfLog(each.address()));
+        cache.put(each.id(), MasterConfig.masterOfLog(each.address()));
       }
-      address = known.get(master);
+      address = cache.get(master);
     }
     return address;
   }

@@ -16,13 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a master process needs to know.
+ * Configures a master process.
  *
- * @param masters host:port of every master's gRPC service; their logs listen one port above
- * @param address this one's, one of {@code masters}
- * @param bindHost local address that its ports are bound to
- * @param directory made absolute, because Ratis cannot send a snapshot from a relative path
- * @param version shown to whoever asks
+ * @param masters host:port of every master's gRPC service; each Raft port is one higher
+ * @param address this master's address, which must be one of {@code masters}
+ * @param bindHost the local address that its ports are bound to
+ * @param directory the data directory; made absolute, because Ratis cannot send a snapshot from a
+ *     relative path
+ * @param version the software version that it reports
  */
 public record MasterConfig(
     ClusterId cluster,
@@ -33,7 +34,7 @@ public record MasterConfig(
     FileOptions defaults,
     long leaseMillis,
     long heartbeatMillis,
-    MaintenanceSettings upkeep,
+    MaintenanceSettings maintenance,
     RaftTiming timing,
     SnapshotPolicy snapshots,
     RocksMemory memory,
@@ -41,7 +42,7 @@ public record MasterConfig(
     SecuritySettings security) {
   private static final long RAFT_REQUEST_SECONDS = 3;
 
-  /** For a master without TLS. */
+  /** Creates the configuration of a master without TLS. */
   public MasterConfig(
       ClusterId cluster,
       List<String> masters,
@@ -51,7 +52,7 @@ public record MasterConfig(
       FileOptions defaults,
       long leaseMillis,
       long heartbeatMillis,
-      MaintenanceSettings upkeep,
+      MaintenanceSettings maintenance,
       RaftTiming timing,
       SnapshotPolicy snapshots,
       RocksMemory memory,
@@ -65,7 +66,7 @@ public record MasterConfig(
         defaults,
         leaseMillis,
         heartbeatMillis,
-        upkeep,
+        maintenance,
         timing,
         snapshots,
         memory,
@@ -84,9 +85,10 @@ public record MasterConfig(
   }
 
   /**
-   * Reads {@code oncefs.*}.
+   * Reads the {@code oncefs.*} keys.
    *
-   * @throws IllegalArgumentException (or Config's own) with the key and what is wrong with it
+   * @throws IllegalArgumentException (or a {@code ConfigException}) naming the invalid key and its
+   *     problem
    */
   public static MasterConfig of(Config root, String version) {
     Config config = root.getConfig("oncefs.master");
@@ -130,7 +132,10 @@ public record MasterConfig(
     return value;
   }
 
-  /** The same with other timing and memory, for several masters in one process. */
+  /**
+   * Returns a copy with other timing and memory settings, for running several masters in one
+   * process.
+   */
   public MasterConfig with(RaftTiming changedTiming, RocksMemory changedMemory) {
     return new MasterConfig(
         cluster,
@@ -141,7 +146,7 @@ public record MasterConfig(
         defaults,
         leaseMillis,
         heartbeatMillis,
-        upkeep,
+        maintenance,
         changedTiming,
         snapshots,
         changedMemory,
@@ -149,12 +154,12 @@ public record MasterConfig(
         security);
   }
 
-  /** The masters as the log knows them. */
+  /** Returns the masters as members of the Raft group. */
   public MasterQuorum quorum() {
     return MasterQuorum.of(cluster, masters.stream().map(MasterConfig::logAddress).toList());
   }
 
-  /** This master among them. */
+  /** Returns this master's entry in {@link #quorum}. */
   public Member self() {
     return quorum().at(logAddress(address)).orElseThrow();
   }
@@ -163,12 +168,12 @@ public record MasterConfig(
     return HostPort.parse(address).port();
   }
 
-  /** Where the log of the master listens whose gRPC service is at this address. */
+  /** Returns the Raft address of the master with this gRPC address. */
   public static String logAddress(String master) {
     return HostPort.parse(master).above(1).toString();
   }
 
-  /** Where the gRPC service of the master is whose log listens at this address. */
+  /** Returns the gRPC address of the master with this Raft address. */
   static String masterOfLog(String log) {
     return HostPort.parse(log).above(-1).toString();
   }

@@ -22,7 +22,7 @@ final class MasterPeerCalls implements PeerCalls {
   private final long timeoutNanos;
 
   /**
-   * @param timeout how long one may take
+   * @param timeout the time limit of one call
    */
   MasterPeerCalls(ClusterId cluster, MasterCalls calls, Duration timeout) {
     this.cluster = cluster;
@@ -32,25 +32,25 @@ final class MasterPeerCalls implements PeerCalls {
 
   @Override
   public void ask(
-      NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Silence> silence) {
+      NodeId node, String logAddress, Consumer<PeerStatus> onStatus, Consumer<Failure> onFailure) {
     calls.call(
         MasterConfig.masterOfLog(logAddress),
         new MasterRequest.Identify(),
         timeoutNanos,
         CallListener.of(
             reply -> {
-              // One that replaced another has its address, and knows nothing of what that promised.
+              // A replacement master has the old one's address but not its votes, so check the id.
               if (reply instanceof MasterReply.Identity identity
                   && identity.term() >= 0
                   && identity.cluster().equals(cluster)
                   && identity.nodeId().equals(node.value())) {
-                answer.accept(new PeerStatus(identity.term(), identity.orphanedAt()));
+                onStatus.accept(new PeerStatus(identity.term(), identity.orphanedAt()));
               } else {
-                silence.accept(Silence.NO_ANSWER);
+                onFailure.accept(Failure.NO_ANSWER);
               }
             },
             (failure, detail) ->
-                silence.accept(
-                    failure == CallFailure.UNREACHABLE ? Silence.GONE : Silence.NO_ANSWER)));
+                onFailure.accept(
+                    failure == CallFailure.UNREACHABLE ? Failure.UNREACHABLE : Failure.NO_ANSWER)));
   }
 }

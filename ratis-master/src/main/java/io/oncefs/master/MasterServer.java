@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running master: tables in RocksDB, the log on Ratis, requests over gRPC. */
+/** Runs a master, with its tables in RocksDB, its log on Ratis, and a gRPC server for requests. */
 public final class MasterServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MasterServer.class);
 
-  /** In its directory; says which process works there. */
+  /** The lock file in the data directory. It names the process that uses the directory. */
   private static final String LOCK = "master.lock";
 
   private final MasterConfig config;
@@ -55,10 +55,10 @@ public final class MasterServer implements AutoCloseable {
   private final MetricRegistry metrics;
   private final Network network;
   private final TableStore tables;
-  private final GrpcMasterCalls asking;
+  private final GrpcMasterCalls masterCalls;
   private final RatisCommandLog log;
-  private final GrpcChunkCalls calls;
-  private final EventLoop handovers;
+  private final GrpcChunkCalls chunkCalls;
+  private final EventLoop handoverLoop;
   private final FullDiskHandover handover;
   private final MasterNode node;
   private final RecentDecisions decisions;
@@ -71,10 +71,10 @@ public final class MasterServer implements AutoCloseable {
       MetricRegistry metrics,
       Network network,
       TableStore tables,
-      GrpcMasterCalls asking,
+      GrpcMasterCalls masterCalls,
       RatisCommandLog log,
-      GrpcChunkCalls calls,
-      EventLoop handovers,
+      GrpcChunkCalls chunkCalls,
+      EventLoop handoverLoop,
       FullDiskHandover handover,
       MasterNode node,
       RecentDecisions decisions,
@@ -85,10 +85,10 @@ public final class MasterServer implements AutoCloseable {
     this.metrics = metrics;
     this.network = network;
     this.tables = tables;
-    this.asking = asking;
+    this.masterCalls = masterCalls;
     this.log = log;
-    this.calls = calls;
-    this.handovers = handovers;
+    this.chunkCalls = chunkCalls;
+    this.handoverLoop = handoverLoop;
     this.handover = handover;
     this.node = node;
     this.decisions = decisions;
@@ -97,10 +97,10 @@ public final class MasterServer implements AutoCloseable {
   }
 
   /**
-   * Starts on a formatted directory.
+   * Starts a master on a formatted directory.
    *
    * @throws IOException if the directory is refused or in use, or a port is in use; the message
-   *     says which command mends it
+   *     names the command that fixes it
    */
   public static MasterServer start(MasterConfig config, FaultHandler faults) throws IOException {
     Credentials credentials =
@@ -110,11 +110,11 @@ public final class MasterServer implements AutoCloseable {
     RealHost host = new RealHost(faults);
     MetricRegistry metrics = new MetricRegistry();
     CloseOnFailure opened = new CloseOnFailure();
-    opened.keep(lock);
+    opened.add(lock);
     try {
       storage.requireRoom();
-      Network network = opened.keep(Network.openForServer(host, credentials));
-      TableStore tables = opened.keep(RocksTables.open(storage.tables(), config.memory()));
+      Network network = opened.add(Network.openForServer(host, credentials));
+      TableStore tables = opened.add(RocksTables.open(storage.tables(), config.memory()));
       RecentDecisions decisions = new RecentDecisions();
       MasterState state = new MasterState(tables, decisions::add);
       RatisConfig raft =
@@ -124,9 +124,9 @@ public final class MasterServer implements AutoCloseable {
               .withSnapshots(config.snapshots())
               .withTls(
                   credentials.isEnabled() ? new RaftPortSecurity(network.authenticator()) : null);
-      GrpcMasterCalls asking = opened.keep(new GrpcMasterCalls(network));
-      MasterPeerCalls others =
-          new MasterPeerCalls(config.cluster(), asking, config.timing().electionMin());
+      GrpcMasterCalls masterCalls = opened.add(new GrpcMasterCalls(network));
+      MasterPeerCalls peerCalls =
+          new MasterPeerCalls(config.cluster(), masterCalls, config.timing().electionMin());
       DescriptorBudget budget = DescriptorBudget.ofProcess();
       ConnectionLimit raftLimit =
           new ConnectionLimit(
@@ -135,19 +135,26 @@ public final class MasterServer implements AutoCloseable {
               host.clock(),
               refusals(metrics, "raft")::inc);
       RatisCommandLog log =
-          opened.keep(
-              RatisCommandLog.start(raft, storage, tables, state::apply, others, raftLimit, host));
-      GrpcChunkCalls calls = opened.keep(new GrpcChunkCalls(network));
+          opened.add(
+              RatisCommandLog.start(
+                  raft, storage, tables, state::apply, peerCalls, raftLimit, host));
+      GrpcChunkCalls chunkCalls = opened.add(new GrpcChunkCalls(network));
       NodeSettings settings = settings(config, storage.self().id(), log);
       MasterNode node =
-          opened.keep(
+          opened.add(
               new MasterNode(
-                  settings, host, calls, asking, log, tables, new MasterMetrics(metrics)));
+                  settings,
+                  host,
+                  chunkCalls,
+                  masterCalls,
+                  log,
+                  tables,
+                  new MasterMetrics(metrics)));
       node.start();
       SecureMasterService secure = null;
       if (credentials.isEnabled()) {
         secure =
-            opened.keep(
+            opened.add(
                 new SecureMasterService(
                     node,
                     config.security(),
@@ -158,20 +165,37 @@ public final class MasterServer implements AutoCloseable {
                     host));
         secure.start();
       }
-      EventLoop handovers = opened.keep(host.newLoop("handover"));
+      EventLoop handoverLoop = opened.add(host.newLoop("handover"));
       FullDiskHandover handover =
           new FullDiskHandover(
-              handovers, log, log, log::permitsElection, asking, new MasterAddresses(log)::address);
+              handoverLoop,
+              log,
+              log,
+              log::permitsElection,
+              masterCalls,
+              new MasterAddresses(log)::address);
       handover.start();
       BindAddress bind = new BindAddress(config.bindHost(), config.port(), "oncefs.master.address");
       GrpcLimits limits = GrpcLimits.of(budget, host.clock(), refusals(metrics, "grpc")::inc);
       metrics.gauge("master.client-connections", () -> (Gauge<Integer>) limits.clients()::open);
       metrics.gauge("master.client-connections-max", () -> (Gauge<Integer>) limits.clients()::max);
       GrpcServer server =
-          opened.keep(GrpcServer.forMaster(network, bind, secure == null ? node : secure, limits));
+          opened.add(GrpcServer.forMaster(network, bind, secure == null ? node : secure, limits));
       return new MasterServer(
-          config, lock, metrics, network, tables, asking, log, calls, handovers, handover, node,
-          decisions, secure, server);
+          config,
+          lock,
+          metrics,
+          network,
+          tables,
+          masterCalls,
+          log,
+          chunkCalls,
+          handoverLoop,
+          handover,
+          node,
+          decisions,
+          secure,
+          server);
     } catch (IOException | RuntimeException failed) {
       opened.closeAll(failed);
       throw failed;
@@ -191,14 +215,14 @@ public final class MasterServer implements AutoCloseable {
         config.defaults(),
         config.leaseMillis(),
         config.heartbeatMillis(),
-        config.upkeep());
+        config.maintenance());
   }
 
   public MasterConfig config() {
     return config;
   }
 
-  /** Its id in the quorum. */
+  /** Returns this master's id in the Raft group. */
   public String id() {
     return log.status().node().value();
   }
@@ -207,7 +231,7 @@ public final class MasterServer implements AutoCloseable {
     return metrics;
   }
 
-  /** Answers requests that arrive by another way than the gRPC port. */
+  /** Returns the service for requests that do not arrive on the gRPC port. */
   public MasterService service() {
     return secure == null
         ? node
@@ -248,43 +272,45 @@ public final class MasterServer implements AutoCloseable {
     return log;
   }
 
-  /** The node and its cluster as it saw them a second ago; at once. */
+  /**
+   * Returns the status of the node and its cluster, which is about a second old. Does not block.
+   */
   public NodeStatus status() {
     return node.status();
   }
 
   /**
-   * To be called before {@link #close} where the other masters go on: has one of them lead if this
-   * one does, so that nobody waits for an election. Takes a second at most.
+   * Transfers leadership if this master leads, so that clients do not wait for an election. Call it
+   * before {@link #close} when the other masters keep running. Takes at most one second.
    */
   public void handOver() {
-    handover.leave();
+    handover.transferBeforeShutdown();
   }
 
-  /** Takes nothing more, finishes what is being answered, and closes everything in order. */
+  /** Stops accepting requests, finishes those in progress, and closes all resources in order. */
   @Override
   public void close() {
     server.close();
-    handovers.close();
+    handoverLoop.close();
     closeSecurity();
     node.close();
     log.close();
-    end();
+    closeResources();
   }
 
-  /** Ends at once: no goodbye to the other masters, nothing flushed that is not durable yet. */
+  /** Stops as a crash would, without notifying the other masters or flushing anything. */
   public void kill() {
-    handovers.close();
+    handoverLoop.close();
     closeSecurity();
     node.close();
     server.kill();
     log.kill();
-    end();
+    closeResources();
   }
 
-  private void end() {
-    calls.close();
-    asking.close();
+  private void closeResources() {
+    chunkCalls.close();
+    masterCalls.close();
     tables.close();
     network.close();
     try {

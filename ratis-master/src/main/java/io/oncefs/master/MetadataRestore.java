@@ -22,16 +22,17 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Makes the first master of a new quorum out of what is left of a lost one: the directory of a
- * master, or a copied snapshot. What is left stays as it is; work is done on a copy.
+ * Creates the first master of a new quorum from the remains of a lost one: a master's directory or
+ * a backup. It works on a copy, and leaves the source unchanged.
  */
 public final class MetadataRestore {
-  /** More than masters can give in a minute. */
-  private static final long IDS_A_MINUTE = 1L << 32;
+  /** Exceeds the number of ids that masters can allocate in a minute. */
+  private static final long IDS_PER_MINUTE = 1L << 32;
 
-  private static final long IDS_A_MILLISECOND = IDS_A_MINUTE / Duration.ofMinutes(1).toMillis() + 1;
+  private static final long IDS_PER_MILLISECOND =
+      IDS_PER_MINUTE / Duration.ofMinutes(1).toMillis() + 1;
 
-  private static final Instant FIRST = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant ID_EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
   private final ClusterId cluster;
   private final String logAddress;
@@ -39,10 +40,10 @@ public final class MetadataRestore {
   private final Host host;
 
   /**
-   * For one cluster.
+   * Prepares a restore of one cluster.
    *
-   * @param logAddress host:port where the log of the new master will listen
-   * @param beyondChunk no id up to this one is given to a chunk; 0 if nobody knows of one
+   * @param logAddress host:port of the new master's Raft port
+   * @param beyondChunk new chunks get ids above this one; 0 if there is no such constraint
    */
   public MetadataRestore(ClusterId cluster, String logAddress, long beyondChunk, Host host) {
     this.cluster = cluster;
@@ -52,14 +53,14 @@ public final class MetadataRestore {
   }
 
   /**
-   * What came of it.
+   * Describes a completed restore.
    *
-   * @param position the last entry that is in the state
-   * @param replayed entries that were only in the log of the survivor, committed or not
+   * @param position the last log entry that the restored state includes
+   * @param replayed the number of entries, committed or not, that were only in the survivor's log
    */
   public record Restored(MasterIdentity identity, AppliedPosition position, long replayed) {}
 
-  /** The cluster whose state is there, as it says itself. */
+  /** Returns the id of the cluster that a master directory or a backup belongs to. */
   public static String clusterIn(Path source) throws IOException {
     var master = MasterStorage.identityIn(source);
     return master.isPresent()
@@ -71,15 +72,15 @@ public final class MetadataRestore {
   }
 
   /**
-   * Makes {@code target}, which must be empty.
+   * Restores into {@code target}, which must be empty.
    *
-   * @throws IOException if the source is damaged, or of another cluster
+   * @throws IOException if the source is damaged or belongs to another cluster
    */
   public Restored restore(Path source, Path target) throws IOException {
-    String found = clusterIn(source);
-    if (!found.equals(cluster.toString())) {
+    String owner = clusterIn(source);
+    if (!owner.equals(cluster.toString())) {
       throw new IOException(
-          source + " belongs to another cluster (expected " + cluster + ", found " + found + ")");
+          source + " belongs to another cluster (expected " + cluster + ", found " + owner + ")");
     }
     Path work = MasterDirectory.scratch(target, "work");
     DurableFiles.deleteTree(work);
@@ -95,17 +96,17 @@ public final class MetadataRestore {
 
   private Restored fromMaster(Path source, Path work, Path target) throws IOException {
     copyData(source, work);
-    MasterStorage remains = UnsafeRecovery.remains(work);
-    try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
+    MasterStorage survivor = UnsafeRecovery.openCopy(work);
+    try (TableStore tables = RocksTables.open(survivor.tables(), RocksMemory.small())) {
       MasterState state = new MasterState(tables);
-      UnsafeRecovery.Extent extent = new UnsafeRecovery(remains, tables, state::apply).replay();
-      return found(tables, state, extent, target);
+      UnsafeRecovery.Replay replay = new UnsafeRecovery(survivor, tables, state::apply).replay();
+      return createMaster(tables, state, replay, target);
     }
   }
 
   private Restored fromSnapshot(Path source, Path work, Path target) throws IOException {
     Path real = source.toRealPath();
-    // Under its name, which may be all that says where it ends.
+    // Keep the directory's name, which may be the only record of the snapshot's position.
     Path copy = work.resolve("backup").resolve(real.getFileName());
     copyData(real, copy);
     try (TableStore tables = RocksTables.open(work, RocksMemory.small())) {
@@ -119,8 +120,8 @@ public final class MetadataRestore {
                 + "): if it is damaged, name another backup with --from",
             unusable);
       }
-      return found(
-          tables, new MasterState(tables), new UnsafeRecovery.Extent(tables.applied(), 0), target);
+      return createMaster(
+          tables, new MasterState(tables), new UnsafeRecovery.Replay(tables.applied(), 0), target);
     }
   }
 
@@ -131,26 +132,27 @@ public final class MetadataRestore {
     }
   }
 
-  private Restored found(
-      TableStore tables, MasterState state, UnsafeRecovery.Extent extent, Path target)
+  private Restored createMaster(
+      TableStore tables, MasterState state, UnsafeRecovery.Replay replay, Path target)
       throws IOException {
-    AppliedPosition last = extent.position();
-    long floor = MasterState.behind(beyondChunk, idsLeftOut(host.clock().wallMillis()));
+    AppliedPosition last = replay.position();
+    long floor = MasterState.skipPast(beyondChunk, idFloor(host.clock().wallMillis()));
     tables.apply(
-        new AppliedPosition(last.term(), last.index() + 1), () -> state.leaveOutIds(floor));
+        new AppliedPosition(last.term(), last.index() + 1), () -> state.skipIdsAfterRestore(floor));
     MasterIdentity identity =
-        UnsafeRecovery.found(
+        UnsafeRecovery.formatFirstMaster(
             target, cluster, logAddress, host.entropy().nextId(), host.entropy().nextId(), tables);
-    return new Restored(identity, last, extent.replayed());
+    return new Restored(identity, last, replay.replayed());
   }
 
   /**
-   * The ids below a number that rises with the clock, faster than masters give them: so it is
-   * beyond all that were given after earlier restores, whatever those began with. With a clock that
-   * is behind it may be too low: chunkservers are refused then, and say how high it has to be.
+   * Returns the lowest id that the restored cluster may allocate. It grows with the wall clock
+   * faster than masters allocate ids, so it exceeds every id allocated after an earlier restore. If
+   * the clock is behind, it may be too low. Chunkservers are then refused, and the error names the
+   * required value.
    */
-  static long idsLeftOut(long wallMillis) {
-    long millis = wallMillis - FIRST.toEpochMilli();
-    return Math.max(IDS_A_MINUTE, Math.multiplyExact(millis, IDS_A_MILLISECOND));
+  static long idFloor(long wallMillis) {
+    long millis = wallMillis - ID_EPOCH.toEpochMilli();
+    return Math.max(IDS_PER_MINUTE, Math.multiplyExact(millis, IDS_PER_MILLISECOND));
   }
 }

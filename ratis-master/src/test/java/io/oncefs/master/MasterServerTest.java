@@ -258,10 +258,10 @@ class MasterServerTest {
   /** The masters of the first attempt have given ids, too. */
   @Test
   void anotherRestoreFromTheSameBackupGivesOtherIds() {
-    long first = MetadataRestore.idsLeftOut(1_800_000_000_000L);
-    long second = MetadataRestore.idsLeftOut(1_800_000_060_000L);
+    long first = MetadataRestore.idFloor(1_800_000_000_000L);
+    long second = MetadataRestore.idFloor(1_800_000_060_000L);
     assertTrue(second - first >= 1L << 32, () -> first + " and " + second);
-    assertEquals(1L << 32, MetadataRestore.idsLeftOut(0), "with a clock that was never set");
+    assertEquals(1L << 32, MetadataRestore.idFloor(0), "with a clock that was never set");
   }
 
   private MasterReply.Status create(long number, String path) {

@@ -74,7 +74,8 @@ class MetadataRestoreTest {
         earlierManifests.add(Files.readAllBytes(manifest(directory.resolve(name))));
         assertInstanceOf(Result.Entry.class, create(tables, "/" + name));
       }
-      UnsafeRecovery.found(lost, CLUSTER, LOG, new Id128(1, 2), new Id128(3, 4), tables);
+      UnsafeRecovery.formatFirstMaster(
+          lost, CLUSTER, LOG, new Id128(1, 2), new Id128(3, 4), tables);
     }
     backup = backUp(lost);
   }
@@ -207,7 +208,7 @@ class MetadataRestoreTest {
 
   /** At the tables that this master would start with. */
   private static <T> T look(Path master, Function<TableStore, T> body) throws IOException {
-    MasterStorage storage = UnsafeRecovery.remains(master);
+    MasterStorage storage = UnsafeRecovery.openCopy(master);
     try (TableStore tables = RocksTables.open(storage.tables(), RocksMemory.small())) {
       new UnsafeRecovery(storage, tables, new MasterState(tables)::apply).replay();
       return body.apply(tables);

@@ -21,8 +21,8 @@ public record MaintenanceSettings(
     long censusMillis,
     double balanceThreshold) {
   /**
-   * A day of trash, two minutes of patience, four copies at a time, a census each hour, a tenth of
-   * the space.
+   * Keeps trash for a day, re-replicates after two minutes with four copies at a time, lists
+   * replicas hourly, and balances to within 10%.
    */
   public static final MaintenanceSettings DEFAULT =
       new MaintenanceSettings(86_400_000, 120_000, 4, 3_600_000, 0.1);

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a master counts. Durations are measured by its own clock. */
+/** Records the metrics of a master. Durations are measured with its own clock. */
 public final class MasterMetrics {
   private static final String PREFIX = "master.";
 
@@ -27,8 +27,8 @@ public final class MasterMetrics {
   }
 
   void logged(Command command, long nanos, boolean success) {
-    Object what = command instanceof Command.Change change ? change.change() : command;
-    String kind = what.getClass().getSimpleName();
+    Object subject = command instanceof Command.Change change ? change.change() : command;
+    String kind = subject.getClass().getSimpleName();
     if (success) {
       registry
           .timer(labelled("commands", "kind", kind), BucketedTimer::new)
@@ -42,7 +42,7 @@ public final class MasterMetrics {
     registry.counter(PREFIX + "requests-repeated").inc();
   }
 
-  /** A chunk was sealed. */
+  /** Records the duration of a seal. */
   public void sealed(SealReason reason, long nanos) {
     registry
         .timer(
@@ -50,17 +50,23 @@ public final class MasterMetrics {
         .update(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** A tail was opened with that many replicas. */
+  /**
+   * Counts an opened tail.
+   *
+   * @param full whether it has as many replicas as its file asks for
+   */
   public void tailOpened(boolean full) {
     registry.counter(PREFIX + (full ? "tails-opened" : "tails-opened-under-goal")).inc();
   }
 
-  /** A replica broke its word. */
+  /**
+   * Counts a replica that violated the protocol, for example by losing data that it had voted for.
+   */
   public void alarm() {
     registry.counter(PREFIX + "alarms").inc();
   }
 
-  /** A replica was found to be damaged, different or lost. */
+  /** Counts a replica that was found to be damaged, different or lost. */
   public void badReplica() {
     registry.counter(PREFIX + "bad-replicas").inc();
   }
@@ -69,12 +75,12 @@ public final class MasterMetrics {
     registry.counter(PREFIX + "heartbeats").inc();
   }
 
-  /** A number read when somebody asks; null while it is not known. */
+  /** Registers a gauge. Its value is null while it is unknown. */
   public void gauge(String name, Supplier<@Nullable Long> value) {
     registry.gauge(PREFIX + name, () -> (Gauge<@Nullable Long>) value::get);
   }
 
-  /** A count that is kept elsewhere, and read when somebody asks. */
+  /** Registers a counter whose value is maintained elsewhere. */
   public void counter(String name, LongSupplier count) {
     registry.counter(
         PREFIX + name,

@@ -6,12 +6,12 @@ import io.oncefs.master.model.Result;
 /** Describes the result of proposing a command to the Raft log. */
 public sealed interface ProposalResult {
   /**
-   * It is in the log, and this node has applied it.
+   * The command is in the log, and this node has applied it.
    *
-   * @param repeated whether the request had been carried out before
+   * @param repeated whether the request had already been applied by an earlier entry
    */
   record Applied(Result result, boolean repeated) implements ProposalResult {}
 
-  /** It is not known to be in the log; the exception says whether it may be. */
-  record Lost(LogException why) implements ProposalResult {}
+  /** The command is not known to be in the log. The cause says whether it may be. */
+  record Lost(LogException cause) implements ProposalResult {}
 }

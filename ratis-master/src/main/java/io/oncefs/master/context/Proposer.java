@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stamps commands and logs them while this node leads. Used on the node's loop, and every answer is
- * given there.
+ * Timestamps commands and proposes them to the log while this node leads. It must be called on the
+ * node's event loop, and it delivers its results there.
  */
 public final class Proposer {
   private final NodeId self;
@@ -28,7 +28,7 @@ public final class Proposer {
   private final EventLoop loop;
   private final Clock clock;
   private final MasterMetrics metrics;
-  private @Nullable Reign reign;
+  private @Nullable Leadership leadership;
 
   public Proposer(NodeId self, CommandLog log, EventLoop loop, Clock clock, MasterMetrics metrics) {
     this.self = self;
@@ -39,37 +39,40 @@ public final class Proposer {
   }
 
   /**
-   * This node leads from now on.
+   * Starts a period of leadership.
    *
-   * @param ledMillis what the state has it at
+   * @param clusterTimeMillis the cluster time that the tables hold
    */
-  public void begin(long ledMillis) {
-    reign = new Reign(ledMillis, clock.nanos());
+  public void begin(long clusterTimeMillis) {
+    leadership = new Leadership(clusterTimeMillis, clock.nanos());
   }
 
   public void end() {
-    reign = null;
+    leadership = null;
   }
 
-  public boolean leads() {
-    return reign != null;
+  public boolean isLeader() {
+    return leadership != null;
   }
 
-  /** For how long the cluster has had a leader; 0 if this node does not lead. */
-  public long ledMillis() {
-    Reign current = reign;
-    return current == null ? 0 : current.ledMillis(clock.nanos());
+  /** Returns the current cluster time, or 0 if this node does not lead. */
+  public long clusterTimeMillis() {
+    Leadership current = leadership;
+    return current == null ? 0 : current.clusterTimeMillis(clock.nanos());
   }
 
-  /** Logs a command; the answer comes on the loop, once this node has applied it. */
+  /**
+   * Proposes a command. The callback runs once this node has applied it, or the proposal has
+   * failed.
+   */
   public void propose(Command command, Consumer<ProposalResult> answer) {
-    Reign current = reign;
+    Leadership current = leadership;
     if (current == null) {
       answer.accept(notLeading());
       return;
     }
     long startNanos = clock.nanos();
-    Stamp stamp = new Stamp(clock.wallMillis(), current.ledMillis(startNanos));
+    Stamp stamp = new Stamp(clock.wallMillis(), current.clusterTimeMillis(startNanos));
     byte[] entry = EntryCodec.encode(new LogEntry(stamp, command));
     var unused =
         log.submit(entry)
@@ -82,7 +85,10 @@ public final class Proposer {
                         }));
   }
 
-  /** Why nothing can be proposed here, and who leads instead. */
+  /**
+   * Returns the result for a proposal on a node that does not lead. It names the leader if one is
+   * known.
+   */
   public ProposalResult.Lost notLeading() {
     NodeId leader = log.status().leader();
     return new ProposalResult.Lost(
@@ -102,7 +108,7 @@ public final class Proposer {
     return new ProposalResult.Lost(logFailure(failure));
   }
 
-  /** The log fails futures with its own exceptions only. */
+  /** Unwraps the failure of a log call, which must be a {@link LogException}. */
   public static LogException logFailure(@Nullable Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -114,9 +120,9 @@ public final class Proposer {
     throw new InvariantBroken("a call to the Raft log failed: " + cause);
   }
 
-  private record Reign(long ledMillis, long startNanos) {
-    long ledMillis(long nowNanos) {
-      return ledMillis + Math.max(0, nowNanos - startNanos) / 1_000_000;
+  private record Leadership(long clusterTimeMillis, long startNanos) {
+    long clusterTimeMillis(long nowNanos) {
+      return clusterTimeMillis + Math.max(0, nowNanos - startNanos) / 1_000_000;
     }
   }
 }

@@ -13,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  * tables of one cluster only. Thread-safe.
  */
 final class ServerListCache {
-  private volatile @Nullable Read last;
+  private volatile @Nullable Entry last;
 
-  private record Read(long changes, ServerList roster) {}
+  private record Entry(long changes, ServerList serverList) {}
 
-  /** What the rows say, which may be older ones than those that were asked before. */
-  ServerList at(RowSource rows) {
+  /** Returns the server list in these rows, which may be older than the rows of an earlier call. */
+  ServerList get(RowSource rows) {
     long changes = Counters.read(rows, Counter.SERVER_CHANGES);
-    Read known = last;
-    if (known != null && known.changes == changes) {
-      return known.roster;
+    Entry cached = last;
+    if (cached != null && cached.changes == changes) {
+      return cached.serverList;
     }
-    ServerList roster = new ServerList(new Registry(rows));
-    last = new Read(changes, roster);
-    return roster;
+    ServerList serverList = new ServerList(new Registry(rows));
+    last = new Entry(changes, serverList);
+    return serverList;
   }
 }

@@ -9,19 +9,21 @@ import java.util.function.Function;
 /** Runs short reads against the state that this master has applied. */
 public final class TableViews {
   private final TableStore tables;
-  private final ServerListCache rosters = new ServerListCache();
+  private final ServerListCache serverLists = new ServerListCache();
 
   public TableViews(TableStore tables) {
     this.tables = tables;
   }
 
-  /** The registered servers as these rows show them, decoded once for each change. */
-  public ServerList roster(RowSource rows) {
-    return rosters.at(rows);
+  /**
+   * Returns the registered chunkservers in these rows. The list is cached until a server changes.
+   */
+  public ServerList serverList(RowSource rows) {
+    return serverLists.get(rows);
   }
 
-  /** Runs the body on one frozen moment; nothing it returns may refer to the rows. */
-  public <T> T look(Function<RowSource, T> body) {
+  /** Runs the body against a point-in-time view. Its result must not refer to the view. */
+  public <T> T read(Function<RowSource, T> body) {
     try (ReadView view = tables.view()) {
       return body.apply(view::rows);
     }

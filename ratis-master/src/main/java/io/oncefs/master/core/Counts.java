@@ -9,18 +9,18 @@ import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.tables.Cursor;
 
 /**
- * How much is in the state. Walks stop at {@link #COUNT_MAX}.
+ * Summarizes the size of the master's state. Counts that need a scan stop at {@link #COUNT_MAX}.
  *
- * @param filesEver files and directories ever made
+ * @param filesEver files and directories ever created
  * @param chunksEver chunks ever opened
- * @param openChunks without a decision
- * @param unconfirmedSeals replicas that have not confirmed a decision
- * @param trashed deletions that can be taken back
- * @param deletedTrees that wait to be cleared away
- * @param garbageCopies that servers are to drop
- * @param arrivingCopies that servers are to make
- * @param requests remembered results
- * @param balancing whether replicas are moved from full servers to empty ones
+ * @param openChunks chunks that are not sealed
+ * @param unconfirmedSeals replicas that have not confirmed a seal
+ * @param trashed deletions that can be undone
+ * @param deletedTrees permanently deleted trees whose rows are not reclaimed yet
+ * @param garbageCopies replicas that chunkservers are ordered to delete
+ * @param arrivingCopies replicas that chunkservers are ordered to copy
+ * @param requests results that are remembered for retries
+ * @param balancing whether the balancer is enabled
  */
 public record Counts(
     long filesEver,
@@ -33,25 +33,24 @@ public record Counts(
     long arrivingCopies,
     long requests,
     boolean balancing) {
-  /** Where counting by walking ends. */
+  /** The most rows that a scan counts. */
   public static final int COUNT_MAX = 10_000;
 
-  /** Counts what these rows show. */
   public static Counts of(RowSource rows) {
     return new Counts(
         Counters.read(rows, Counter.NEXT_FILE) - 2,
         Counters.read(rows, Counter.NEXT_CHUNK) - 1,
-        walk(rows.rows(ChunkTables.OPEN).scan(null, null)),
-        walk(rows.rows(ChunkTables.UNCONFIRMED).scan(null, null)),
-        walk(rows.rows(NamespaceTables.TRASH).scan(null, null)),
-        walk(rows.rows(NamespaceTables.DETACHED).scan(null, null)),
-        walk(rows.rows(ChunkTables.GARBAGE).scan(null, null)),
-        walk(rows.rows(ChunkTables.ARRIVING).scan(null, null)),
+        countRows(rows.rows(ChunkTables.OPEN).scan(null, null)),
+        countRows(rows.rows(ChunkTables.UNCONFIRMED).scan(null, null)),
+        countRows(rows.rows(NamespaceTables.TRASH).scan(null, null)),
+        countRows(rows.rows(NamespaceTables.DETACHED).scan(null, null)),
+        countRows(rows.rows(ChunkTables.GARBAGE).scan(null, null)),
+        countRows(rows.rows(ChunkTables.ARRIVING).scan(null, null)),
         Counters.read(rows, Counter.REQUESTS),
         Counters.read(rows, Counter.BALANCING_OFF) == 0);
   }
 
-  private static long walk(Cursor<?, ?> cursor) {
+  private static long countRows(Cursor<?, ?> cursor) {
     return Scans.keys(cursor, COUNT_MAX).size();
   }
 }

@@ -5,8 +5,8 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.chunks.FileExtent;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
@@ -37,15 +37,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What holds between the tables after every entry (see ops/docs/protocol.md). It reads everything:
- * for tests, the simulator and checks on demand.
+ * Checks the invariants that hold between the tables after every entry (see ops/docs/protocol.md).
+ * It reads all rows, so it is meant for tests, the simulator and on-demand checks.
  */
 public final class Invariants {
   private final RowSource rows;
   private final FileTree tree;
   private final ChunkIndex chunks;
   private final Set<FileId> trashed = new HashSet<>();
-  private final Set<Copy> valid = new HashSet<>();
+  private final Set<ReplicaKey> valid = new HashSet<>();
   private final Map<Reference, Long> references = new HashMap<>();
   private final List<String> broken = new ArrayList<>();
 
@@ -55,22 +55,22 @@ public final class Invariants {
     this.chunks = new ChunkIndex(rows);
   }
 
-  /** What is wrong, one line each; empty if all is well. */
+  /** Returns one line for each violation. */
   public static List<String> broken(RowSource rows) {
     Invariants check = new Invariants(rows);
-    check.trash();
-    check.names();
-    check.files();
-    check.references();
-    check.everyChunk();
-    check.validByStore();
-    check.orders();
+    check.checkTrash();
+    check.checkNames();
+    check.checkFiles();
+    check.checkReferences();
+    check.checkChunks();
+    check.checkValidReplicaIndex();
+    check.checkOrders();
     check.broken.addAll(new TransactionIndex(rows).broken());
     return check.broken;
   }
 
   /**
-   * @param message in parts: put together only if it is needed, which is never
+   * @param message the parts of the message, which are joined only if the check fails
    */
   private void require(boolean holds, @Nullable Object... message) {
     if (!holds) {
@@ -82,7 +82,7 @@ public final class Invariants {
     }
   }
 
-  private void trash() {
+  private void checkTrash() {
     for (TrashRow each :
         Scans.values(rows.rows(NamespaceTables.TRASH).scan(null, null), Integer.MAX_VALUE)) {
       trashed.add(each.file());
@@ -90,7 +90,7 @@ public final class Invariants {
     }
   }
 
-  private void names() {
+  private void checkNames() {
     try (Cursor<ChildKey, FileId> cursor = rows.rows(NamespaceTables.CHILDREN).scan(null, null)) {
       while (cursor.next()) {
         ChildKey key = cursor.key();
@@ -104,7 +104,7 @@ public final class Invariants {
     }
   }
 
-  private void files() {
+  private void checkFiles() {
     try (Cursor<FileId, FileRow> cursor = rows.rows(NamespaceTables.FILES).scan(null, null)) {
       while (cursor.next()) {
         FileRow file = cursor.value();
@@ -116,29 +116,32 @@ public final class Invariants {
           require(
               detached != (file.id().equals(FileRow.ROOT) || tree.isStaged(file.id())),
               file,
-              " is nowhere");
+              " has no parent, and is not the root, staged or deleted");
         } else {
           FileId child = rows.rows(NamespaceTables.CHILDREN).get(new ChildKey(parent, file.name()));
           require(file.id().equals(child) && !detached, file, " is not under its name");
           require(
               tree.existing(parent)
                   .below()
-                  .covers(MaxSubtreePath.through(file.name(), file.below())),
+                  .covers(MaxSubtreePath.ofChild(file.name(), file.below())),
               file,
-              " reaches further down than its directory knows");
+              " exceeds the path bound of its directory");
         }
-        tiles(file, rows.rows(NamespaceTables.DETACHED).get(file.id()) != null);
-        usage(file);
+        checkExtents(file, rows.rows(NamespaceTables.DETACHED).get(file.id()) != null);
+        checkUsage(file);
       }
     }
   }
 
-  /** Its extents lie back to back, only the last may be open, and the row sums them up. */
-  private void tiles(FileRow file, boolean beingCleared) {
+  /**
+   * Checks that a file's extents are contiguous, that only the last is open, and that its row
+   * agrees with them.
+   */
+  private void checkExtents(FileRow file, boolean beingReclaimed) {
     FileEdits edits = file.edits();
     List<FileExtent> extents = chunks.firstExtents(file.id(), Integer.MAX_VALUE);
     long end = extents.isEmpty() ? edits.firstOffset() : extents.get(0).start();
-    require(beingCleared || end <= edits.firstOffset(), file, " starts at ", end);
+    require(beingReclaimed || end <= edits.firstOffset(), file, " starts at ", end);
     ChunkRow last = null;
     for (FileExtent extent : extents) {
       ChunkRow chunk = extent.chunk();
@@ -174,7 +177,7 @@ public final class Invariants {
         file,
         " ends with ",
         last);
-    if (!beingCleared) {
+    if (!beingReclaimed) {
       require(file.sealedLength() == end, file, " is sealed up to ", end);
       ChunkId inherited = last != null && last.isOpen() ? last.predecessor() : file.lastChunk();
       require(
@@ -186,10 +189,10 @@ public final class Invariants {
   }
 
   /**
-   * Exactly the chunks that some file refers to exist, and the references to shared ones are
+   * Checks that exactly the referenced chunks exist, and that references to shared chunks are
    * counted correctly.
    */
-  private void references() {
+  private void checkReferences() {
     Set<ChunkId> referenced = new HashSet<>();
     Map<Reference, Long> toShared = new HashMap<>();
     references.forEach(
@@ -222,8 +225,8 @@ public final class Invariants {
     }
   }
 
-  /** A directory's usage is the sum of the entries that it includes. */
-  private void usage(FileRow directory) {
+  /** Checks that a directory's usage is the sum of the entries that it includes. */
+  private void checkUsage(FileRow directory) {
     UsageRow row = rows.rows(NamespaceTables.USAGE).get(directory.id());
     require(
         rows.rows(NamespaceTables.QUOTAS).get(directory.id()) == null
@@ -250,54 +253,59 @@ public final class Invariants {
     return one == null ? other == null : one.equals(other);
   }
 
-  private void everyChunk() {
+  private void checkChunks() {
     long next = Counters.read(rows, Counter.NEXT_CHUNK);
     try (Cursor<ChunkId, ChunkRow> cursor = rows.rows(ChunkTables.CHUNKS).scan(null, null)) {
       while (cursor.next()) {
         ChunkRow chunk = cursor.value();
-        require(chunk.id().value() < next, chunk, " was never given");
+        require(chunk.id().value() < next, chunk, " has an id that was never allocated");
         require(
             chunk.isOpen() == (rows.rows(ChunkTables.OPEN).get(chunk.id()) != null),
             chunk,
             " and the list of open chunks differ");
-        replicas(chunk);
+        checkReplicas(chunk);
       }
     }
-    planned(next);
+    checkPlannedChunks(next);
   }
 
-  /** What may follow open chunks is no chunk yet, and was given once. */
-  private void planned(long next) {
+  /** Checks that each planned id follows an open chunk, is unique, and names no existing chunk. */
+  private void checkPlannedChunks(long next) {
     Set<Long> ids = new HashSet<>();
     try (Cursor<ChunkId, Long> cursor = rows.rows(ChunkTables.PLANNED).scan(null, null)) {
       while (cursor.next()) {
         ChunkRow before = chunks.row(cursor.key());
         require(
-            before != null && before.isOpen(), cursor.key(), " is not open, but planned behind");
+            before != null && before.isOpen(),
+            cursor.key(),
+            " is not open, but has a planned successor");
         require(
             cursor.value() < next
                 && ids.add(cursor.value())
                 && chunks.row(new ChunkId(cursor.value())) == null,
             cursor.value(),
-            " is planned, and is or was something else");
+            " is planned, but is unallocated or already in use");
       }
     }
   }
 
-  /** What is known by store is what the chunks say. */
-  private void validByStore() {
-    Set<Copy> known =
+  /** Checks that the index of valid replicas by store agrees with the chunk rows. */
+  private void checkValidReplicaIndex() {
+    Set<ReplicaKey> indexed =
         new HashSet<>(Scans.keys(rows.rows(ChunkTables.VALID).scan(null, null), Integer.MAX_VALUE));
-    require(known.equals(valid), "by store ", known, " are valid, by chunk ", valid);
+    require(indexed.equals(valid), "by store ", indexed, " are valid, by chunk ", valid);
   }
 
-  /** A copy that is to be dropped is nobody's, one that is to be made is not valid yet. */
-  private void orders() {
-    for (Copy each : copies(ChunkTables.GARBAGE)) {
+  /**
+   * Checks that no chunk lists a replica that is to be deleted, and that a replica being copied is
+   * not valid yet.
+   */
+  private void checkOrders() {
+    for (ReplicaKey each : copies(ChunkTables.GARBAGE)) {
       ChunkRow chunk = chunks.row(new ChunkId(each.chunk()));
       require(chunk == null || !chunk.isReplica(each.store()), each, " is garbage of ", chunk);
     }
-    for (Copy each : copies(ChunkTables.ARRIVING)) {
+    for (ReplicaKey each : copies(ChunkTables.ARRIVING)) {
       ChunkRow chunk = chunks.row(new ChunkId(each.chunk()));
       require(
           chunk != null && chunk.isReplica(each.store()) && !chunk.isValid(each.store()),
@@ -307,11 +315,11 @@ public final class Invariants {
     }
   }
 
-  private List<Copy> copies(TableSpec<Copy, Long> orders) {
+  private List<ReplicaKey> copies(TableSpec<ReplicaKey, Long> orders) {
     return Scans.keys(rows.rows(orders).scan(null, null), Integer.MAX_VALUE);
   }
 
-  private void replicas(ChunkRow chunk) {
+  private void checkReplicas(ChunkRow chunk) {
     Set<StoreId> stores = new HashSet<>();
     for (Replica replica : chunk.replicas()) {
       require(stores.add(replica.store()), chunk, " has two replicas in one store");
@@ -319,8 +327,9 @@ public final class Invariants {
     require(!stores.isEmpty(), chunk, " has no replica");
     ChunkRow.Decision decision = chunk.decision();
     if (decision != null) {
-      decision.valid().forEach(each -> valid.add(new Copy(each, chunk.id().value())));
-      require(stores.containsAll(decision.valid()), chunk, " is valid where it is not");
+      decision.valid().forEach(each -> valid.add(new ReplicaKey(each, chunk.id().value())));
+      require(
+          stores.containsAll(decision.valid()), chunk, " is valid on a store that has no replica");
       require(
           decision.valid().isEmpty() == chunk.isRemoved(), chunk, " has lost its valid replicas");
     }

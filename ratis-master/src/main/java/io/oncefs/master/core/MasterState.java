@@ -32,8 +32,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Carries out logged commands: the one way the tables change. What a command does depends on the
- * tables and the entry alone, so every master comes to the same.
+ * Applies logged commands, which is the only way that the tables change. The effect of a command
+ * depends only on the tables and the entry, so all masters reach the same state.
  */
 public final class MasterState {
   private final Counters counters;
@@ -41,7 +41,7 @@ public final class MasterState {
   private final Namespace namespace;
   private final ChunkRows chunks;
   private final Tails tails;
-  private final ReplicaCommands orders;
+  private final ReplicaCommands replicaCommands;
   private final Seals seals;
   private final OperationContext operations;
   private final Registration registration;
@@ -53,7 +53,7 @@ public final class MasterState {
   }
 
   /**
-   * @param onDecision hears of each seal and each decision of a transaction while it is applied
+   * @param onDecision called for each seal and each transaction decision while it is applied
    */
   public MasterState(TableStore store, Consumer<LoggedDecision> onDecision) {
     this.onDecision = onDecision;
@@ -63,51 +63,52 @@ public final class MasterState {
     this.namespace = new Namespace(tables, counters);
     this.chunks = new ChunkRows(tables, counters);
     this.tails = new Tails(tables, chunks, namespace, counters);
-    this.orders = new ReplicaCommands(tables, chunks, counters);
+    this.replicaCommands = new ReplicaCommands(tables, chunks, counters);
     this.operations = OperationContext.of(tables, counters, namespace);
-    this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), orders);
+    this.seals = new Seals(tables, chunks, namespace, tails, operations.extents(), replicaCommands);
     this.registration = new Registration(tables, counters);
     this.transactions = new Transactions(tables, operations, onDecision);
   }
 
-  /** Applies an entry of the log; to be handed to it as its {@code CommandApplier}. */
+  /** Applies an encoded command. This method is the log's {@code CommandApplier}. */
   public byte[] apply(AppliedPosition position, byte[] command) {
     return OutcomeCodec.encode(apply(EntryCodec.decode(command)));
   }
 
   /** Applies an entry within {@link TableStore#apply}. */
   public Outcome apply(LogEntry entry) {
-    chunks.complete();
-    long ledMillis = counters.raise(Counter.LED_MILLIS, entry.stamp().ledMillis());
-    Step step = new Step(entry.stamp().wallMillis(), ledMillis);
+    chunks.ensureValidReplicaIndex();
+    long clusterTimeMillis =
+        counters.raise(Counter.CLUSTER_TIME_MILLIS, entry.stamp().clusterTimeMillis());
+    CommandHandler step = new CommandHandler(entry.stamp().wallMillis(), clusterTimeMillis);
     if (!(entry.command() instanceof Command.Change command)) {
       return new Outcome(entry.command().choose(step), false);
     }
     RequestId request = command.change().request();
-    Result before = requests.find(request);
-    if (before != null) {
-      return new Outcome(before, true);
+    Result previous = requests.find(request);
+    if (previous != null) {
+      return new Outcome(previous, true);
     }
     Result result = command.choose(step);
     boolean isFinal =
         !(result instanceof Result.Blocked)
             && !(result instanceof Result.Refused refused && refused.code() == Code.UNAVAILABLE);
     if (isFinal) {
-      requests.remember(request, result, ledMillis);
+      requests.remember(request, result, clusterTimeMillis);
     }
     return new Outcome(result, false);
   }
 
   /**
-   * Leaves out the ids of every kind below the floor, because masters that are lost may have given
-   * them: an id is never given twice. Of a kind that has reached the floor already, so many more
-   * are left out. What was to be dropped of chunks that are there is not to be dropped any more.
-   * Called within an entry of its own, before the state is served.
+   * Skips all ids below the floor, because the lost masters may have allocated them and ids are
+   * never reused. A counter that has already reached the floor advances by the floor. Also cancels
+   * the orders to delete replicas of existing chunks. Must be called in an entry of its own, before
+   * the restored state is served.
    */
-  public void leaveOutIds(long floor) {
-    chunks.complete();
+  public void skipIdsAfterRestore(long floor) {
+    chunks.ensureValidReplicaIndex();
     long first = counters.get(Counter.NEXT_CHUNK);
-    // What was planned may have been opened by masters that are lost, and hold what was appended.
+    // The lost masters may have opened the planned chunks, which may then hold appended data.
     long from = Math.min(first, tails.firstPlanned(first));
     if (counters.get(Counter.SPARED_TO) == 0) {
       counters.add(Counter.SPARED_FROM, from);
@@ -116,32 +117,32 @@ public final class MasterState {
     }
     for (Counter each :
         List.of(Counter.NEXT_FILE, Counter.NEXT_CHUNK, Counter.NEXT_ORDER, Counter.NEXT_DELETION)) {
-      counters.raise(each, behind(counters.get(each), floor));
+      counters.raise(each, skipPast(counters.get(each), floor));
     }
     counters.raise(Counter.SPARED_TO, counters.get(Counter.NEXT_CHUNK));
-    orders.takeBackDrops();
-    // What is in the trash may have been taken back since.
-    counters.raise(Counter.RESTORED_LED_MILLIS, counters.get(Counter.LED_MILLIS));
+    replicaCommands.cancelDrops();
+    // The lost masters may have undeleted entries of the trash, so their expiry starts over.
+    counters.raise(Counter.RESTORE_TIME_MILLIS, counters.get(Counter.CLUSTER_TIME_MILLIS));
   }
 
-  /** The floor if it lies behind that id; or else as far behind the id as the floor is high. */
-  public static long behind(long id, long floor) {
+  /** Returns the floor if it is above the id, and otherwise the id plus the floor. */
+  public static long skipPast(long id, long floor) {
     return id < floor ? floor : Math.addExact(id, floor);
   }
 
-  /** One command at one moment. */
-  private final class Step implements Command.Cases<Result> {
+  /** Applies one command at the time of its entry. */
+  private final class CommandHandler implements Command.Cases<Result> {
     private final long nowMillis;
-    private final long ledMillis;
+    private final long clusterTimeMillis;
 
-    Step(long nowMillis, long ledMillis) {
+    CommandHandler(long nowMillis, long clusterTimeMillis) {
       this.nowMillis = nowMillis;
-      this.ledMillis = ledMillis;
+      this.clusterTimeMillis = clusterTimeMillis;
     }
 
     @Override
     public Result change(Command.Change command) {
-      Stamp now = new Stamp(nowMillis, ledMillis);
+      Stamp now = new Stamp(nowMillis, clusterTimeMillis);
       return command.change() instanceof TransactionChange step
           ? transactions.apply(step, command.user(), now)
           : NamespaceOperations.apply(command.change(), command.user(), operations, now);
@@ -149,32 +150,32 @@ public final class MasterState {
 
     @Override
     public Result emptyTrash(Command.EmptyTrash command) {
-      return namespace.emptyTrash(command, ledMillis);
+      return namespace.emptyTrash(command, clusterTimeMillis);
     }
 
     @Override
     public Result planCopies(Command.PlanCopies command) {
-      return orders.plan(command);
+      return replicaCommands.plan(command);
     }
 
     @Override
     public Result settleOrders(Command.SettleOrders command) {
-      return orders.settle(command);
+      return replicaCommands.settle(command);
     }
 
     @Override
     public Result dismissReplica(Command.DismissReplica command) {
-      return orders.dismiss(command);
+      return replicaCommands.dismiss(command);
     }
 
     @Override
     public Result setAside(Command.SetAside command) {
-      return orders.setAside(command);
+      return replicaCommands.setAside(command);
     }
 
     @Override
     public Result dropOrphans(Command.DropOrphans command) {
-      return orders.dropOrphans(command);
+      return replicaCommands.dropOrphans(command);
     }
 
     @Override
@@ -193,7 +194,7 @@ public final class MasterState {
 
     @Override
     public Result planChunk(Command.PlanChunk command) {
-      return tails.plan(command.behind());
+      return tails.plan(command.predecessor());
     }
 
     @Override
@@ -203,7 +204,7 @@ public final class MasterState {
 
     @Override
     public Result assignDuty(Command.AssignDuty command) {
-      return registration.assign(command, ledMillis);
+      return registration.setAdminState(command, clusterTimeMillis);
     }
 
     @Override
@@ -241,7 +242,7 @@ public final class MasterState {
 
     @Override
     public Result expireTransactions(Command.ExpireTransactions command) {
-      return transactions.expire(command.rows(), new Stamp(nowMillis, ledMillis));
+      return transactions.expire(command.rows(), new Stamp(nowMillis, clusterTimeMillis));
     }
 
     @Override
@@ -261,7 +262,8 @@ public final class MasterState {
             Code.STALE, root.id() + " was deleted but its tail is not sealed yet");
       }
       int chunks = seals.reclaim(root, command.rows());
-      return new Result.Cleared(chunks < command.rows() ? chunks + namespace.forget(root) : chunks);
+      return new Result.Cleared(
+          chunks < command.rows() ? chunks + namespace.deleteRows(root) : chunks);
     }
   }
 }

@@ -9,12 +9,13 @@ import io.oncefs.master.model.Stamp;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs {@link Stamp#ledMillis cluster time} so that it survives a change of leader. A new leader
- * continues from the time in the last log entry, and an idle cluster logs nothing else. Without
- * this, if leaders changed often enough, trash would never expire and maintenance would never end.
+ * Logs {@link Stamp#clusterTimeMillis cluster time} so that it survives a change of leader. A new
+ * leader continues from the time in the last log entry, and an idle cluster logs nothing else.
+ * Without this, if leaders changed often enough, trash would never expire and maintenance would
+ * never end.
  */
 final class ClusterTime {
-  /** So much is lost with a leader, at most. */
+  /** The most cluster time that a change of leader can lose. */
   private static final long UNSAVED_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
   private final Proposer proposer;
@@ -26,16 +27,16 @@ final class ClusterTime {
     this.views = views;
   }
 
-  /** To be called every second or so, while this node leads. */
+  /** Logs the time if that is due. Call it about once a second while this node leads. */
   void tick() {
-    if (!saving && proposer.ledMillis() - saved() >= UNSAVED_MILLIS) {
+    if (!saving && proposer.clusterTimeMillis() - saved() >= UNSAVED_MILLIS) {
       saving = true;
       proposer.propose(Command.EmptyTrash.NONE, answer -> saving = false);
     }
   }
 
-  /** What a leader that begins now would go on from. */
+  /** Returns the last logged cluster time, from which a new leader continues. */
   long saved() {
-    return views.look(rows -> Counters.read(rows, Counter.LED_MILLIS));
+    return views.read(rows -> Counters.read(rows, Counter.CLUSTER_TIME_MILLIS));
   }
 }

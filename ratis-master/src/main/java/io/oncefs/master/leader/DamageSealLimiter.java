@@ -21,16 +21,22 @@ final class DamageSealLimiter {
 
   private final Map<FileId, Long> sealedNanos = new HashMap<>();
 
-  /** Replicas that could not be read, of chunks that were open then. */
+  /** Replicas of open chunks that were reported as unreadable. */
   private final Map<ChunkId, Set<StoreId>> unreadable = new HashMap<>();
 
-  /** Whether the file's tail may be sealed for this reason now; if so, none is for a minute. */
-  boolean take(FileId file, long nowNanos) {
+  /**
+   * Whether the file's tail may be sealed for damage now. If so, further such seals are refused for
+   * a minute.
+   */
+  boolean tryAcquire(FileId file, long nowNanos) {
     sealedNanos.values().removeIf(each -> nowNanos - each >= PAUSE_NANOS);
     return sealedNanos.putIfAbsent(file, nowNanos) == null;
   }
 
-  /** The replica is to be looked at once the chunk is sealed. Beyond a bound the scrub finds it. */
+  /**
+   * Remembers to verify a replica once its chunk is sealed. If too many are remembered, it is left
+   * to the scrub.
+   */
   void remember(ChunkId chunk, StoreId store) {
     if (unreadable.size() < REMEMBERED_MAX || unreadable.containsKey(chunk)) {
       unreadable.computeIfAbsent(chunk, each -> new LinkedHashSet<>()).add(store);

@@ -53,41 +53,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a leader does beyond answering: it seals what has to end, opens tails, notes what replicas
- * confirm, and clears away what was deleted. While the node does not lead it rests.
+ * Runs the leader's background work. It seals chunks, opens tails, logs seal confirmations, repairs
+ * replication and reclaims deleted files. It is idle while this node does not lead.
  */
 public final class Leader implements SealContext {
   private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
 
-  /** Open chunks looked at in one look: so many take some twenty milliseconds. */
-  private static final int OPEN_PER_LOOK = 4_000;
+  /** The number of open chunks that one scan step checks, which takes about 20 ms. */
+  private static final int OPEN_CHUNKS_PER_STEP = 4_000;
 
-  /** While so many seals get on none is begun unasked. */
+  /** The scan starts no seal while this many seals are making progress. */
   private static final int SEALS_MAX = 2_000;
 
-  private static final long CLEARANCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long GC_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final NodeId self;
   private final Clock clock;
   private final TableViews views;
   private final Liveness liveness;
   private final Proposer proposer;
-  private final ChunkAllocator tails;
+  private final ChunkAllocator allocator;
   private final Sealer sealer;
-  private final OpenChunkMonitor open;
+  private final OpenChunkMonitor openChunkMonitor;
   private final SealConfirmations confirmations;
   private final ReplicationMonitor repairs;
-  private final SuspectReplicas doubts;
+  private final SuspectReplicas suspects;
   private final DamageSealLimiter damageSeals = new DamageSealLimiter();
-  private final ChunkReportReconciler census;
-  private final GarbageCollector clearance;
+  private final ChunkReportReconciler reconciler;
+  private final GarbageCollector garbageCollector;
   private final FileMaintenance files;
   private final ClusterTime time;
-  private long clearanceDueNanos;
+  private long gcDueNanos;
 
   public Leader(
       NodeId self,
-      MaintenanceSettings upkeep,
+      MaintenanceSettings maintenance,
       Host host,
       EventLoop loop,
       TableViews views,
@@ -100,36 +100,51 @@ public final class Leader implements SealContext {
     this.views = views;
     this.liveness = liveness;
     this.proposer = proposer;
-    ServerLoad sites = new ServerLoad(proposer, views, liveness, clock, host.entropy());
-    this.tails = new ChunkAllocator(proposer, views, sites, calls, clock, metrics);
+    ServerLoad serverLoad = new ServerLoad(proposer, views, liveness, clock, host.entropy());
+    this.allocator = new ChunkAllocator(proposer, views, serverLoad, calls, clock, metrics);
     this.sealer = new Sealer(this, proposer, calls, loop, clock, metrics);
-    this.open = new OpenChunkMonitor(proposer, liveness, sites, clock, sealer::isSealing);
+    this.openChunkMonitor =
+        new OpenChunkMonitor(proposer, liveness, serverLoad, clock, sealer::isSealing);
     this.confirmations = new SealConfirmations(proposer);
-    this.doubts =
+    this.suspects =
         new SuspectReplicas(
-            proposer, views, liveness, calls, loop, clock, metrics, this::unsettled);
-    this.census =
+            proposer, views, liveness, calls, loop, clock, metrics, this::requestNewReport);
+    this.reconciler =
         new ChunkReportReconciler(
-            proposer, views, liveness, calls, loop, clock, upkeep.censusMillis(), this::doubt);
+            proposer,
+            views,
+            liveness,
+            calls,
+            loop,
+            clock,
+            maintenance.censusMillis(),
+            this::suspectReplica);
     this.repairs =
         new ReplicationMonitor(
-            upkeep, proposer, views, liveness, loop, clock, this::isSeen, doubts::speakAgainst);
-    this.clearance = new GarbageCollector(proposer, views, upkeep.trashMillis());
+            maintenance,
+            proposer,
+            views,
+            liveness,
+            loop,
+            clock,
+            this::mayRemoveReplica,
+            suspects::isSuspect);
+    this.garbageCollector = new GarbageCollector(proposer, views, maintenance.trashMillis());
     this.files =
         new FileMaintenance(
             proposer,
             views,
             chunk -> seal(chunk, SealReason.REQUESTED),
-            file -> tails.openAny(file, tail -> {}));
+            file -> allocator.openAny(file, tail -> {}));
     this.time = new ClusterTime(proposer, views);
   }
 
   public void begin(long term) {
     LOG.info("{} is the leader in term {}", self, term);
     proposer.begin(time.saved());
-    open.begin();
-    doubts.begin();
-    clearanceDueNanos = clock.nanos();
+    openChunkMonitor.begin();
+    suspects.begin();
+    gcDueNanos = clock.nanos();
     tick();
   }
 
@@ -137,47 +152,47 @@ public final class Leader implements SealContext {
     LOG.info("{} is no longer the leader (term {})", self, term);
     proposer.end();
     sealer.end(new ProposalResult.Lost(new NotLeader(self, null)));
-    tails.end();
+    allocator.end();
     confirmations.end();
     repairs.end();
-    doubts.end();
-    census.end();
+    suspects.end();
+    reconciler.end();
   }
 
-  /** To be called every few hundred milliseconds. */
+  /** Runs the work that is due. Call it every few hundred milliseconds. */
   public void tick() {
-    if (!proposer.leads()) {
+    if (!proposer.isLeader()) {
       return;
     }
     sealer.tick();
     confirmations.flush();
     repairs.tick();
-    census.tick();
-    doubts.tick();
+    reconciler.tick();
+    suspects.tick();
     sealOverdue();
     files.buildSnapshot();
     long now = clock.nanos();
-    if (now - clearanceDueNanos >= 0) {
-      clearanceDueNanos = now + CLEARANCE_NANOS;
-      clearance.tick();
+    if (now - gcDueNanos >= 0) {
+      gcDueNanos = now + GC_INTERVAL_NANOS;
+      garbageCollector.tick();
       files.tick();
       time.tick();
     }
   }
 
-  /** A chunkserver started: what was open there has to end now. */
-  public void serverStarted(StoreId store) {
+  /** Handles the start of a chunkserver, whose open chunks must now be sealed. */
+  public void onServerStarted(StoreId store) {
     liveness.started(store, clock.nanos());
-    doubts.started(store);
-    open.hasten();
+    suspects.started(store);
+    openChunkMonitor.scanSoon();
     tick();
   }
 
   private void sealOverdue() {
-    int room = open.isDue() ? SEALS_MAX - sealer.running() : 0;
-    if (room > 0) {
+    int capacity = openChunkMonitor.isDue() ? SEALS_MAX - sealer.running() : 0;
+    if (capacity > 0) {
       views
-          .look(rows -> open.look(rows, OPEN_PER_LOOK, room))
+          .read(rows -> openChunkMonitor.scan(rows, OPEN_CHUNKS_PER_STEP, capacity))
           .forEach(each -> seal(each.chunk(), each.reason()));
     }
   }
@@ -191,11 +206,11 @@ public final class Leader implements SealContext {
 
   /** See {@link ChunkAllocator#hold}. */
   public Runnable holdTail(FileId file) {
-    return tails.hold(file);
+    return allocator.hold(file);
   }
 
-  public void openTail(OpenTail open, Consumer<ProposalResult> answer) {
-    tails.open(open, answer);
+  public void openTail(OpenTail request, Consumer<ProposalResult> answer) {
+    allocator.open(request, answer);
   }
 
   public void seal(
@@ -207,35 +222,35 @@ public final class Leader implements SealContext {
     sealer.seal(row, reason, clean, wantTail, answer);
   }
 
-  /** Says once more how a chunk was sealed; a replica that cannot follow says so. */
-  public void tellAgain(ChunkId chunk, StoreId store) {
+  /** Resends a seal decision to a replica, which replies with a refusal if it cannot apply it. */
+  public void resendSeal(ChunkId chunk, StoreId store) {
     ChunkRow row = chunk(chunk);
     if (row != null) {
       row.replicas().stream()
           .filter(replica -> replica.store().equals(store))
-          .forEach(replica -> sealer.tell(row, replica));
+          .forEach(replica -> sealer.sendDecision(row, replica));
     }
   }
 
-  /** A server said what came of orders. */
-  public void settled(StoreId store, List<SettledOrder> orders) {
+  /** Handles a chunkserver's report of completed orders. */
+  public void onOrdersSettled(StoreId store, List<SettledOrder> orders) {
     orders.forEach(each -> repairs.settled(store, each));
   }
 
   /**
-   * Whether a replica of a sealed chunk can be let go of: not while another one may be bad, or it
-   * could be the only one that is whole. And what came back with a backup names replicas that may
-   * be gone, so one has to have been seen by this leader.
+   * Whether a replica of a sealed chunk may be removed. It may not while another replica is
+   * suspect, because it could be the only intact one. A restored row may list replicas that are
+   * gone, so this leader must also have checked the replica lists of their live chunkservers.
    *
-   * @param leaving whose replica that is
+   * @param leaving the store whose replica would be removed
    */
-  public boolean isSeen(RowSource rows, ChunkRow row, StoreId leaving) {
+  public boolean mayRemoveReplica(RowSource rows, ChunkRow row, StoreId leaving) {
     ChunkRow.Decision decision = row.decision();
     if (decision == null) {
       return true;
     }
     if (decision.valid().stream()
-        .anyMatch(each -> !each.equals(leaving) && doubts.keepOthers(row.id(), each))) {
+        .anyMatch(each -> !each.equals(leaving) && suspects.mustKeepOthers(row.id(), each))) {
       return false;
     }
     ChunkIndex index = new ChunkIndex(rows);
@@ -247,7 +262,7 @@ public final class Leader implements SealContext {
       ServerRow server = registry.row(each);
       if (server != null
           && liveness.isLive(each, clock.nanos())
-          && (!census.hasSeen(server) || index.isUnconfirmed(each, row.id()))) {
+          && (!reconciler.isReconciled(server) || index.isUnconfirmed(each, row.id()))) {
         return false;
       }
     }
@@ -255,51 +270,62 @@ public final class Leader implements SealContext {
   }
 
   public RepairSummary repairs() {
-    return repairs.summary().damaged(doubts.hopeless()).withUnavailable(openChunks().unavailable());
-  }
-
-  /** What open chunks lack, as this leader saw them last. */
-  public OpenChunkMonitor.Tally openChunks() {
-    OpenChunkMonitor.Tally counted = proposer.leads() ? open.tally() : null;
-    return counted == null ? OpenChunkMonitor.Tally.NONE : counted;
-  }
-
-  /** Whether this leader has looked at all chunks once: before that it knows of nothing amiss. */
-  public boolean hasCounted() {
-    return proposer.leads() && open.tally() != null && repairs.holdings() != null;
-  }
-
-  /** What depends on each server; null if this leader has not looked through all chunks yet. */
-  public @Nullable ReplicaCounts holdings() {
-    return repairs.holdings();
-  }
-
-  public SuspectReplicas doubts() {
-    return doubts;
-  }
-
-  private void unsettled(StoreId store) {
-    census.unsettled(store);
-  }
-
-  @Override
-  public void doubt(StoreId store, ChunkId chunk) {
-    doubts.add(chunk, store);
+    return repairs
+        .summary()
+        .damaged(suspects.unrepairable())
+        .withUnavailable(openChunks().unavailable());
   }
 
   /**
-   * Somebody cannot read what a server holds of a chunk. One that is open can only be repaired once
-   * it is sealed, and nobody may ever append to it again; when it is, the replica is looked at.
+   * Returns the counts of under-replicated and unavailable open chunks from the last complete scan.
    */
-  public void damaged(StoreId store, ChunkId chunk) {
+  public OpenChunkMonitor.Tally openChunks() {
+    OpenChunkMonitor.Tally counted = proposer.isLeader() ? openChunkMonitor.tally() : null;
+    return counted == null ? OpenChunkMonitor.Tally.NONE : counted;
+  }
+
+  /** Whether this leader has scanned all chunks once. Until then its counts show no problems. */
+  public boolean hasCounted() {
+    return proposer.isLeader()
+        && openChunkMonitor.tally() != null
+        && repairs.replicaCounts() != null;
+  }
+
+  /**
+   * Returns how many chunks depend on each chunkserver, or null if this leader has not scanned all
+   * chunks yet.
+   */
+  public @Nullable ReplicaCounts replicaCounts() {
+    return repairs.replicaCounts();
+  }
+
+  public SuspectReplicas suspects() {
+    return suspects;
+  }
+
+  private void requestNewReport(StoreId store) {
+    reconciler.requestNewReport(store);
+  }
+
+  @Override
+  public void suspectReplica(StoreId store, ChunkId chunk) {
+    suspects.add(chunk, store);
+  }
+
+  /**
+   * Handles a report of an unreadable replica. An open chunk can be repaired only after its seal,
+   * and no append may ever cause one. So the chunk is sealed, and the replica is verified
+   * afterwards.
+   */
+  public void onDamageReport(StoreId store, ChunkId chunk) {
     ChunkRow row = chunk(chunk);
     if (row != null && row.isOpen() && row.isReplica(store)) {
       damageSeals.remember(chunk, store);
-      if (!sealer.isSealing(chunk) && damageSeals.take(row.file(), clock.nanos())) {
+      if (!sealer.isSealing(chunk) && damageSeals.tryAcquire(row.file(), clock.nanos())) {
         sealer.seal(row, SealReason.REPLICA_BROKEN);
       }
     } else {
-      doubt(store, chunk);
+      suspectReplica(store, chunk);
     }
   }
 
@@ -309,27 +335,27 @@ public final class Leader implements SealContext {
 
   @Override
   public @Nullable ChunkRow chunk(ChunkId chunk) {
-    return views.look(rows -> new ChunkIndex(rows).row(chunk));
+    return views.read(rows -> new ChunkIndex(rows).row(chunk));
   }
 
   @Override
   public boolean isRestored(ChunkId chunk) {
-    return views.look(rows -> new ChunkIndex(rows).isRestored(chunk));
+    return views.read(rows -> new ChunkIndex(rows).isRestored(chunk));
   }
 
   @Override
   public boolean mayBeLonger(ChunkRow chunk, StoreId store) {
-    return views.look(rows -> new ChunkIndex(rows).mayBeLonger(chunk, store));
+    return views.read(rows -> new ChunkIndex(rows).mayBeLonger(chunk, store));
   }
 
   @Override
   public SearchResult search(ChunkId chunk) {
-    return census.search(chunk);
+    return reconciler.search(chunk);
   }
 
   @Override
   public ReplicaLocation locate(Replica replica) {
-    return views.look(rows -> new Registry(rows).locate(replica));
+    return views.read(rows -> new Registry(rows).locate(replica));
   }
 
   @Override
@@ -344,31 +370,31 @@ public final class Leader implements SealContext {
 
   @Override
   public @Nullable List<Candidate> nextTail(
-      ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond) {
-    return tails.nextTail(chunk, misfired, reason, bytesPerSecond);
+      ChunkRow chunk, boolean neverStarted, SealReason reason, long bytesPerSecond) {
+    return allocator.nextTail(chunk, neverStarted, reason, bytesPerSecond);
   }
 
   @Override
   public void decided(ChunkInfo sealed) {
     ChunkId chunk = sealed.description().chunk();
-    damageSeals.takeRemembered(chunk).forEach(each -> doubt(each, chunk));
-    tails.sealed(sealed);
+    damageSeals.takeRemembered(chunk).forEach(each -> suspectReplica(each, chunk));
+    allocator.sealed(sealed);
   }
 
   @Override
   public void opened(ChunkInfo tail) {
-    tails.opened(tail);
+    allocator.opened(tail);
   }
 
   @Override
-  public void openTail(FileId file, Consumer<@Nullable ChunkInfo> then) {
-    tails.openAny(file, then);
+  public void openTail(FileId file, Consumer<@Nullable ChunkInfo> callback) {
+    allocator.openAny(file, callback);
   }
 
   @Override
-  public void confirmed(StoreId store, ChunkId chunk, boolean kept) {
-    if (proposer.leads()) {
-      confirmations.add(new SealConfirmation(store, chunk, kept));
+  public void confirmed(StoreId store, ChunkId chunk, boolean matches) {
+    if (proposer.isLeader()) {
+      confirmations.add(new SealConfirmation(store, chunk, matches));
     }
   }
 }

@@ -18,7 +18,7 @@ final class SealConfirmations {
 
   private final Proposer proposer;
   private final Set<SealConfirmation> pending = new LinkedHashSet<>();
-  private boolean underWay;
+  private boolean inFlight;
 
   SealConfirmations(Proposer proposer) {
     this.proposer = proposer;
@@ -30,17 +30,17 @@ final class SealConfirmations {
     }
   }
 
-  /** Logs a batch, unless one is under way. */
+  /** Logs a batch, unless one is already in flight. */
   void flush() {
-    if (underWay || pending.isEmpty() || !proposer.leads()) {
+    if (inFlight || pending.isEmpty() || !proposer.isLeader()) {
       return;
     }
     List<SealConfirmation> batch = pending.stream().limit(BATCH_MAX).toList();
-    underWay = true;
+    inFlight = true;
     proposer.propose(
         new Command.ConfirmSeals(batch),
         answer -> {
-          underWay = false;
+          inFlight = false;
           if (answer instanceof ProposalResult.Applied) {
             batch.forEach(pending::remove);
           }

@@ -4,19 +4,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of commands that a majority of masters holds, applied in the same order on each.
+ * Replicates commands to a majority of the masters, and applies them in the same order on each.
  *
- * <p>No call blocks. Futures complete on a thread that holds no lock: calling the log again from
- * there is fine, long work is not. They fail with {@link LogException}s, directly, never wrapped.
+ * <p>No call blocks. Futures complete on a thread that holds no lock, so a callback may call the
+ * log again, but must not do long work. Futures fail with an unwrapped {@link LogException}.
  */
 public interface CommandLog extends AutoCloseable {
   /**
-   * Logs a command and completes with what {@link CommandApplier#apply} answered, once a majority
-   * holds it and this node has applied it. The log does not recognise a command it has seen: a
-   * retried command carries its own request id.
+   * Logs a command, and completes with the result of {@link CommandApplier#apply} once a majority
+   * holds the command and this node has applied it. The log does not detect duplicates, so a
+   * command that may be retried must carry a request id.
    *
-   * <p>Fails with {@link NotLeader} or {@link LogUnavailable} (certainly not logged, try again) or
-   * {@link SubmitOutcomeUnknown} (may or may not have been logged), or {@link CommandTooLarge}.
+   * <p>Fails with {@link NotLeader} or {@link LogUnavailable} if the command was certainly not
+   * logged, with {@link SubmitOutcomeUnknown} if it may have been, or with {@link CommandTooLarge}.
    */
   CompletableFuture<byte[]> submit(byte[] command);
 
@@ -28,33 +28,34 @@ public interface CommandLog extends AutoCloseable {
   CompletableFuture<Void> linearize();
 
   /**
-   * Half of {@link #linearize}, at once and on any thread, for a caller that sees to the other
-   * half: the tables hold all that was committed before this call, unless somebody had been elected
-   * in a later term by then. A majority of the voters that is in no later term excludes that.
+   * Does the local half of {@link #linearize}, without blocking and on any thread. The tables hold
+   * everything that was committed before this call, unless a leader of a later term had been
+   * elected by then. The caller must exclude that by checking that a majority of the voters is in
+   * no later term.
    *
    * @return null if this node does not lead, has not applied all that it knows to be committed, or
-   *     while the voters are being changed
+   *     the voters are being changed
    */
-  @Nullable LeaderInfo reigning();
+  @Nullable LeaderInfo leaderInfo();
 
-  /** What this node knows right now; never waits for another node. */
+  /** Returns this node's local view of the log, without waiting for another node. */
   LogStatus status();
 
-  /** What to tell another node that asks; at once, on any thread. */
-  PeerStatus standing();
+  /** Returns the status that this node reports to other masters. Thread-safe and non-blocking. */
+  PeerStatus peerStatus();
 
-  /** Whether this node leads and has applied everything earlier leaders logged. */
+  /** Whether this node leads and has applied everything that earlier leaders logged. */
   boolean isReadyLeader();
 
   /**
-   * Whether this node's disk has room for what a leader logs. One that has none refuses commands as
+   * Whether this node's disk has enough free space to lead. A leader without it refuses commands as
    * unavailable.
    */
   boolean hasRoom();
 
   /**
-   * Calls the listener at each change from now on, in order, one call at a time; at once if this
-   * node is a ready leader already.
+   * Calls the listener on each later change of leadership, in order and one call at a time. If this
+   * node is already a ready leader, the listener is notified of that first.
    */
   void listen(LeadershipListener listener);
 

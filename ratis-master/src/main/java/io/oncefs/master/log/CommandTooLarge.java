@@ -1,6 +1,9 @@
 package io.oncefs.master.log;
 
-/** The command exceeds what one log entry may hold; it was not logged and never will be. */
+/**
+ * Signals that a command exceeds the size of a log entry. It was not logged, and a retry cannot
+ * succeed.
+ */
 public final class CommandTooLarge extends LogException {
   private static final long serialVersionUID = 1L;
 

@@ -1,14 +1,14 @@
 package io.oncefs.master.log;
 
 /**
- * Told when this node begins and ceases to lead. Calls alternate, beginning with {@code
- * becameReadyLeader}; they run on a thread of their own, so that they may wait, but a slow call
- * delays the following ones.
+ * Receives this node's changes of leadership. Calls alternate, starting with {@code
+ * becameReadyLeader}. They run on a dedicated thread and may block, but a slow call delays the
+ * following ones.
  */
 public interface LeadershipListener {
-  /** This node leads in that term and has applied everything logged before it. */
+  /** Called when this node leads in the term and has applied all entries of earlier terms. */
   void becameReadyLeader(long term);
 
-  /** It no longer leads. By now another node may already do so. */
+  /** Called when this node no longer leads. Another node may already be the leader. */
   void lostLeadership(long term);
 }

@@ -4,26 +4,29 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What an operator may ask of the log on one node. Futures fail with {@link LogException}s. */
+/** Provides the operator's actions on one node's log. Futures fail with a {@link LogException}. */
 public interface LogAdmin {
-  /** Makes another voter the leader; only the leader can. Completes when the other one leads. */
+  /**
+   * Transfers leadership to another voter, and completes when that voter leads. Must be called on
+   * the leader.
+   */
   CompletableFuture<Void> transferLeadership(NodeId target);
 
-  /** Gives leadership up to whoever wins the next election; only the leader can. */
+  /** Gives up leadership, which causes an election. Must be called on the leader. */
   CompletableFuture<Void> stepDown();
 
   /** Takes a snapshot on this node now and completes with its log index. */
   CompletableFuture<Long> triggerSnapshot();
 
   /**
-   * Lets one voter in or out, or in for the one whose address it has; only the leader can. Who
-   * joins has no vote until it holds what the others hold; completes when the change is committed
-   * by a majority of the voters before and one of those after. Asking again for what holds already
-   * changes nothing, and for what is under way waits for its outcome.
+   * Adds one voter, removes one, or replaces one by a new voter at the same address. Must be called
+   * on the leader. A joining master gets no vote until it has caught up. Completes when majorities
+   * of both the old and the new voters have committed the change. Repeating a completed change does
+   * nothing, and repeating one in progress waits for its outcome.
    *
-   * <p>Fails with {@link LogUnavailable} if who joins does not catch up, with {@link VotersRefused}
-   * if nobody would be left or more would change, and with {@link VotersChanging} during another
-   * change; the voters are then as they were.
+   * <p>Fails with {@link LogUnavailable} if the joining master does not catch up, with {@link
+   * VotersRefused} if no voter would remain or more than one would change, and with {@link
+   * VotersChanging} during another change. The voters are then unchanged.
    */
   CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining);
 }

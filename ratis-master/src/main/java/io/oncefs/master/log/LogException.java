@@ -2,7 +2,7 @@ package io.oncefs.master.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why the log did not do what was asked; each subclass says what is known about the outcome. */
+/** Signals that a call to the log failed. Each subclass states what is known about the outcome. */
 public abstract sealed class LogException extends Exception
     permits NotLeader,
         LogUnavailable,

@@ -4,16 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node knows about the log: its local view, which may be out of date.
+ * Holds one node's local view of the log, which may be out of date.
  *
- * @param roleElapsedMs how long it has had this role
- * @param leaderReady whether it leads and has applied everything earlier leaders logged
- * @param hasRoom whether its disk has room for what a leader logs; without, it refuses commands
+ * @param roleElapsedMs how long the node has had this role
+ * @param leaderReady whether it leads and has applied everything that earlier leaders logged
+ * @param hasRoom whether its disk has enough free space to accept commands
  * @param leader the leader as this node knows it, or null
- * @param peers the other nodes, in the order of their ids
- * @param votersRequired the smallest majority
- * @param votersResponsive voters heard of within the election timeout, this node included; null
- *     unless it leads
+ * @param peers the other nodes, sorted by id
+ * @param votersRequired the size of the smallest majority
+ * @param votersResponsive the voters that replied within the election timeout, including this node;
+ *     null unless it leads
  */
 public record LogStatus(
     String groupId,
@@ -36,7 +36,7 @@ public record LogStatus(
     peers = List.copyOf(peers);
   }
 
-  /** What a node does in its quorum. */
+  /** The Raft role of a node. */
   public enum Role {
     LEADER,
     CANDIDATE,
@@ -44,7 +44,7 @@ public record LogStatus(
     LISTENER
   }
 
-  /** Whether the log runs on this node. */
+  /** The lifecycle state of the log on this node. */
   public enum Lifecycle {
     STARTING,
     RUNNING,
@@ -53,7 +53,10 @@ public record LogStatus(
     FAILED
   }
 
-  /** How far this node has come; -1 is before the first entry, or no snapshot. */
+  /**
+   * Holds this node's progress through the log. An index is -1 if there is no such entry or
+   * snapshot.
+   */
   public record Indices(
       long lastIndex,
       long flushedIndex,
@@ -66,14 +69,16 @@ public record LogStatus(
   }
 
   /**
-   * Another node.
+   * Describes another node.
    *
-   * @param address host:port of its log
-   * @param matchIndex the last entry it is known to hold; null unless this node leads, as are the
-   *     other nullable ones
-   * @param commitIndex its commit index as last heard of, or null
-   * @param lastContactMs how long ago it answered; on a follower known of the leader only
-   * @param healthy whether it answered within the election timeout; null if this node cannot know
+   * @param address host:port of its Raft port
+   * @param matchIndex the last entry that it is known to hold; null unless this node leads, as is
+   *     {@code nextIndex}
+   * @param commitIndex its last reported commit index, or null
+   * @param lastContactMs the time since the last contact with it; a follower knows this only for
+   *     the leader
+   * @param healthy whether that contact was within the election timeout; null if this node cannot
+   *     know
    */
   public record Peer(
       NodeId id,

@@ -3,8 +3,8 @@ package io.oncefs.master.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log cannot serve the call now, and certainly did not log anything: try again, here or
- * elsewhere.
+ * Signals that the log cannot serve the call now. Nothing was logged, so the call can be retried on
+ * any node.
  */
 public final class LogUnavailable extends LogException {
   private static final long serialVersionUID = 1L;

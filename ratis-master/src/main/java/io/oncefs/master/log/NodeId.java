@@ -2,9 +2,7 @@ package io.oncefs.master.log;
 
 import java.util.regex.Pattern;
 
-/**
- * Names a master in its quorum, for ever: a master that lost its disk comes back under another id.
- */
+/** Identifies a master permanently. A master that has lost its disk returns under a new id. */
 public record NodeId(String value) implements Comparable<NodeId> {
   private static final Pattern VALID = Pattern.compile("[a-z0-9][a-z0-9-]{0,63}");
 

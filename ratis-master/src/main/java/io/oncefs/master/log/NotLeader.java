@@ -3,8 +3,8 @@ package io.oncefs.master.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node does not lead; nothing was logged. Ask the leader it names, or any node if it names
- * none.
+ * Signals that this node does not lead, and that nothing was logged. Retry on the named leader, or
+ * on any node if none is named.
  */
 public final class NotLeader extends LogException {
   private static final long serialVersionUID = 1L;
@@ -20,7 +20,7 @@ public final class NotLeader extends LogException {
     this.leader = leader;
   }
 
-  /** The leader as this node knows it, or null. */
+  /** Returns the leader as this node knows it, or null. */
   public @Nullable NodeId leader() {
     return leader;
   }

@@ -2,21 +2,23 @@ package io.oncefs.master.log;
 
 import java.util.function.Consumer;
 
-/** Asks the other nodes of a log how they stand. */
+/** Asks other masters for their {@link PeerStatus}. */
 public interface PeerCalls {
-  /** Why a node has not said how it stands. */
-  enum Silence {
-    /** No connection can be made to its address, as when its process has ended. */
-    GONE,
-    /** Nothing came in time, the connection broke, or another node has that address. */
+  /** The reason why a node did not report its status. */
+  enum Failure {
+    /** No connection can be made to its address, for example because its process has exited. */
+    UNREACHABLE,
+    /** The call timed out, the connection broke, or another node has that address. */
     NO_ANSWER
   }
 
   /**
-   * Asks one node; returns at once. One of the two is called, once, on any thread.
+   * Asks one node, without blocking. Exactly one callback is called, once, on any thread.
    *
-   * @param logAddress host:port of its log
-   * @param answer what {@link CommandLog#standing} of that very node said after this call was made
+   * @param logAddress host:port of the node's Raft port
+   * @param onStatus receives a {@link CommandLog#peerStatus} that this node computed after the call
+   *     was made
    */
-  void ask(NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Silence> silence);
+  void ask(
+      NodeId node, String logAddress, Consumer<PeerStatus> onStatus, Consumer<Failure> onFailure);
 }

@@ -9,8 +9,8 @@ package io.oncefs.master.log;
  *     otherwise negative
  */
 public record PeerStatus(long term, long orphanedAt) {
-  /** Of a node that misses no leader. */
-  public static PeerStatus in(long term) {
+  /** Returns the status of a node that has not lost its leader. */
+  public static PeerStatus ofTerm(long term) {
     return new PeerStatus(term, -1);
   }
 

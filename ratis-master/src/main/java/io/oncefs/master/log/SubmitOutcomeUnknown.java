@@ -3,8 +3,8 @@ package io.oncefs.master.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command may have been logged, now or later, or not: repeat it under the same request id to
- * find out.
+ * Signals that the command may have been logged, or may still be. Retry it with the same request id
+ * to learn the outcome.
  */
 public final class SubmitOutcomeUnknown extends LogException {
   private static final long serialVersionUID = 1L;

@@ -1,8 +1,8 @@
 package io.oncefs.master.log;
 
 /**
- * A master that has a vote, or is to get one.
+ * Identifies a voting or joining master.
  *
- * @param address host:port where its log listens
+ * @param address host:port of its Raft port
  */
 public record Voter(NodeId id, String address) {}

@@ -2,9 +2,7 @@ package io.oncefs.master.log;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Another change of the voters is not finished, so this one was not begun: ask again when it is.
- */
+/** Signals that another change of the voters is in progress. Retry after it has finished. */
 public final class VotersChanging extends LogException {
   private static final long serialVersionUID = 1L;
 

@@ -1,12 +1,13 @@
 package io.oncefs.master.log;
 
 /**
- * That change of the voters is never made, so asking again does not help; they are as they were.
+ * Signals that a change of the voters is not allowed. The voters are unchanged, and a retry cannot
+ * succeed.
  */
 public final class VotersRefused extends LogException {
   private static final long serialVersionUID = 1L;
 
-  public VotersRefused(String why) {
-    super(why, null);
+  public VotersRefused(String reason) {
+    super(reason, null);
   }
 }

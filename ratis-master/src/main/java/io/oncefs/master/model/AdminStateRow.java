@@ -5,20 +5,25 @@ import io.oncefs.protocol.AdminState;
 /**
  * Stores the admin state that an operator has set for a chunkserver.
  *
- * @param untilLedMillis when maintenance ends, in cluster time; 0 for the other states
+ * @param untilClusterTimeMillis when maintenance ends, in cluster time; 0 for the other states
  */
-public record AdminStateRow(AdminState duty, long untilLedMillis) {
+public record AdminStateRow(AdminState state, long untilClusterTimeMillis) {
   public static final AdminStateRow IN_SERVICE = new AdminStateRow(AdminState.IN_SERVICE, 0);
 
-  /** What counts at this moment: a maintenance ends by itself. */
-  public AdminState at(long ledMillis) {
-    return duty == AdminState.MAINTENANCE && ledMillis >= untilLedMillis
+  /**
+   * Returns the effective state at this cluster time, which is {@code IN_SERVICE} once maintenance
+   * has expired.
+   */
+  public AdminState at(long clusterTimeMillis) {
+    return state == AdminState.MAINTENANCE && clusterTimeMillis >= untilClusterTimeMillis
         ? AdminState.IN_SERVICE
-        : duty;
+        : state;
   }
 
-  /** How long a maintenance lasts from this moment on; 0 if there is none. */
-  public long leftMillis(long ledMillis) {
-    return duty == AdminState.MAINTENANCE ? Math.max(0, untilLedMillis - ledMillis) : 0;
+  /** Returns the remaining duration of maintenance, or 0 if there is none. */
+  public long remainingMillis(long clusterTimeMillis) {
+    return state == AdminState.MAINTENANCE
+        ? Math.max(0, untilClusterTimeMillis - clusterTimeMillis)
+        : 0;
   }
 }

@@ -4,9 +4,9 @@ import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 
 /**
- * A chunkserver the leader offers for a new chunk.
+ * Names a chunkserver that the leader proposes for a replica.
  *
- * @param generation the one it is registered under, as far as the leader knows; if it has started
- *     again by the time the command is applied, it is passed over
+ * @param generation its registered generation as the leader knows it; the candidate is skipped if
+ *     it has restarted by the time the command is applied
  */
 public record Candidate(StoreId store, Generation generation) {}

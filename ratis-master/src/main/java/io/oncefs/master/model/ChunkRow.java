@@ -10,15 +10,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chunk and, once it is sealed, the decision about it.
+ * Stores a chunk and, once it is sealed, its seal decision.
  *
- * @param replicas while it is open as it was opened, the primary first. Once it is sealed: where it
- *     is valid, where the decision has yet to be carried out, and where a copy is being made
- * @param predecessor the chunk before it in the file, whose writer table it inherits
- * @param decision null while it is open
- * @param ledMillis when it was sealed or, while it is open, opened, in {@linkplain Stamp#ledMillis
- *     cluster time}; 0 if release 09ea0a7b did that. Masters may disagree about it, so applying a
- *     command must not depend on it.
+ * @param replicas for an open chunk, the replicas that it was opened with, the primary first; for a
+ *     sealed chunk, the valid replicas, those that have yet to apply the seal, and copies in
+ *     progress
+ * @param predecessor the previous chunk of the file, whose writer table it inherits
+ * @param decision null while the chunk is open
+ * @param clusterTimeMillis when it was sealed or, while it is open, opened, in {@linkplain
+ *     Stamp#clusterTimeMillis cluster time}; 0 if release 09ea0a7b did that. Masters may disagree
+ *     about it, so applying a command must not depend on it.
  * @param shared whether the files that refer to it are listed in a table; otherwise {@code file} is
  *     the only one
  */
@@ -30,13 +31,13 @@ public record ChunkRow(
     List<Replica> replicas,
     @Nullable ChunkId predecessor,
     @Nullable Decision decision,
-    long ledMillis,
+    long clusterTimeMillis,
     boolean shared) {
   public ChunkRow {
     replicas = List.copyOf(replicas);
   }
 
-  /** A chunk that only its own file refers to, without a time. */
+  /** Creates an unshared chunk without a timestamp. */
   public ChunkRow(
       ChunkId id,
       FileId file,
@@ -49,9 +50,9 @@ public record ChunkRow(
   }
 
   /**
-   * Where the chunk ends; logged once and never changed.
+   * Records where the chunk ends. The position is logged once and never changes.
    *
-   * @param valid stores that hold exactly that, in the order of the replicas
+   * @param valid the stores whose replicas match it, in the order of the replicas
    */
   public record Decision(Position at, List<StoreId> valid) {
     public Decision {
@@ -63,7 +64,7 @@ public record ChunkRow(
     return decision == null;
   }
 
-  /** Whether it was sealed before its batch 0 was stored, and so left the file. */
+  /** Whether it was sealed before its batch 0 was stored, and so was removed from its file. */
   public boolean isRemoved() {
     return decision != null && decision.at().lsn() == 0;
   }
@@ -76,50 +77,53 @@ public record ChunkRow(
     return decision != null && decision.valid().contains(store);
   }
 
-  /** With one more replica, which has yet to become valid. */
+  /** Returns this row with another replica, which is not valid yet. */
   public ChunkRow with(Replica replica) {
-    List<Replica> more = new ArrayList<>(replicas);
-    more.add(replica);
-    return new ChunkRow(id, file, start, capacity, more, predecessor, decision, ledMillis, shared);
+    List<Replica> extended = new ArrayList<>(replicas);
+    extended.add(replica);
+    return new ChunkRow(
+        id, file, start, capacity, extended, predecessor, decision, clusterTimeMillis, shared);
   }
 
-  /** Of a sealed chunk: without any trace of this store. */
+  /** Returns this sealed chunk without the store's replica. */
   public ChunkRow without(StoreId store) {
-    List<Replica> left =
+    List<Replica> remaining =
         replicas.stream().filter(replica -> !replica.store().equals(store)).toList();
-    Decision still =
+    Decision reduced =
         decision == null
             ? null
             : new Decision(
                 decision.at(),
                 decision.valid().stream().filter(each -> !each.equals(store)).toList());
-    return new ChunkRow(id, file, start, capacity, left, predecessor, still, ledMillis, shared);
+    return new ChunkRow(
+        id, file, start, capacity, remaining, predecessor, reduced, clusterTimeMillis, shared);
   }
 
-  /** Of a sealed chunk: the store's replica is a valid one from now on. */
-  public ChunkRow validAt(StoreId store) {
-    Decision made = Objects.requireNonNull(decision);
+  /** Returns this sealed chunk with the store's replica marked as valid. */
+  public ChunkRow withValid(StoreId store) {
+    Decision sealDecision = Objects.requireNonNull(decision);
     return decided(
         new Decision(
-            made.at(),
+            sealDecision.at(),
             replicas.stream()
                 .map(Replica::store)
-                .filter(each -> each.equals(store) || made.valid().contains(each))
+                .filter(each -> each.equals(store) || sealDecision.valid().contains(each))
                 .toList()));
   }
 
-  public ChunkRow decided(Decision made) {
-    return new ChunkRow(id, file, start, capacity, replicas, predecessor, made, ledMillis, shared);
+  public ChunkRow decided(Decision sealDecision) {
+    return new ChunkRow(
+        id, file, start, capacity, replicas, predecessor, sealDecision, clusterTimeMillis, shared);
   }
 
-  public ChunkRow stamped(long nowLedMillis) {
+  public ChunkRow stamped(long nowClusterTimeMillis) {
     return new ChunkRow(
-        id, file, start, capacity, replicas, predecessor, decision, nowLedMillis, shared);
+        id, file, start, capacity, replicas, predecessor, decision, nowClusterTimeMillis, shared);
   }
 
   public ChunkRow asShared() {
     return new ChunkRow(
-        id, file, start, capacity, replicas, predecessor, decision, ledMillis, true);
+        id, file, start, capacity, replicas, predecessor, decision, clusterTimeMillis, true);
   }
 
   /** Returns its length if it is sealed, and otherwise 0. */

@@ -15,9 +15,9 @@ import io.oncefs.protocol.security.User;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A change of the master's state. Nothing else changes it. */
+/** Describes a change of the master's state. The state changes only through commands. */
 public sealed interface Command {
-  /** The branch for this kind of command. */
+  /** Calls the method of {@code cases} for this kind of command. */
   <R> R choose(Cases<R> cases);
 
   /**
@@ -44,9 +44,10 @@ public sealed interface Command {
   }
 
   /**
-   * Opens a file's next tail if its last chunk is still the one named.
+   * Opens a file's next tail if its last chunk is still the named predecessor.
    *
-   * @param candidates best first; the first ones that are still registered so are taken
+   * @param candidates in order of preference; the first ones whose registration is unchanged are
+   *     used
    */
   record OpenTail(FileId file, @Nullable ChunkId predecessor, List<Candidate> candidates)
       implements Command {
@@ -61,12 +62,13 @@ public sealed interface Command {
   }
 
   /**
-   * Proposes where a chunk ends. The first one logged decides; a later one hears that decision.
+   * Proposes where a chunk ends. The first seal in the log decides, and a later one returns that
+   * decision.
    *
    * @param valid the replicas that hold everything below {@code at}
-   * @param nextTail candidates for the tail that follows; null if none is wanted
-   * @param planned null, except in entries of release 09ea0a7b: a prepared chunk that follows
-   *     instead if it still can
+   * @param nextTail candidates for the next tail; null if none is wanted
+   * @param planned null, except in entries of release 09ea0a7b: a prepared chunk that becomes the
+   *     next tail if it still can
    * @param appendedMillis the time of the last append to the chunk; 0 if no replica knows it
    */
   record Seal(
@@ -101,7 +103,7 @@ public sealed interface Command {
    * Reserves the id of a chunk that may follow this open one. Only release 09ea0a7b logs it; later
    * releases still apply it.
    */
-  record PlanChunk(ChunkId behind) implements Command {
+  record PlanChunk(ChunkId predecessor) implements Command {
     @Override
     public <R> R choose(Cases<R> cases) {
       return cases.planChunk(this);
@@ -109,10 +111,10 @@ public sealed interface Command {
   }
 
   /**
-   * A chunkserver has started under this generation.
+   * Registers the start of a chunkserver in a generation.
    *
-   * @param highestChunk the largest chunk id it has heard of, 0 if of none
-   * @param startId random bits of this start; null if it does not say
+   * @param highestChunk the largest chunk id that it knows; 0 if it knows none
+   * @param startId a random id of this start; null if it reported none
    */
   record RegisterServer(
       StoreId store,
@@ -130,18 +132,20 @@ public sealed interface Command {
   }
 
   /**
-   * What a server is to do from now on.
+   * Sets a chunkserver's admin state.
    *
-   * @param forMillis of led time that a maintenance lasts
+   * @param forMillis the duration of maintenance, in cluster time
    */
-  record AssignDuty(StoreId store, AdminState duty, long forMillis) implements Command {
+  record AssignDuty(StoreId store, AdminState adminState, long forMillis) implements Command {
     @Override
     public <R> R choose(Cases<R> cases) {
       return cases.assignDuty(this);
     }
   }
 
-  /** Whether replicas are moved to other racks and emptier servers. */
+  /**
+   * Enables or disables the balancer, which moves replicas to other racks and emptier chunkservers.
+   */
   record SwitchBalancing(boolean on) implements Command {
     @Override
     public <R> R choose(Cases<R> cases) {
@@ -157,7 +161,7 @@ public sealed interface Command {
     }
   }
 
-  /** Replicas that have heard of their seals. */
+  /** Records that replicas have processed their seals. */
   record ConfirmSeals(List<SealConfirmation> confirmations) implements Command {
     public ConfirmSeals {
       confirmations = List.copyOf(confirmations);
@@ -170,14 +174,13 @@ public sealed interface Command {
   }
 
   /**
-   * Gives up what has been in the trash for as long as it is kept: nothing can be taken back from
-   * then on.
+   * Permanently deletes the expired entries of the trash.
    *
-   * @param keptMillis of led time
-   * @param rows at most so many go
+   * @param keptMillis how long entries stay in the trash, in cluster time
+   * @param rows the most entries to delete
    */
   record EmptyTrash(long keptMillis, int rows) implements Command {
-    /** Changes nothing but what every entry does: it says how late it is. */
+    /** Deletes nothing. Like every entry, it advances the stored cluster time. */
     public static final EmptyTrash NONE = new EmptyTrash(0, 0);
 
     @Override
@@ -186,7 +189,7 @@ public sealed interface Command {
     }
   }
 
-  /** Orders a store to copy sealed chunks; what cannot be ordered (any more) is passed over. */
+  /** Orders stores to copy sealed chunks. Plans that are no longer possible are skipped. */
   record PlanCopies(List<CopyPlan> plans) implements Command {
     public PlanCopies {
       plans = List.copyOf(plans);
@@ -198,7 +201,7 @@ public sealed interface Command {
     }
   }
 
-  /** What a store says has come of its orders. */
+  /** Records the results that a store has reported for its orders. */
   record SettleOrders(StoreId store, List<SettledOrder> settled) implements Command {
     public SettleOrders {
       settled = List.copyOf(settled);
@@ -211,10 +214,10 @@ public sealed interface Command {
   }
 
   /**
-   * A replica of a sealed chunk is not wanted (any more): it is damaged, lost, one too many, or a
-   * copy that comes to nothing. The store is ordered to drop it.
+   * Removes a replica of a sealed chunk, and orders its store to delete it. The replica is damaged,
+   * lost, in excess, or an abandoned copy.
    *
-   * @param keep so many valid replicas must be left, or nothing happens; at least 1
+   * @param keep the command does nothing if fewer valid replicas would remain; at least 1
    */
   record DismissReplica(ChunkId chunk, StoreId store, int keep) implements Command {
     @Override
@@ -224,8 +227,8 @@ public sealed interface Command {
   }
 
   /**
-   * A replica that has not carried out the seal of its chunk is none of it any more, and is not
-   * dropped: lost masters may have sealed it further on.
+   * Removes a replica that has not applied its chunk's seal, but does not delete it. Before a
+   * metadata restore, the lost masters may have sealed it at a later position.
    */
   record SetAside(ChunkId chunk, StoreId store) implements Command {
     @Override
@@ -234,7 +237,10 @@ public sealed interface Command {
     }
   }
 
-  /** A store holds chunks that nobody expects there; those that are right so are ordered away. */
+  /**
+   * Orders a store to delete its replicas of these chunks, as far as the tables confirm that they
+   * are orphans.
+   */
   record DropOrphans(StoreId store, List<ChunkId> chunks) implements Command {
     public DropOrphans {
       chunks = List.copyOf(chunks);
@@ -247,10 +253,10 @@ public sealed interface Command {
   }
 
   /**
-   * Clears away one step of a deleted tree.
+   * Reclaims one batch of the rows of a deleted tree.
    *
-   * @param root of it
-   * @param rows at most about this many go, so that no entry takes long
+   * @param root the top of the tree
+   * @param rows the approximate row limit, which keeps the entry short
    */
   record Reclaim(FileId root, int rows) implements Command {
     @Override
@@ -299,7 +305,7 @@ public sealed interface Command {
     }
   }
 
-  /** One method for each kind of command. */
+  /** Visits a command, with one method for each kind. */
   interface Cases<R> {
     R change(Change command);
 

@@ -2,5 +2,5 @@ package io.oncefs.master.model;
 
 import io.oncefs.common.ChunkId;
 
-/** A copy of a sealed chunk that is to be made. */
+/** Plans a copy of a sealed chunk to another store. */
 public record CopyPlan(ChunkId chunk, Candidate to) {}

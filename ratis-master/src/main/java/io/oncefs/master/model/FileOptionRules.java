@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileOptionRules {
   private FileOptionRules() {}
 
-  /** What is wrong with complete options; null if nothing is. */
+  /** Says what is wrong with a complete set of options; null if they are valid. */
   public static @Nullable String problemWith(FileOptions options) {
     if (options.replication() < 1 || options.replication() > Limits.REPLICATION_MAX) {
       return "replication must be between 1 and "
@@ -35,8 +35,8 @@ public final class FileOptionRules {
   }
 
   /**
-   * Puts defaults where there is a zero. A file that wants fewer replicas than the default minimum
-   * has as many as its minimum.
+   * Replaces each zero with its default. The default minimum is capped at the file's replication
+   * factor.
    */
   public static FileOptions complete(FileOptions wanted, FileOptions defaults) {
     int replication = wanted.replication() == 0 ? defaults.replication() : wanted.replication();

@@ -8,9 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An absolute path that obeys the rules: {@link #problemWith} says which one another text breaks.
- */
+/** Holds a valid absolute path. {@link #problemWith} says which rule an invalid path breaks. */
 public record FilePath(String text) {
   public static final FilePath ROOT = new FilePath("/");
 
@@ -19,14 +17,14 @@ public record FilePath(String text) {
     Checks.argument(problem == null, "%s", problem);
   }
 
-  /** What is wrong with a path, for the person who typed it; null if nothing is. */
+  /** Returns an error message for an invalid path, or null if the path is valid. */
   public static @Nullable String problemWith(String text) {
     if (!text.startsWith("/")) {
-      return "a path must be absolute and begin with '/'; got " + shown(text);
+      return "a path must be absolute and begin with '/'; got " + quoted(text);
     }
     int bytes = utf8Length(text);
     if (bytes < 0) {
-      return "a path must be valid UTF-8; this one has a lone surrogate: " + shown(text);
+      return "a path must be valid UTF-8; this one has a lone surrogate: " + quoted(text);
     }
     if (bytes > Limits.PATH_BYTES_MAX) {
       return "a path may have at most " + Limits.PATH_BYTES_MAX + " bytes; this one has " + bytes;
@@ -44,7 +42,7 @@ public record FilePath(String text) {
     for (String name : names) {
       String problem = problemWithName(name);
       if (problem != null) {
-        return problem + ": " + shown(text);
+        return problem + ": " + quoted(text);
       }
     }
     return null;
@@ -70,7 +68,7 @@ public record FilePath(String text) {
     return null;
   }
 
-  /** Bytes of the text in UTF-8, or -1 if it has no such form. */
+  /** Returns the length of the text in UTF-8, or -1 if it cannot be encoded. */
   private static int utf8Length(String text) {
     try {
       return StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text)).remaining();
@@ -79,15 +77,15 @@ public record FilePath(String text) {
     }
   }
 
-  /** Fit for a message: printable and short. */
-  private static String shown(String text) {
-    StringBuilder shown = new StringBuilder("'");
+  /** Returns the text quoted, shortened and printable, for an error message. */
+  private static String quoted(String text) {
+    StringBuilder quoted = new StringBuilder("'");
     text.codePoints()
         .limit(80)
         .map(
             c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE ? '?' : c)
-        .forEach(shown::appendCodePoint);
-    return shown.append(text.length() > 80 ? "...'" : "'").toString();
+        .forEach(quoted::appendCodePoint);
+    return quoted.append(text.length() > 80 ? "...'" : "'").toString();
   }
 
   private static List<String> split(String text) {
@@ -98,7 +96,7 @@ public record FilePath(String text) {
     return text.equals("/");
   }
 
-  /** From the root down; empty for the root. */
+  /** Returns the components of the path; empty for the root. */
   public List<String> names() {
     return isRoot() ? List.of() : split(text);
   }
@@ -108,7 +106,7 @@ public record FilePath(String text) {
     return text.substring(text.lastIndexOf('/') + 1);
   }
 
-  /** The path of the first {@code depth} names. */
+  /** Returns the path of the first {@code depth} components. */
   public String prefix(int depth) {
     return depth == 0 ? "/" : "/" + String.join("/", names().subList(0, depth));
   }

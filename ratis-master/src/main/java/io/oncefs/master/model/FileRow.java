@@ -7,16 +7,16 @@ import io.oncefs.protocol.FileStatus.Access;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file or directory, by id.
+ * Stores a file or directory.
  *
- * @param parent the directory it lies in; null for the root, and for what was cut off the tree by a
- *     delete and waits to be cleared away
- * @param options meaningless for a directory
+ * @param parent its directory; null for the root, for a staged file, and for the top of a deleted
+ *     tree
+ * @param options unused for a directory
  * @param sealedLength the length without the open tail
  * @param chunks the number of extents, including an open tail
  * @param lastChunk the last chunk that was appended to; null if there is none
- * @param openTail whether that one is open
- * @param below how far the tree below a directory goes on
+ * @param openTail whether {@code lastChunk} is open
+ * @param below an upper bound on the paths below a directory
  */
 public record FileRow(
     FileId id,
@@ -32,11 +32,11 @@ public record FileRow(
     boolean openTail,
     MaxSubtreePath below,
     FileEdits edits) {
-  /** The directory that has always been there. */
+  /** The id of the root directory, which always exists. */
   public static final FileId ROOT = new FileId(1);
 
-  /** A fresh, empty one. */
-  public static FileRow fresh(
+  /** Returns the row of a new, empty file or directory. */
+  public static FileRow empty(
       FileId id,
       @Nullable FileId parent,
       String name,
@@ -93,7 +93,7 @@ public record FileRow(
         edits);
   }
 
-  public FileRow reaching(MaxSubtreePath newBelow) {
+  public FileRow withSubtreeBound(MaxSubtreePath newBelow) {
     return new FileRow(
         id,
         parent,
@@ -110,7 +110,7 @@ public record FileRow(
         edits);
   }
 
-  /** With a new open tail. */
+  /** Returns this row with a new open tail. */
   public FileRow extended(ChunkId tail) {
     return new FileRow(
         id,
@@ -128,7 +128,7 @@ public record FileRow(
         edits);
   }
 
-  /** With the tail sealed and part of the file for good. */
+  /** Returns this row with its tail sealed. */
   public FileRow sealed(long length, long nowMillis) {
     return new FileRow(
         id,
@@ -146,7 +146,7 @@ public record FileRow(
         edits);
   }
 
-  /** With the tail taken out again, as if it had never been. */
+  /** Returns this row without its tail, as if the tail had never been opened. */
   public FileRow withoutTail(@Nullable ChunkId newLast) {
     return new FileRow(
         id,
@@ -164,7 +164,9 @@ public record FileRow(
         edits);
   }
 
-  /** With another list of extents, which holds no open tail unless the old one did. */
+  /**
+   * Returns this row with another list of extents, which holds no open tail unless the old one did.
+   */
   public FileRow withExtents(long length, long count) {
     return new FileRow(
         id,

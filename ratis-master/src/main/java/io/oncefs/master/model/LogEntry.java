@@ -1,4 +1,4 @@
 package io.oncefs.master.model;
 
-/** A command as it is logged, with all that the leader chose stamped in. */
+/** Holds a logged command with the leader's timestamps. */
 public record LogEntry(Stamp stamp, Command command) {}

@@ -15,10 +15,10 @@ import java.nio.charset.StandardCharsets;
  * @param bytes the length in bytes of the longest path, counting a slash before each component
  */
 public record MaxSubtreePath(int components, int bytes) {
-  /** Nothing lies below. */
+  /** The bound of a file or an empty directory. */
   public static final MaxSubtreePath NONE = new MaxSubtreePath(0, 0);
 
-  /** A directory of an older version, which did not keep it: it may be anything. */
+  /** The bound of a directory that an older version wrote without one. */
   public static final MaxSubtreePath UNKNOWN =
       new MaxSubtreePath(Integer.MAX_VALUE, Integer.MAX_VALUE);
 
@@ -30,16 +30,16 @@ public record MaxSubtreePath(int components, int bytes) {
         bytes);
   }
 
-  /** Of the directory that has a child of this name, below which it goes on so far. */
-  public static MaxSubtreePath through(String name, MaxSubtreePath below) {
+  /** Returns the bound of a directory that has a child with this name and bound. */
+  public static MaxSubtreePath ofChild(String name, MaxSubtreePath below) {
     return below.equals(UNKNOWN)
         ? UNKNOWN
         : new MaxSubtreePath(
             below.components + 1, below.bytes + 1 + name.getBytes(StandardCharsets.UTF_8).length);
   }
 
-  /** Far enough for both. */
-  public MaxSubtreePath or(MaxSubtreePath other) {
+  /** Returns the smallest bound that covers both. */
+  public MaxSubtreePath union(MaxSubtreePath other) {
     return new MaxSubtreePath(Math.max(components, other.components), Math.max(bytes, other.bytes));
   }
 
@@ -47,7 +47,7 @@ public record MaxSubtreePath(int components, int bytes) {
     return components >= other.components && bytes >= other.bytes;
   }
 
-  /** Whether every path below a directory that lies here can be typed. */
+  /** Whether all paths stay within the limits if the subtree is placed at this path. */
   public boolean fitsBelow(FilePath directory) {
     long deepest = (long) directory.names().size() + components;
     long longest = (long) directory.text().getBytes(StandardCharsets.UTF_8).length + bytes;

@@ -1,8 +1,9 @@
 package io.oncefs.master.model;
 
 /**
- * What the log answers for an entry.
+ * Holds the outcome of applying a command.
  *
- * @param repeated whether the request had been carried out before and this is its first result
+ * @param repeated whether an earlier entry had applied the request, so that this is its remembered
+ *     result
  */
 public record Outcome(Result result, boolean repeated) {}

@@ -4,9 +4,9 @@ import io.oncefs.common.ChunkId;
 import java.util.List;
 
 /**
- * A chunk that a primary has begun to prepare behind its own, under an id that was taken for it.
+ * Describes a successor chunk that a primary has started to prepare under a reserved id.
  *
- * @param replicas all of them as it was begun, the primary first
+ * @param replicas the replicas that it was started on, the primary first
  */
 public record PlannedChunk(ChunkId id, List<Candidate> replicas) {
   public PlannedChunk {

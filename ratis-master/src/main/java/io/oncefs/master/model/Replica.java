@@ -3,5 +3,7 @@ package io.oncefs.master.model;
 import io.oncefs.common.Generation;
 import io.oncefs.common.StoreId;
 
-/** A replica of a chunk: the store that holds it, and the generation under which it was opened. */
+/**
+ * Identifies a replica by its store, and by the store's generation when the replica was created.
+ */
 public record Replica(StoreId store, Generation generation) {}

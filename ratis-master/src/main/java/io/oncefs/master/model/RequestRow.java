@@ -1,4 +1,4 @@
 package io.oncefs.master.model;
 
-/** What a request came to, kept so that its repetition hears the same. */
-public record RequestRow(Result result, long ledMillis) {}
+/** Stores the result of a request, so that a retry gets the same result. */
+public record RequestRow(Result result, long clusterTimeMillis) {}

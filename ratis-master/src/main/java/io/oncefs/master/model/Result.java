@@ -9,47 +9,47 @@ import io.oncefs.protocol.TransactionStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What applying a command came to: the same on every master. */
+/** Describes the result of applying a command, which is the same on every master. */
 public sealed interface Result {
-  /** Of CreateFile, MakeDirectory, Rename, Touch: the file or directory afterwards. */
+  /** The file or directory after a change such as CreateFile, MakeDirectory, Rename or Touch. */
   record Entry(FileStatus status) implements Result {}
 
-  /** Of Delete. */
+  /** The result of Delete. */
   record Deleted() implements Result {}
 
   /**
-   * Of OpenTail.
+   * The result of OpenTail.
    *
-   * @param opened whether this command opened it; if not, it was open already
+   * @param opened whether this command opened the chunk; otherwise it was already open
    */
   record Tail(ChunkInfo chunk, boolean opened) implements Result {}
 
   /**
-   * Of Seal.
+   * The result of Seal.
    *
-   * @param chunk sealed, as the first proposal decided it
-   * @param first whether this command was the first
-   * @param nextTail the tail that is open afterwards, if one was wanted and could be had
+   * @param chunk the chunk as the first proposal sealed it
+   * @param first whether this command was the first proposal
+   * @param nextTail the open tail afterwards, if one was requested and could be opened
    */
   record Decided(ChunkInfo chunk, boolean first, @Nullable Tail nextTail) implements Result {}
 
   /**
-   * Of a step of a transaction.
+   * The result of a step of a transaction.
    *
    * @param changed whether this command brought the transaction into its state
    */
   record Transaction(TransactionStatus status, boolean changed) implements Result {}
 
-  /** Of PlanChunk. */
+  /** The result of PlanChunk. */
   record Planned(ChunkId id) implements Result {}
 
-  /** Of RegisterServer. */
+  /** The result of RegisterServer. */
   record Registered(Generation generation) implements Result {}
 
-  /** Of ConfirmSeals, Expunge and Reclaim: how many rows went. */
+  /** The number of rows that a command such as ConfirmSeals, Expunge or Reclaim has processed. */
   record Cleared(int rows) implements Result {}
 
-  /** Of any command: nothing was changed. */
+  /** The refusal of any command, which then changes nothing. */
   record Refused(Failed.Code code, String message, long detail) implements Result {
     public Refused(Failed.Code code, String message) {
       this(code, message, 0);
@@ -57,8 +57,8 @@ public sealed interface Result {
   }
 
   /**
-   * Of a change that cannot take effect yet. It is not remembered, and the leader proposes the
-   * change again.
+   * The result of a change that cannot take effect yet. It is not remembered, and the leader
+   * proposes the change again.
    *
    * @param openChunks tails that must be sealed first; empty if the change has only done one step
    *     of a longer count

@@ -4,9 +4,9 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 
 /**
- * A replica has heard how its chunk was sealed and need not be told again.
+ * Confirms that a replica has processed the seal of its chunk, so the seal need not be resent.
  *
- * @param kept whether it now stands at exactly the decided position; if not, its copy is garbage,
- *     unless the decision counts it: then another one has to be seen to be whole first
+ * @param matches whether the replica is now at exactly the decided position. If not, it is deleted.
+ *     If the decision lists it as valid, another replica must first be verified as intact.
  */
-public record SealConfirmation(StoreId store, ChunkId chunk, boolean kept) {}
+public record SealConfirmation(StoreId store, ChunkId chunk, boolean matches) {}

@@ -7,9 +7,9 @@ import io.oncefs.common.StoreId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chunkserver as it last registered.
+ * Stores the latest registration of a chunkserver.
  *
- * @param startId random bits of that start; null if it did not say
+ * @param startId a random id of that start; null if it reported none
  */
 public record ServerRow(
     StoreId store,
@@ -19,7 +19,7 @@ public record ServerRow(
     String rack,
     long registeredMillis,
     @Nullable Id128 startId) {
-  /** One that did not say which start it was. */
+  /** Creates a row without a start id. */
   public ServerRow(
       StoreId store,
       Generation generation,

@@ -1,11 +1,11 @@
 package io.oncefs.master.model;
 
 /**
- * The leader's clocks when it logged a command. No command reads a clock when it is applied.
+ * Holds the leader's clocks at the time it proposed a command. Applying a command reads no clock.
  *
- * @param wallMillis milliseconds since the epoch; only ever shown, as times of files
- * @param ledMillis for how long the cluster has had a leader in all its life: it continues from the
- *     last value logged and grows with the leader's monotonic clock, so that a wall clock that
- *     jumps forgets nothing too early. What ages in the state ages by this
+ * @param wallMillis milliseconds since the epoch; used only for display, such as the times of files
+ * @param clusterTimeMillis the total time for which the cluster has had a leader. It continues from
+ *     the last logged value and grows with the leader's monotonic clock. All expiry uses it, so a
+ *     jump of the wall clock expires nothing early.
  */
-public record Stamp(long wallMillis, long ledMillis) {}
+public record Stamp(long wallMillis, long clusterTimeMillis) {}

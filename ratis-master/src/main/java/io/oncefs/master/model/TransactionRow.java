@@ -3,8 +3,8 @@ package io.oncefs.master.model;
 import io.oncefs.protocol.TransactionStatus;
 
 /**
- * A transaction as it is stored. Its parts have no paths. Times are {@linkplain Stamp#ledMillis
- * cluster time}.
+ * A transaction as it is stored. Its parts have no paths. Times are {@linkplain
+ * Stamp#clusterTimeMillis cluster time}.
  *
  * @param dueLedMillis its deadline while it is undecided; afterwards, when it is forgotten
  * @param stuckLedMillis from when on it counts as stuck while it is prepared; 0 if it was never

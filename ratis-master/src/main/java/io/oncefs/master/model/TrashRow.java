@@ -3,10 +3,11 @@ package io.oncefs.master.model;
 import io.oncefs.common.FileId;
 
 /**
- * Something deleted that can be taken back.
+ * Stores a deletion that can be undone.
  *
- * @param path where it was
- * @param deletedMillis wall clock; only ever shown
- * @param ledMillis see {@link Stamp#ledMillis}: by this it ages
+ * @param path the original path
+ * @param deletedMillis the wall-clock time of the deletion, used only for display
+ * @param clusterTimeMillis the {@linkplain Stamp#clusterTimeMillis cluster time} of the deletion,
+ *     from which it expires
  */
-public record TrashRow(FileId file, String path, long deletedMillis, long ledMillis) {}
+public record TrashRow(FileId file, String path, long deletedMillis, long clusterTimeMillis) {}

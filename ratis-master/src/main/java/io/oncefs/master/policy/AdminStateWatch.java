@@ -17,16 +17,16 @@ final class AdminStateWatch {
   private long changes;
   private boolean changed;
 
-  /** What was before this moment does not count. */
+  /** Starts watching, and ignores all earlier changes. */
   void begin(RepairRound.View view) {
-    look(view);
+    update(view);
     changed = false;
   }
 
-  void look(RepairRound.View view) {
-    long now = Counters.read(view.rows(), Counter.SERVER_CHANGES);
-    changed |= now - changes != view.registered().values().stream().filter(this::isNew).count();
-    changes = now;
+  void update(RepairRound.View view) {
+    long current = Counters.read(view.rows(), Counter.SERVER_CHANGES);
+    changed |= current - changes != view.registered().values().stream().filter(this::isNew).count();
+    changes = current;
     servers = view.registered();
   }
 

@@ -19,21 +19,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which replicas would be better off on another server, for one step of the repair. It only
- * ever has a copy made, there: the chunk then has one too many, and the repair takes away the one
- * whose going leaves the most racks, and of these the one in the fullest server.
+ * Chooses replicas to move to other chunkservers during one repair step. It only orders a copy to
+ * the destination. The chunk then has an excess replica, and the repair removes the one whose
+ * removal leaves the most racks, preferring the fullest chunkserver.
  *
  * <ul>
- *   <li>A chunk that has two replicas in one rack gets one in a rack where it has none, if a server
- *       there is not fuller than all together by more than the threshold.
- *   <li>A replica goes from a server that is fuller than all together to one that is emptier, if
- *       one of the two is off by more than the threshold and they differ by more than it.
+ *   <li>A chunk with two replicas in one rack gets a copy in a rack that has none, if a chunkserver
+ *       there exceeds the cluster's mean utilization by no more than the threshold.
+ *   <li>A replica moves from a chunkserver above the mean to one below it, if they differ by more
+ *       than the threshold and one of them is more than the threshold from the mean.
  * </ul>
  *
- * <p>So it ends, and nothing is moved back. No move costs a chunk a rack, so there are only so many
- * of the first kind. After each one of the second kind the source is still the fuller one of the
- * two, whatever else is on its way and may or may not show in the figures of the two: the source is
- * taken to be as empty as it can be, and the other one as full.
+ * <p>Balancing terminates, and moves no replica back. No move reduces the racks of a chunk, so
+ * moves of the first kind are finite. After a move of the second kind, the source is still fuller
+ * than the destination. That holds even with moves in flight, because the source is assumed to be
+ * as empty as possible, and the destination as full as possible.
  */
 public final class BalancePolicy {
   private static final Comparator<Target> EMPTIEST_FIRST =
@@ -44,87 +44,90 @@ public final class BalancePolicy {
   private final double threshold;
 
   /**
-   * Servers that something may go to, by rack and with all that may have come. Of each rack only
-   * the emptiest is considered, so what a chunk costs does not grow with the servers.
+   * The possible destinations by rack, including their pending copies. Only the emptiest of each
+   * rack is considered, so the cost per chunk does not grow with the number of chunkservers.
    */
   private final Map<String, NavigableSet<Target>> receivers = new TreeMap<>();
 
-  /** A copy to be made, and the replica that is one too many once it is there. */
+  /**
+   * Names the destination of a copy, and the replica that is in excess once the copy is complete.
+   */
   public record Move(StoreId from, StoreId to) {}
 
   /**
-   * For the servers as they are now.
+   * Creates the policy for the current state of the chunkservers.
    *
-   * @param threshold a part of their space, such as 0.1
+   * @param threshold a fraction of their capacity, such as 0.1
    */
-  public BalancePolicy(Map<StoreId, Target> targets, PendingCopies transit, double threshold) {
+  public BalancePolicy(
+      Map<StoreId, Target> targets, PendingCopies pendingCopies, double threshold) {
     this.targets = targets;
     this.threshold = threshold;
     double capacity = targets.values().stream().mapToDouble(Target::capacityBytes).sum();
     double free = targets.values().stream().mapToDouble(Target::freeBytes).sum();
     this.mean = capacity == 0 ? 0 : 1 - free / capacity;
     for (Target each : targets.values()) {
-      Target full = each.withMore(transit.comingBytes(each.store()));
+      Target full = each.withMore(pendingCopies.incomingBytes(each.store()));
       if (full.arriving() == 0 && full.fullness(0) <= mean + threshold) {
         receivers.computeIfAbsent(each.rack(), rack -> new TreeSet<>(EMPTIEST_FIRST)).add(full);
       }
     }
   }
 
-  /** Whether any two servers differ by so much that a move could be worth it. */
+  /** Whether any chunkserver is further from the mean utilization than the threshold. */
   public boolean isUneven() {
     return targets.values().stream()
         .anyMatch(each -> Math.abs(each.fullness(0) - mean) > threshold);
   }
 
   /**
-   * Where one more replica of the chunk should be made, so that another one can go; null if it is
-   * well where it is, or in need of anything else first.
+   * Returns a move for this chunk, or null if it is well placed or needs repair first.
    *
-   * @param goal good replicas it has to have before it may move
+   * @param goal the number of healthy replicas that it must have before it may move
    */
   public @Nullable Move move(ChunkRow row, int goal, Servers servers) {
     List<StoreId> stores = row.replicas().stream().map(Replica::store).toList();
     ChunkRow.Decision decision = row.decision();
-    boolean whole =
+    boolean healthy =
         stores.size() == goal
             && stores.stream()
-                .allMatch(each -> row.isValid(each) && servers.state(each) == ServerState.GOOD);
-    if (!whole || decision == null) {
+                .allMatch(each -> row.isValid(each) && servers.state(each) == ServerState.HEALTHY);
+    if (!healthy || decision == null) {
       return null;
     }
     long bytes = decision.at().length();
-    Set<String> taken = stores.stream().map(servers::rack).collect(Collectors.toSet());
+    Set<String> usedRacks = stores.stream().map(servers::rack).collect(Collectors.toSet());
     boolean crowded = RepairPolicy.isCrowded(stores, goal, receivers.keySet(), servers);
     double fullest =
         stores.stream().mapToDouble(each -> servers.fullnessMin(each, row.id())).max().orElse(0);
-    return takers(row, bytes, servers, first -> crowded && isOther(first.rack(), taken))
+    return destinations(row, bytes, servers, first -> crowded && isNewRack(first.rack(), usedRacks))
         .min(EMPTIEST_FIRST)
         .or(
             () ->
-                takers(row, bytes, servers, first -> differ(fullest, first.fullness(0)))
-                    .filter(each -> isRelief(row, bytes, each, servers))
+                destinations(
+                        row, bytes, servers, first -> justifiesMove(fullest, first.fullness(0)))
+                    .filter(each -> improvesBalance(row, bytes, each, servers))
                     .min(EMPTIEST_FIRST))
         .map(each -> new Move(source(row, each, servers), each.store()))
         .orElse(null);
   }
 
-  private static boolean isOther(String rack, Set<String> taken) {
-    return !rack.equals(RepairPolicy.UNNAMED) && !taken.contains(rack);
+  private static boolean isNewRack(String rack, Set<String> usedRacks) {
+    return !rack.equals(RepairPolicy.UNKNOWN_RACK) && !usedRacks.contains(rack);
   }
 
-  /** The move is ordered: nothing else goes there in this step. */
+  /** Records an ordered move, so that its destination gets no other move in this step. */
   void ordered(Move move) {
     receivers.values().forEach(rack -> rack.removeIf(each -> each.store().equals(move.to())));
     receivers.values().removeIf(NavigableSet::isEmpty);
   }
 
   /**
-   * The emptiest server of each rack that can take the chunk.
+   * Returns the emptiest chunkserver of each rack that can take the chunk.
    *
-   * @param racks asked of the emptiest one there
+   * @param racks selects racks, by testing the emptiest chunkserver of each
    */
-  private Stream<Target> takers(
+  private Stream<Target> destinations(
       ChunkRow row, long bytes, Servers servers, Predicate<Target> racks) {
     return receivers.values().stream()
         .filter(rack -> racks.test(rack.first()))
@@ -135,40 +138,46 @@ public final class BalancePolicy {
                     .filter(each -> servers.mayTake(each.store(), row.id()))
                     .filter(
                         each ->
-                            !isSibling(row, each, servers) || isRelief(row, bytes, each, servers))
+                            !isSibling(row, each, servers)
+                                || improvesBalance(row, bytes, each, servers))
                     .limit(1));
   }
 
-  /** A disk beside a replica can relieve only that replica, and must not hide the other disks. */
+  /**
+   * Whether a disk shares its chunkserver with a replica. It can then relieve only that replica,
+   * and must not hide the rack's other disks.
+   */
   private static boolean isSibling(ChunkRow row, Target disk, Servers servers) {
     String chunkserver = servers.chunkserver(disk.store());
     return row.replicas().stream()
         .anyMatch(each -> servers.chunkserver(each.store()).equals(chunkserver));
   }
 
-  /** Whose replica the repair takes away once there is one more. */
+  /** Returns the store whose replica the repair would remove after a copy to this target. */
   private static StoreId source(ChunkRow row, Target to, Servers servers) {
-    List<StoreId> more =
+    List<StoreId> withCopy =
         Stream.concat(row.replicas().stream().map(Replica::store), Stream.of(to.store())).toList();
-    return RepairPolicy.oneTooMany(row.id(), more, servers);
+    return RepairPolicy.chooseExcess(row.id(), withCopy, servers);
   }
 
-  /** Whether a server is so much fuller than another one that it should have less. */
-  private boolean differ(double full, double empty) {
+  /** Whether two utilizations differ enough to justify a move. */
+  private boolean justifiesMove(double full, double empty) {
     return full > mean
         && empty < mean
         && Math.max(full - mean, mean - empty) > threshold
         && full - empty > threshold;
   }
 
-  /** Whether the two servers differ and the source is still the fuller one afterwards. */
-  private boolean isRelief(ChunkRow row, long bytes, Target to, Servers servers) {
+  /**
+   * Whether the two stores differ enough, and the source is still the fuller one after the move.
+   */
+  private boolean improvesBalance(ChunkRow row, long bytes, Target to, Servers servers) {
     StoreId from = source(row, to, servers);
     Target source = targets.get(from);
     double full = servers.fullnessMin(from, row.id());
     return source != null
         && source.capacityBytes() > 0
-        && differ(full, to.fullness(0))
+        && justifiesMove(full, to.fullness(0))
         && full - (double) bytes / source.capacityBytes() >= to.fullness(bytes);
   }
 }

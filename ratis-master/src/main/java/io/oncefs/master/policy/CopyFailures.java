@@ -21,68 +21,70 @@ public final class CopyFailures {
   private static final long FIRST_NANOS = 10_000_000_000L;
   private static final int DOUBLINGS_MAX = 6;
   private static final int COPIES_MAX = 10_000;
-  private static final int CHUNKS_UNTIL_ALL = 2;
+  private static final int STREAK_LENGTH = 2;
 
-  private final Map<Copy, Pause> copies = new LinkedHashMap<>();
+  private final Map<Copy, Backoff> copies = new LinkedHashMap<>();
   private final Map<StoreId, Streak> streaks = new HashMap<>();
 
   private record Copy(StoreId store, ChunkId chunk) {}
 
-  private record Pause(long untilNanos, int doublings) {
-    static final Pause NONE = new Pause(0, -1);
+  private record Backoff(long untilNanos, int doublings) {
+    static final Backoff NONE = new Backoff(0, -1);
 
     boolean isOver(long nowNanos) {
       return doublings < 0 || nowNanos - untilNanos >= 0;
     }
 
-    /** What follows when it happens again; that it happens during the pause says nothing new. */
-    Pause again(long nowNanos) {
+    /**
+     * Returns the backoff after another failure. A failure during the backoff does not double it.
+     */
+    Backoff next(long nowNanos) {
       int times = isOver(nowNanos) ? Math.min(doublings + 1, DOUBLINGS_MAX) : doublings;
-      return new Pause(nowNanos + (FIRST_NANOS << times), times);
+      return new Backoff(nowNanos + (FIRST_NANOS << times), times);
     }
   }
 
-  /** Chunks a store could not copy since it last made a copy; only the first few are kept. */
+  /** Holds the first few chunks that a store has failed to copy since its last success. */
   private static final class Streak {
     private final Set<ChunkId> chunks = new HashSet<>();
-    private Pause pause = Pause.NONE;
+    private Backoff backoff = Backoff.NONE;
   }
 
-  /** The store said that it cannot make this copy, though there is something to copy. */
-  public void refused(StoreId store, ChunkId chunk, long nowNanos) {
-    foundNothing(store, chunk, nowNanos);
+  /** Records that the store failed to copy a chunk that has a readable replica. */
+  public void failed(StoreId store, ChunkId chunk, long nowNanos) {
+    failedWithoutSource(store, chunk, nowNanos);
     Streak streak = streaks.computeIfAbsent(store, each -> new Streak());
-    if (streak.chunks.size() < CHUNKS_UNTIL_ALL) {
+    if (streak.chunks.size() < STREAK_LENGTH) {
       streak.chunks.add(chunk);
     }
-    if (streak.chunks.size() >= CHUNKS_UNTIL_ALL) {
-      streak.pause = streak.pause.again(nowNanos);
+    if (streak.chunks.size() >= STREAK_LENGTH) {
+      streak.backoff = streak.backoff.next(nowNanos);
     }
   }
 
-  /** The store could not make this copy, and there may be nothing whole that it could have read. */
-  public void foundNothing(StoreId store, ChunkId chunk, long nowNanos) {
+  /** Records that the store failed to copy a chunk that may have no readable replica. */
+  public void failedWithoutSource(StoreId store, ChunkId chunk, long nowNanos) {
     Copy copy = new Copy(store, chunk);
-    Pause before = copies.remove(copy);
+    Backoff before = copies.remove(copy);
     if (copies.size() >= COPIES_MAX) {
       copies.remove(copies.keySet().iterator().next());
     }
-    copies.put(copy, (before == null ? Pause.NONE : before).again(nowNanos));
+    copies.put(copy, (before == null ? Backoff.NONE : before).next(nowNanos));
   }
 
-  /** The store has made a copy: so it can. */
+  /** Records a successful copy, which ends the store's backoff for all chunks. */
   public void copied(StoreId store) {
     streaks.remove(store);
   }
 
-  /** Whether it is worth ordering this copy there. */
+  /** Whether this copy may be ordered on this store now. */
   public boolean mayTake(StoreId store, ChunkId chunk, long nowNanos) {
     Streak streak = streaks.get(store);
-    Pause pause = copies.getOrDefault(new Copy(store, chunk), Pause.NONE);
-    return (streak == null || streak.pause.isOver(nowNanos)) && pause.isOver(nowNanos);
+    Backoff backoff = copies.getOrDefault(new Copy(store, chunk), Backoff.NONE);
+    return (streak == null || streak.backoff.isOver(nowNanos)) && backoff.isOver(nowNanos);
   }
 
-  /** Nothing is held against anybody. */
+  /** Forgets all failures. */
   public void clear() {
     copies.clear();
     streaks.clear();

@@ -4,7 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.CopyPlan;
@@ -22,18 +22,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Says which servers make the copies that chunks are in need of, for one step of the repair. */
+/** Chooses the destinations of the copies that chunks need, during one repair step. */
 final class CopyPlanner {
   private static final int PLANS_MAX = 64;
 
-  /** A replica on a failed or draining disk may be replaced on the same chunkserver; these not. */
+  /**
+   * Replicas in these states exclude the other disks of their chunkserver. One on a failed or
+   * draining disk may be replaced on the same chunkserver.
+   */
   private static final Set<ServerState> STAYING =
-      Set.of(ServerState.GOOD, ServerState.UNHEARD, ServerState.RESTING);
+      Set.of(ServerState.HEALTHY, ServerState.UNKNOWN, ServerState.MAINTENANCE);
 
   private final RepairRound.View view;
   private final int arrivingMax;
 
-  /** With what was planned for them in this step. */
+  /** The possible destinations, including the copies planned in this step. */
   private final Map<StoreId, Target> targets = new LinkedHashMap<>();
 
   /** The targets of each chunkserver. */
@@ -42,9 +45,7 @@ final class CopyPlanner {
   private final List<CopyPlan> plans = new ArrayList<>();
 
   /**
-   * Nothing is planned yet.
-   *
-   * @param arrivingMax copies one server makes at a time
+   * @param arrivingMax the most copies that one chunkserver makes at a time
    */
   CopyPlanner(RepairRound.View view, int arrivingMax) {
     this.view = view;
@@ -67,8 +68,8 @@ final class CopyPlanner {
   }
 
   /**
-   * Plans the copies of one chunk, as far as there are servers that can take them; false if one of
-   * these cannot just now.
+   * Plans the copies of one chunk, as far as destinations exist. Returns false if a destination is
+   * temporarily busy or in backoff.
    */
   boolean plan(ChunkId chunk) {
     ChunkIndex index = new ChunkIndex(view.rows());
@@ -88,17 +89,17 @@ final class CopyPlanner {
       if (STAYING.contains(view.state(each.store()))) {
         taken.addAll(siblings(each.store()));
       }
-      if (view.state(each.store()) == ServerState.GOOD) {
+      if (view.state(each.store()) == ServerState.HEALTHY) {
         racks.add(view.rack(each.store()));
       }
     }
     Target best = target(taken, racks, decision);
     if (best == null || best.arriving() >= arrivingMax) {
-      // Most chunks end here while there are many: to ask each server about each would take long.
+      // With a long backlog most chunks return here, which avoids a check of every server for each.
       return best == null;
     }
     for (int i = 0; i < copies.missing(); i++) {
-      Target target = able(chunk, taken, racks, decision);
+      Target target = eligibleTarget(chunk, taken, racks, decision);
       ServerRow server = target == null ? null : view.registered().get(target.store());
       if (target == null || server == null) {
         return target(taken, racks, decision) == null;
@@ -114,7 +115,7 @@ final class CopyPlanner {
     return true;
   }
 
-  /** The targets on the chunkserver of this store, which may include the store itself. */
+  /** Returns the targets on the chunkserver of this store, which may include the store itself. */
   private List<StoreId> siblings(StoreId store) {
     return disks.getOrDefault(view.chunkserver(store), List.of());
   }
@@ -126,22 +127,24 @@ final class CopyPlanner {
   }
 
   /**
-   * The best of those that did not fail to copy it lately, and have nothing of it yet to drop. That
-   * takes a read, so it is looked up only for one that would get the order.
+   * Returns the best target that has not recently failed to copy the chunk, and has no order to
+   * delete it. The second check reads a row, so it is made only for a target that would be chosen.
    */
-  private @Nullable Target able(
+  private @Nullable Target eligibleTarget(
       ChunkId chunk, Set<StoreId> taken, Set<String> racks, ChunkRow.Decision decision) {
-    Set<StoreId> out = new HashSet<>(taken);
-    targets.keySet().stream().filter(each -> !view.mayTake(each, chunk)).forEach(out::add);
-    Target target = target(out, racks, decision);
-    while (target != null && target.arriving() < arrivingMax && isToDrop(target.store(), chunk)) {
-      out.add(target.store());
-      target = target(out, racks, decision);
+    Set<StoreId> excluded = new HashSet<>(taken);
+    targets.keySet().stream().filter(each -> !view.mayTake(each, chunk)).forEach(excluded::add);
+    Target target = target(excluded, racks, decision);
+    while (target != null
+        && target.arriving() < arrivingMax
+        && hasDropOrder(target.store(), chunk)) {
+      excluded.add(target.store());
+      target = target(excluded, racks, decision);
     }
     return target;
   }
 
-  private boolean isToDrop(StoreId store, ChunkId chunk) {
-    return view.rows().rows(ChunkTables.GARBAGE).get(new Copy(store, chunk.value())) != null;
+  private boolean hasDropOrder(StoreId store, ChunkId chunk) {
+    return view.rows().rows(ChunkTables.GARBAGE).get(new ReplicaKey(store, chunk.value())) != null;
   }
 }

@@ -10,30 +10,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who was heard of lately, by this node's monotonic clock. It only ever decides when something is
- * tried: nothing that is logged relies on it.
+ * Tracks the heartbeats of chunkservers with this node's monotonic clock. It decides only when
+ * something is attempted. The safety of logged commands does not depend on it.
  */
 public final class Liveness {
-  /** A server that is suspected again and again is left alone for up to 2 to this, times fresh. */
+  /**
+   * A repeatedly suspected chunkserver is avoided for at most {@code freshNanos << STRIKES_MAX}.
+   */
   private static final int STRIKES_MAX = 6;
 
-  /** A server that has started less than so many leases ago has yet to meet all its code. */
-  private static final int SETTLED_LEASES = 6;
+  /** A chunkserver counts as warmed up this many leases after its start. */
+  private static final int WARM_UP_LEASES = 6;
 
   private final long leaseNanos;
   private final long freshNanos;
-  private final Map<StoreId, Heard> heard = new HashMap<>();
+  private final Map<StoreId, Received> heartbeats = new HashMap<>();
   private final Map<StoreId, Suspicion> suspicions = new HashMap<>();
   private final Map<StoreId, Long> startedNanos = new HashMap<>();
   private long listeningSinceNanos;
   private long lastTickNanos;
-  private @Nullable StoreId stranger;
-  private long strangerNanos;
+  private @Nullable StoreId unregistered;
+  private long unregisteredNanos;
 
   /**
-   * Nobody was heard of yet, and nobody is missed.
+   * Starts with no chunkserver live and no lease expired.
    *
-   * @param freshNanos a server that was silent for longer gets no new replicas
+   * @param freshNanos a chunkserver that has been silent for longer gets no new replicas
    */
   public Liveness(long leaseNanos, long freshNanos, long nowNanos) {
     this.leaseNanos = leaseNanos;
@@ -42,25 +44,28 @@ public final class Liveness {
     this.lastTickNanos = nowNanos;
   }
 
-  /** A registered server's heartbeat. */
-  public void heard(HeartbeatReport beat, long nowNanos) {
-    heard.put(beat.store(), new Heard(beat, nowNanos));
+  /** Records the heartbeat of a registered chunkserver. */
+  public void onHeartbeat(HeartbeatReport heartbeat, long nowNanos) {
+    heartbeats.put(heartbeat.store(), new Received(heartbeat, nowNanos));
   }
 
-  /** The heartbeat of a server that is not registered. */
-  public void heardStranger(StoreId store, long nowNanos) {
-    stranger = store;
-    strangerNanos = nowNanos;
-  }
-
-  /** Who sent the last such one; null if none came within a lease. */
-  public @Nullable StoreId stranger(long nowNanos) {
-    return nowNanos - strangerNanos <= leaseNanos ? stranger : null;
+  /** Records the heartbeat of an unregistered chunkserver. */
+  public void onUnregisteredHeartbeat(StoreId store, long nowNanos) {
+    unregistered = store;
+    unregisteredNanos = nowNanos;
   }
 
   /**
-   * It did not answer when it was asked something, or was what others waited for: no new replicas
-   * until a heartbeat comes and a while has passed, twice as long each time.
+   * Returns the last unregistered store that sent a heartbeat, or null if none did within one
+   * lease.
+   */
+  public @Nullable StoreId unregistered(long nowNanos) {
+    return nowNanos - unregisteredNanos <= leaseNanos ? unregistered : null;
+  }
+
+  /**
+   * Suspects a chunkserver that failed to reply or delayed others. It gets no new replicas until it
+   * sends a heartbeat and a backoff has passed. The backoff doubles each time.
    */
   public void suspect(StoreId store, long nowNanos) {
     Suspicion last = suspicions.get(store);
@@ -71,16 +76,16 @@ public final class Liveness {
     suspicions.put(store, new Suspicion(nowNanos, strikes));
   }
 
-  /** It has started anew: what was held against it is over. */
+  /** Records the restart of a chunkserver, which clears any suspicion of it. */
   public void started(StoreId store, long nowNanos) {
     suspicions.remove(store);
     startedNanos.put(store, nowNanos);
   }
 
-  /** Whether it has run for a while, as far as this node knows. */
-  public boolean isSettled(StoreId store, long nowNanos) {
+  /** Whether the chunkserver has run long enough to be warmed up, as far as this node knows. */
+  public boolean isWarm(StoreId store, long nowNanos) {
     Long started = startedNanos.get(store);
-    return started == null || nowNanos - started > leaseNanos * SETTLED_LEASES;
+    return started == null || nowNanos - started > leaseNanos * WARM_UP_LEASES;
   }
 
   private boolean isSuspect(StoreId store, long nowNanos) {
@@ -88,15 +93,15 @@ public final class Liveness {
     if (last == null) {
       return false;
     }
-    Heard sign = heard.get(store);
+    Received latest = heartbeats.get(store);
     return nowNanos - last.sinceNanos <= freshNanos << last.strikes
-        || sign == null
-        || sign.nanos - last.sinceNanos <= 0;
+        || latest == null
+        || latest.nanos - last.sinceNanos <= 0;
   }
 
   /**
-   * To be called regularly. If it was not, this process itself stood still, heartbeats wait unread,
-   * and all leases count from now.
+   * Must be called regularly. A long gap means that this process was paused and heartbeats are
+   * waiting unread, so all leases then restart.
    */
   public void tick(long nowNanos) {
     if (nowNanos - lastTickNanos > freshNanos) {
@@ -105,25 +110,28 @@ public final class Liveness {
     lastTickNanos = nowNanos;
   }
 
-  /** Whether this node has listened for a whole lease: who runs has spoken. */
+  /**
+   * Whether this node has listened for a whole lease, so that every running chunkserver has sent a
+   * heartbeat.
+   */
   public boolean hasListened(long nowNanos) {
     return nowNanos - listeningSinceNanos > leaseNanos;
   }
 
-  /** Whether nothing was heard for a whole lease, though this node was listening. */
+  /** Whether the store sent no heartbeat for a whole lease while this node was listening. */
   public boolean isExpired(StoreId store, long nowNanos) {
-    Heard last = heard.get(store);
+    Received last = heartbeats.get(store);
     return hasListened(nowNanos) && (last == null || nowNanos - last.nanos > leaseNanos);
   }
 
-  /** For how long nothing was heard, as far as this node was listening. */
+  /** Returns how long the store has been silent while this node was listening. */
   public long silentNanos(StoreId store, long nowNanos) {
-    Heard last = heard.get(store);
+    Received last = heartbeats.get(store);
     long listened = nowNanos - listeningSinceNanos;
     return last == null ? listened : Math.min(listened, nowNanos - last.nanos);
   }
 
-  /** Those of these stores whose lease has expired. */
+  /** Returns those of the stores whose leases have expired. */
   public Set<StoreId> expired(List<StoreId> stores, long nowNanos) {
     Set<StoreId> expired = new HashSet<>();
     for (StoreId store : stores) {
@@ -134,45 +142,48 @@ public final class Liveness {
     return expired;
   }
 
-  /** Whether its lease runs: it was heard of, and not too long ago. */
+  /** Whether the store has sent a heartbeat within one lease. */
   public boolean isLive(StoreId store, long nowNanos) {
-    Heard last = heard.get(store);
+    Received last = heartbeats.get(store);
     return last != null && nowNanos - last.nanos <= leaseNanos;
   }
 
-  /** Whether it was heard of just now, so that it most likely still runs. */
+  /** Whether the store's last heartbeat is so recent that it is most likely still running. */
   public boolean isFresh(StoreId store, long nowNanos) {
-    Heard last = heard.get(store);
+    Received last = heartbeats.get(store);
     return last != null && nowNanos - last.nanos <= freshNanos;
   }
 
-  /** Whether a heartbeat came after that moment. */
-  boolean isHeardSince(StoreId store, long nanos) {
-    Heard last = heard.get(store);
+  /** Whether the store has sent a heartbeat after this time. */
+  boolean hasHeartbeatSince(StoreId store, long nanos) {
+    Received last = heartbeats.get(store);
     return last != null && last.nanos - nanos > 0;
   }
 
-  /** Whether it is a good place for a new replica. */
+  /**
+   * Whether the chunkserver has a fresh heartbeat in its registered generation, and is not
+   * suspected.
+   */
   public boolean isTrusted(ServerRow server, long nowNanos) {
-    Heard last = heard.get(server.store());
+    Received last = heartbeats.get(server.store());
     return last != null
         && isFresh(server.store(), nowNanos)
-        && last.beat.generation().equals(server.generation())
+        && last.heartbeat.generation().equals(server.generation())
         && !isSuspect(server.store(), nowNanos);
   }
 
-  public @Nullable HeartbeatReport lastBeat(StoreId store) {
-    Heard last = heard.get(store);
-    return last == null ? null : last.beat;
+  public @Nullable HeartbeatReport lastHeartbeat(StoreId store) {
+    Received last = heartbeats.get(store);
+    return last == null ? null : last.heartbeat;
   }
 
-  /** Milliseconds since it was last heard of; -1 if never. */
+  /** Returns the milliseconds since the store's last heartbeat, or -1 if there was none. */
   public long ageMillis(StoreId store, long nowNanos) {
-    Heard last = heard.get(store);
+    Received last = heartbeats.get(store);
     return last == null ? -1 : (nowNanos - last.nanos) / 1_000_000;
   }
 
-  private record Heard(HeartbeatReport beat, long nanos) {}
+  private record Received(HeartbeatReport heartbeat, long nanos) {}
 
   private record Suspicion(long sinceNanos, int strikes) {}
 }

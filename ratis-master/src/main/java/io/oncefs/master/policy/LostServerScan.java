@@ -19,33 +19,34 @@ final class LostServerScan {
   private static final ChunkId FIRST = new ChunkId(1);
   private static final ChunkId END = new ChunkId(Long.MAX_VALUE);
 
-  /** The first chunk not looked at, by server; {@link #END} of those that were gone through. */
+  /** The next chunk to scan for each chunkserver; {@link #END} once its scan is complete. */
   private final Map<StoreId, ChunkId> next = new HashMap<>();
 
-  /** The next chunks of such servers, at most so many. */
+  /** Returns at most {@code max} further chunks of such chunkservers. */
   List<ChunkId> step(RepairRound.View view, int max) {
     List<ChunkId> found = new ArrayList<>();
     ChunkIndex index = new ChunkIndex(view.rows());
-    next.keySet().removeIf(each -> !isLosing(view, each));
-    if (!index.isValidKnown()) {
+    next.keySet().removeIf(each -> !isLostOrDecommissioning(view, each));
+    if (!index.hasValidReplicaIndex()) {
       return found;
     }
     for (StoreId each : view.registered().keySet()) {
-      int room = max - found.size();
+      int remaining = max - found.size();
       ChunkId from = next.getOrDefault(each, FIRST);
-      if (room > 0 && isLosing(view, each) && !from.equals(END)) {
-        List<ChunkId> some = index.validOn(each, from, END, room);
-        found.addAll(some);
+      if (remaining > 0 && isLostOrDecommissioning(view, each) && !from.equals(END)) {
+        List<ChunkId> page = index.validOn(each, from, END, remaining);
+        found.addAll(page);
         next.put(
-            each, some.size() < room ? END : new ChunkId(some.get(some.size() - 1).value() + 1));
+            each,
+            page.size() < remaining ? END : new ChunkId(page.get(page.size() - 1).value() + 1));
       }
     }
     return found;
   }
 
-  private static boolean isLosing(RepairRound.View view, StoreId store) {
+  private static boolean isLostOrDecommissioning(RepairRound.View view, StoreId store) {
     ServerState state = view.state(store);
     return view.registered().containsKey(store)
-        && (state == ServerState.GONE || state == ServerState.LEAVING);
+        && (state == ServerState.LOST || state == ServerState.DECOMMISSIONING);
   }
 }

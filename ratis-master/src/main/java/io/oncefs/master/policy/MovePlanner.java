@@ -2,7 +2,7 @@ package io.oncefs.master.policy;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.CopyPlan;
@@ -10,7 +10,7 @@ import io.oncefs.master.model.ServerRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Has replicas move to where they are better off, for one step of the repair. */
+/** Plans the balancer's moves during one repair step. */
 final class MovePlanner {
   private final RepairRound.View view;
   private final List<CopyPlan> plans = new ArrayList<>();
@@ -24,10 +24,10 @@ final class MovePlanner {
   }
 
   /**
-   * Plans the move of one replica of a chunk that is in need of nothing, if one is worth it.
+   * Plans to move one replica of a healthy chunk, if that improves the balance.
    *
-   * @param bytes it has
-   * @param goal replicas it should have
+   * @param bytes the chunk's length
+   * @param goal its replication factor
    */
   void plan(ChunkRow row, long bytes, int goal) {
     BalancePolicy balance = view.balance();
@@ -39,11 +39,12 @@ final class MovePlanner {
     ChunkId chunk = row.id();
     if (move != null
         && server != null
-        && view.rows().rows(ChunkTables.GARBAGE).get(new Copy(move.to(), chunk.value())) == null) {
+        && view.rows().rows(ChunkTables.GARBAGE).get(new ReplicaKey(move.to(), chunk.value()))
+            == null) {
       plans.add(new CopyPlan(chunk, new Candidate(move.to(), server.generation())));
       balance.ordered(move);
-      view.transit().goes(move.from(), chunk, bytes);
-      view.transit().comes(move.to(), chunk, bytes);
+      view.pendingCopies().addOutgoing(move.from(), chunk, bytes);
+      view.pendingCopies().addIncoming(move.to(), chunk, bytes);
     }
   }
 }

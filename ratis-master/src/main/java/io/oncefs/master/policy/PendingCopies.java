@@ -4,7 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.FileRow;
@@ -20,98 +20,110 @@ import org.jspecify.annotations.Nullable;
  * them back, indefinitely. Losing this state costs only a few such moves.
  */
 public final class PendingCopies {
-  /** So many are looked at in a few milliseconds. */
+  /**
+   * The most replicas that are tracked in each direction. Checking that many takes a few
+   * milliseconds.
+   */
   private static final int COPIES_MAX = 1_000;
 
-  private final Shares coming = new Shares();
-  private final Shares going = new Shares();
+  private final Deltas incoming = new Deltas();
+  private final Deltas outgoing = new Deltas();
 
   /**
-   * By how much a copy changes its server.
+   * Holds the bytes that one replica adds to or removes from its chunkserver.
    *
-   * @param doneNanos when it was first seen to have come or gone; null before that
+   * @param doneNanos when the change was first seen to be complete; null until then
    */
-  private record Share(long bytes, @Nullable Long doneNanos) {}
+  private record Delta(long bytes, @Nullable Long doneNanos) {}
 
-  /** Of all servers, and what they come to for each. */
-  private static final class Shares {
-    private final Map<Copy, Share> copies = new HashMap<>();
+  /** Holds the pending changes in one direction, with their sum for each chunkserver. */
+  private static final class Deltas {
+    private final Map<ReplicaKey, Delta> copies = new HashMap<>();
     private final Map<StoreId, Long> sums = new HashMap<>();
 
-    void put(Copy copy, Share share) {
-      sums.merge(copy.store(), share.bytes - bytes(copy), Long::sum);
-      copies.put(copy, share);
+    void put(ReplicaKey key, Delta delta) {
+      sums.merge(key.store(), delta.bytes - bytes(key), Long::sum);
+      copies.put(key, delta);
     }
 
-    long bytes(Copy copy) {
-      Share share = copies.get(copy);
-      return share == null ? 0 : share.bytes;
+    long bytes(ReplicaKey key) {
+      Delta delta = copies.get(key);
+      return delta == null ? 0 : delta.bytes;
     }
 
     long bytes(StoreId store) {
       return sums.getOrDefault(store, 0L);
     }
 
-    void look(Predicate<Copy> isUnderWay, Liveness liveness, long nowNanos) {
+    void refresh(Predicate<ReplicaKey> isPending, Liveness liveness, long nowNanos) {
       copies
           .entrySet()
-          .removeIf(each -> isShown(each.getKey(), each.getValue(), liveness, nowNanos));
+          .removeIf(each -> isReported(each.getKey(), each.getValue(), liveness, nowNanos));
       copies.replaceAll(
-          (copy, share) ->
-              share.doneNanos != null || isUnderWay.test(copy)
-                  ? share
-                  : new Share(share.bytes, nowNanos));
+          (key, delta) ->
+              delta.doneNanos != null || isPending.test(key)
+                  ? delta
+                  : new Delta(delta.bytes, nowNanos));
       sums.clear();
-      copies.forEach((copy, share) -> sums.merge(copy.store(), share.bytes, Long::sum));
+      copies.forEach((key, delta) -> sums.merge(key.store(), delta.bytes, Long::sum));
     }
 
-    /** A server that is away is no part of any move; if it comes back it says how full it is. */
-    private static boolean isShown(Copy copy, Share share, Liveness liveness, long nowNanos) {
-      return !liveness.isLive(copy.store(), nowNanos)
-          || (share.doneNanos != null && liveness.isHeardSince(copy.store(), share.doneNanos));
+    /**
+     * Whether a change no longer needs tracking. Either a later heartbeat includes it, or its
+     * chunkserver is not live, takes part in no move, and reports its usage when it returns.
+     */
+    private static boolean isReported(
+        ReplicaKey key, Delta delta, Liveness liveness, long nowNanos) {
+      return !liveness.isLive(key.store(), nowNanos)
+          || (delta.doneNanos != null && liveness.hasHeartbeatSince(key.store(), delta.doneNanos));
     }
   }
 
-  /** Finds out what has come and gone: that shows in the first heartbeat from now on. */
-  public void look(RowSource rows, Liveness liveness, long nowNanos) {
-    coming.look(copy -> rows.rows(ChunkTables.ARRIVING).get(copy) != null, liveness, nowNanos);
-    going.look(
-        copy -> rows.rows(ChunkTables.GARBAGE).get(copy) != null || isOneTooMany(rows, copy),
+  /** Finds the completed copies and deletions. The next heartbeat will include them. */
+  public void refresh(RowSource rows, Liveness liveness, long nowNanos) {
+    incoming.refresh(key -> rows.rows(ChunkTables.ARRIVING).get(key) != null, liveness, nowNanos);
+    outgoing.refresh(
+        key -> rows.rows(ChunkTables.GARBAGE).get(key) != null || isExcess(rows, key),
         liveness,
         nowNanos);
   }
 
-  private static boolean isOneTooMany(RowSource rows, Copy copy) {
-    ChunkRow row = new ChunkIndex(rows).row(new ChunkId(copy.chunk()));
+  private static boolean isExcess(RowSource rows, ReplicaKey key) {
+    ChunkRow row = new ChunkIndex(rows).row(new ChunkId(key.chunk()));
     FileRow file = row == null ? null : new ChunkIndex(rows).owner(row);
     return row != null
         && file != null
-        && row.isReplica(copy.store())
+        && row.isReplica(key.store())
         && row.replicas().size() > file.options().replication();
   }
 
-  /** Whether nothing more should be moved for now. */
+  /** Whether too many changes are pending to start another move. */
   public boolean isFull() {
-    return coming.copies.size() >= COPIES_MAX || going.copies.size() >= COPIES_MAX;
+    return incoming.copies.size() >= COPIES_MAX || outgoing.copies.size() >= COPIES_MAX;
   }
 
-  /** So many bytes of the chunk are ordered there. */
-  void comes(StoreId store, ChunkId chunk, long bytes) {
-    coming.put(new Copy(store, chunk.value()), new Share(bytes, null));
+  /** Records that a replica of this size is ordered on the store. */
+  void addIncoming(StoreId store, ChunkId chunk, long bytes) {
+    incoming.put(new ReplicaKey(store, chunk.value()), new Delta(bytes, null));
   }
 
-  /** So many bytes of the chunk are to go from there, now or once there is a copy elsewhere. */
-  void goes(StoreId store, ChunkId chunk, long bytes) {
-    going.put(new Copy(store, chunk.value()), new Share(bytes, null));
+  /**
+   * Records that a replica of this size will be removed from the store, now or after a copy
+   * elsewhere.
+   */
+  void addOutgoing(StoreId store, ChunkId chunk, long bytes) {
+    outgoing.put(new ReplicaKey(store, chunk.value()), new Delta(bytes, null));
   }
 
-  /** What the server may have more of than it says. */
-  long comingBytes(StoreId store) {
-    return coming.bytes(store);
+  /** Returns by how many bytes the store's usage may exceed its report. */
+  long incomingBytes(StoreId store) {
+    return incoming.bytes(store);
   }
 
-  /** What the server may have less of than it says, beside this chunk. */
-  long goingBytes(StoreId store, ChunkId but) {
-    return going.bytes(store) - going.bytes(new Copy(store, but.value()));
+  /**
+   * Returns by how many bytes the store's usage may be below its report, not counting one chunk.
+   */
+  long outgoingBytes(StoreId store, ChunkId excluded) {
+    return outgoing.bytes(store) - outgoing.bytes(new ReplicaKey(store, excluded.value()));
   }
 }

@@ -19,42 +19,44 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses servers for a new chunk: on different racks where there are several, and of these the
- * ones whose {@link PlacementAffinity} it wants, or else those with the least to do for the space
- * they have.
+ * Chooses chunkservers for a new chunk. It spreads the replicas over the racks. Within that rule it
+ * follows the {@link PlacementAffinity}, and otherwise prefers the lowest load per free byte.
  */
 public final class Placement {
-  /** A server takes a replica if it has space for this many such chunks. */
+  /** A chunkserver takes a replica only if it has space for this many such chunks. */
   private static final int CHUNKS_OF_SPACE_MIN = 4;
 
-  /** So many more open chunks than another one a server may have for the sake of company. */
-  static final int AHEAD_MAX = 256;
+  /**
+   * Affinity may give a chunkserver this many more open chunks than the least loaded one, or twice
+   * as many if that is more.
+   */
+  static final int AFFINITY_EXCESS_MAX = 256;
 
   private Placement() {}
 
-  /** Space that a server must have free to be given a chunk of this size. */
+  /** Returns the free space that a chunkserver needs to take a chunk of this size. */
   public static long wantedBytes(long chunkBytes) {
     return CHUNKS_OF_SPACE_MIN * chunkBytes;
   }
 
-  /** What it lacks of that; 0 if nothing. */
+  /** Returns how much of that space is missing; 0 if there is enough. */
   public static long lackingBytes(long freeBytes, long chunkBytes) {
     return Math.max(0, wantedBytes(chunkBytes) - freeBytes);
   }
 
   /**
-   * A server a replica may go to.
+   * Describes a chunkserver that may take a replica.
    *
-   * @param openChunks replicas of open chunks it has
-   * @param openPrimaries those it is primary of
-   * @param trusted whether it was heard of just now and answers
-   * @param settled whether it has run for a while: to lead a chunk for the first time takes a
-   *     server some hundred milliseconds more than it does later, and writers wait meanwhile
+   * @param trusted whether it has a fresh heartbeat and is not suspected
+   * @param warm whether it has run for a while. The first chunk that a new process is primary of
+   *     takes a few hundred milliseconds longer to start, and writers wait meanwhile.
+   * @param openChunks its replicas of open chunks
+   * @param openPrimaries the open chunks that it is the primary of
    */
   public record Site(
       ServerRow server,
       boolean trusted,
-      boolean settled,
+      boolean warm,
       long freeBytes,
       int openChunks,
       int openPrimaries) {
@@ -62,140 +64,145 @@ public final class Placement {
       return (openChunks + 1.0) / Math.max(1, freeBytes);
     }
 
-    /** Whether it has space for such a chunk, and some more. */
+    /** Whether it has enough free space to take a chunk of this size. */
     public boolean hasRoom(long capacityBytes) {
       return lackingBytes(freeBytes, capacityBytes) == 0;
     }
   }
 
   /**
-   * What is wanted.
+   * Describes the chunk to place.
    *
-   * @param goal replicas
-   * @param before what became of the chunk that this one follows; null if nobody knows
+   * @param goal the desired number of replicas
+   * @param previous how the preceding chunk ended; null if that is unknown
    */
-  public record Wish(
+  public record Request(
       int goal,
       int minimum,
       long capacityBytes,
-      @Nullable Before before,
-      PlacementAffinity company) {}
+      @Nullable PreviousChunk previous,
+      PlacementAffinity affinity) {}
 
   /**
-   * How the chunk before ended.
+   * Describes how the preceding chunk ended.
    *
-   * @param primary counted among {@link Site#openPrimaries} still
-   * @param trouble whether another server should lead now, if there is one. Otherwise the same one
-   *     should, if it leads no more than others: it has the writer table in memory, hears of the
-   *     chunk with the answer to its question, and writers are connected to it
+   * @param primary its primary, which {@link Site#openPrimaries} still counts
+   * @param afterFailure whether another chunkserver should become the primary, if there is one.
+   *     Otherwise the same one is preferred unless it has more primaries than the others. It has
+   *     the writer table in memory, learns of the chunk in the reply to its seal request, and is
+   *     connected to the writers.
    */
-  public record Before(StoreId primary, boolean trouble) {
-    private boolean isWellLedBy(Site site) {
-      return !trouble && site.server().store().equals(primary);
+  public record PreviousChunk(StoreId primary, boolean afterFailure) {
+    private boolean prefers(Site site) {
+      return !afterFailure && site.server().store().equals(primary);
     }
 
-    private boolean isIllLedBy(Site site) {
-      return trouble && site.server().store().equals(primary);
+    private boolean avoids(Site site) {
+      return afterFailure && site.server().store().equals(primary);
     }
   }
 
   /**
-   * Candidates, the primary first. Servers that are not trusted are among them only if there are
-   * too few others: a tail on a dead server comes to nothing.
+   * Returns the chosen chunkservers, the primary first. Untrusted ones are included only if there
+   * are too few others, because a tail on a dead chunkserver fails to start.
    *
-   * @param entropy decides between equals
+   * @param entropy breaks ties
    */
-  public static List<Candidate> choose(List<Site> sites, Wish wish, long entropy) {
+  public static List<Candidate> choose(List<Site> servers, Request request, long entropy) {
     List<Site> ranked = new ArrayList<>();
-    for (Site site : sites) {
-      if (site.hasRoom(wish.capacityBytes())) {
+    for (Site site : servers) {
+      if (site.hasRoom(request.capacityBytes())) {
         ranked.add(site);
       }
     }
     shuffle(ranked, new SplittableRandom(entropy));
-    ToLongFunction<Site> rank = rank(wish.company(), ranked, Site::openChunks);
-    Predicate<Site> fuller = isFuller(ranked);
+    ToLongFunction<Site> rank = rank(request.affinity(), ranked, Site::openChunks);
+    Predicate<Site> nearlyFull = lowOnSpace(ranked);
     ranked.sort(
         Comparator.comparing(Site::trusted)
             .reversed()
             .thenComparingLong(
-                site -> fuller.test(site) ? PlacementAffinity.INDIFFERENT : rank.applyAsLong(site))
+                site ->
+                    nearlyFull.test(site) ? PlacementAffinity.INDIFFERENT : rank.applyAsLong(site))
             .thenComparing(Site::load));
     Set<String> chunkservers = new HashSet<>();
     // Only the best disk of each chunkserver is a candidate.
     ranked.removeIf(site -> !chunkservers.add(site.server().chunkserver()));
     int trusted = (int) ranked.stream().filter(Site::trusted).count();
-    int eligible = Math.min(ranked.size(), Math.max(trusted, wish.minimum()));
-    List<Site> chosen = spread(ranked.subList(0, eligible), wish.goal());
-    putPrimaryFirst(chosen, wish);
+    int eligible = Math.min(ranked.size(), Math.max(trusted, request.minimum()));
+    List<Site> chosen = spread(ranked.subList(0, eligible), request.goal());
+    putPrimaryFirst(chosen, request);
     return chosen.stream()
         .map(site -> new Candidate(site.server().store(), site.server().generation()))
         .toList();
   }
 
   /** Counts the chunkservers of these stores, which is how many replicas they can take. */
-  public static int chunkservers(Stream<Site> sites) {
-    return (int) sites.map(site -> site.server().chunkserver()).distinct().count();
+  public static int chunkservers(Stream<Site> servers) {
+    return (int) servers.map(site -> site.server().chunkserver()).distinct().count();
   }
 
-  /** Nobody has company at a server with far more to do than others have. */
+  /**
+   * Ranks by affinity, but ignores it for chunkservers that are far more loaded than the others.
+   */
   private static ToLongFunction<Site> rank(
-      PlacementAffinity company, List<Site> sites, ToIntFunction<Site> tasks) {
-    int fewest = sites.stream().filter(Site::trusted).mapToInt(tasks).min().orElse(0);
-    int most = fewest + Math.max(AHEAD_MAX, fewest);
+      PlacementAffinity affinity, List<Site> servers, ToIntFunction<Site> loadOf) {
+    int fewest = servers.stream().filter(Site::trusted).mapToInt(loadOf).min().orElse(0);
+    int most = fewest + Math.max(AFFINITY_EXCESS_MAX, fewest);
     return site ->
-        tasks.applyAsInt(site) < most
-            ? company.rank(site.server().store())
+        loadOf.applyAsInt(site) < most
+            ? affinity.rank(site.server().store())
             : PlacementAffinity.INDIFFERENT;
   }
 
   /**
-   * Whether a server has less than half of the space that is usual: nobody goes there for company.
+   * Returns a test for chunkservers with less than half of the median free space. Affinity is
+   * ignored for them.
    */
-  private static Predicate<Site> isFuller(List<Site> sites) {
-    long[] free = sites.stream().mapToLong(Site::freeBytes).sorted().toArray();
-    long usual = free.length == 0 ? 0 : free[free.length / 2];
-    return site -> site.freeBytes() < usual / 2;
+  private static Predicate<Site> lowOnSpace(List<Site> servers) {
+    long[] free = servers.stream().mapToLong(Site::freeBytes).sorted().toArray();
+    long median = free.length == 0 ? 0 : free[free.length / 2];
+    return site -> site.freeBytes() < median / 2;
   }
 
-  private static void shuffle(List<Site> sites, SplittableRandom random) {
-    for (int i = sites.size() - 1; i > 0; i--) {
-      Collections.swap(sites, i, random.nextInt(i + 1));
+  private static void shuffle(List<Site> servers, SplittableRandom random) {
+    for (int i = servers.size() - 1; i > 0; i--) {
+      Collections.swap(servers, i, random.nextInt(i + 1));
     }
   }
 
   /**
-   * The best of each rack before the second best of any, and so on: no rack has two more than
-   * another one that could have taken one of them.
+   * Takes the best of each rack before the second best of any. So no rack has two more replicas
+   * than another rack that could have taken one.
    */
   private static List<Site> spread(List<Site> ranked, int goal) {
-    List<Site> left = new ArrayList<>(ranked);
+    List<Site> remaining = new ArrayList<>(ranked);
     List<Site> chosen = new ArrayList<>();
     Map<String, Integer> onRack = new HashMap<>();
-    while (chosen.size() < goal && !left.isEmpty()) {
+    while (chosen.size() < goal && !remaining.isEmpty()) {
       Site next =
           Collections.min(
-              left,
+              remaining,
               Comparator.comparing((Site site) -> onRack.getOrDefault(site.server().rack(), 0)));
-      left.remove(next);
+      remaining.remove(next);
       onRack.merge(next.server().rack(), 1, Integer::sum);
       chosen.add(next);
     }
     return chosen;
   }
 
-  private static void putPrimaryFirst(List<Site> chosen, Wish wish) {
-    Before before = wish.before();
-    Predicate<Site> ill = site -> before != null && before.isIllLedBy(site);
-    Predicate<Site> well = site -> before != null && before.isWellLedBy(site);
+  private static void putPrimaryFirst(List<Site> chosen, Request request) {
+    PreviousChunk previous = request.previous();
+    Predicate<Site> avoided = site -> previous != null && previous.avoids(site);
+    Predicate<Site> preferred = site -> previous != null && previous.prefers(site);
     chosen.stream()
         .min(
-            Comparator.comparing(ill::test)
+            Comparator.comparing(avoided::test)
                 .thenComparing(Comparator.comparing(Site::trusted).reversed())
-                .thenComparing(Comparator.comparing(Site::settled).reversed())
-                .thenComparingLong(rank(wish.company(), chosen, Site::openPrimaries))
-                .thenComparing(site -> site.openPrimaries() - (well.test(site) ? 1 : 0))
-                .thenComparing(site -> !well.test(site)))
+                .thenComparing(Comparator.comparing(Site::warm).reversed())
+                .thenComparingLong(rank(request.affinity(), chosen, Site::openPrimaries))
+                .thenComparing(site -> site.openPrimaries() - (preferred.test(site) ? 1 : 0))
+                .thenComparing(site -> !preferred.test(site)))
         .ifPresent(primary -> Collections.swap(chosen, 0, chosen.indexOf(primary)));
   }
 }

@@ -12,20 +12,22 @@ import java.util.SplittableRandom;
  */
 @FunctionalInterface
 public interface PlacementAffinity {
-  /** The rank of a server that is as good as any other without company. */
+  /** The rank of a chunkserver for which there is no preference. */
   long INDIFFERENT = Long.MAX_VALUE;
 
-  /** The lower, the rather; lowest for the primary. */
+  /**
+   * Returns a store's rank. Lower ranks are preferred, and the lowest is preferred as the primary.
+   */
   long rank(StoreId store);
 
-  /** Lies wherever there is the least to do. */
+  /** Returns no preference, so that the least loaded chunkservers are chosen. */
   static PlacementAffinity none() {
     return store -> INDIFFERENT;
   }
 
   /**
-   * With the other tails of this client, by rendezvous hashing (Thaler and Ravishankar, 1998):
-   * nobody need know where these are, and clients are spread over all servers.
+   * Keeps the tails of one client together, by rendezvous hashing (Thaler and Ravishankar, 1998).
+   * That needs no record of where they are, and spreads clients over all chunkservers.
    */
   static PlacementAffinity of(Id128 client) {
     return store ->
@@ -33,16 +35,16 @@ public interface PlacementAffinity {
   }
 
   /**
-   * Where the chunk before it is. In the place of a server that is not there any more all that were
-   * together get the same other one.
+   * Prefers the chunkservers of the preceding chunk. If one is unavailable, all tails that shared a
+   * primary get the same replacement.
    *
-   * @param places the primary first; at least one
+   * @param stores the stores of that chunk, the primary first; at least one
    */
-  static PlacementAffinity after(List<StoreId> places) {
-    PlacementAffinity others = of(places.get(0).id());
+  static PlacementAffinity after(List<StoreId> stores) {
+    PlacementAffinity others = of(stores.get(0).id());
     return store -> {
-      int known = places.indexOf(store);
-      return known >= 0 ? known : places.size() + others.rank(store) / 2;
+      int index = stores.indexOf(store);
+      return index >= 0 ? index : stores.size() + others.rank(store) / 2;
     };
   }
 }

@@ -18,39 +18,42 @@ import org.jspecify.annotations.Nullable;
 final class RepairBacklog {
   private static final int CHUNKS_MAX = 10_000;
 
-  /** After so many that have to wait a walk ends: each costs a look at every server. */
-  private static final int PASSED_MAX = 250;
+  /**
+   * A pass stops after skipping this many chunks, because each one costs a check of every
+   * chunkserver.
+   */
+  private static final int SKIPPED_MAX = 250;
 
   private static final Comparator<Need> ORDER =
-      Comparator.comparing(Need::copies, Copies.WORST_FIRST).thenComparing(Need::turn);
+      Comparator.comparing(Need::copies, Copies.WORST_FIRST).thenComparing(Need::sequence);
 
   private final Map<ChunkId, Need> needs = new HashMap<>();
   private final NavigableSet<Need> worstFirst = new TreeSet<>(ORDER);
-  private long turns;
+  private long nextSequence;
 
-  /** Where the last offer ended, if there were more. */
-  private @Nullable Need reached;
+  /** The entry at which the last offer stopped; null if it reached the end. */
+  private @Nullable Need resumeAt;
 
   /**
-   * What is remembered of a chunk.
+   * Holds the need of one chunk.
    *
-   * @param turn no other has the same: of those that are as badly off the lowest comes first
+   * @param sequence a unique number that orders equally urgent chunks, lowest first
    */
-  private record Need(ChunkId chunk, Copies copies, long turn) {}
+  private record Need(ChunkId chunk, Copies copies, long sequence) {}
 
-  /** Keeps in mind that it is in need of copies, or that it is not. */
-  void remember(ChunkId chunk, ReplicaNeed need) {
-    Need known = needs.get(chunk);
+  /** Adds or updates a chunk that needs copies, or removes one that no longer does. */
+  void update(ChunkId chunk, ReplicaNeed need) {
+    Need existing = needs.get(chunk);
     if (!(need instanceof Copies copies)) {
       remove(chunk);
-    } else if (known == null || !known.copies.equals(copies)) {
+    } else if (existing == null || !existing.copies.equals(copies)) {
       put(chunk, copies);
     }
   }
 
   private void put(ChunkId chunk, Copies copies) {
     remove(chunk);
-    Need need = new Need(chunk, copies, turns++);
+    Need need = new Need(chunk, copies, nextSequence++);
     needs.put(chunk, need);
     worstFirst.add(need);
     if (needs.size() > CHUNKS_MAX) {
@@ -59,14 +62,14 @@ final class RepairBacklog {
   }
 
   private void remove(ChunkId chunk) {
-    Need known = needs.remove(chunk);
-    if (known != null) {
-      worstFirst.remove(known);
+    Need existing = needs.remove(chunk);
+    if (existing != null) {
+      worstFirst.remove(existing);
     }
   }
 
-  /** So many more can be remembered without forgetting others. */
-  int room() {
+  /** Returns how many more chunks fit without evicting others. */
+  int remainingCapacity() {
     return CHUNKS_MAX - needs.size();
   }
 
@@ -74,33 +77,34 @@ final class RepairBacklog {
     return needs.size();
   }
 
-  /** Whether any of them is known to have a good replica left that could be copied. */
+  /** Whether any chunk in the backlog has a good replica to copy from. */
   boolean isUrgent() {
-    return !worstFirst.isEmpty() && worstFirst.first().copies.left() > 0;
+    return !worstFirst.isEmpty() && worstFirst.first().copies.sources() > 0;
   }
 
   /**
-   * Offers chunks, the worst off first, and forgets those that are taken. If many have to wait it
-   * goes on where the last offer ended, for as many more: so they hide none behind them.
+   * Offers chunks, most urgent first, and removes those that are taken. If many are skipped, a
+   * second pass continues where the last offer stopped, so that blocked chunks do not starve later
+   * ones.
    */
   void offer(Predicate<ChunkId> taken, BooleanSupplier enough) {
     Need next = walk(worstFirst.isEmpty() ? null : worstFirst.first(), taken, enough);
-    if (next != null && reached != null && ORDER.compare(reached, next) > 0) {
-      next = worstFirst.ceiling(reached);
+    if (next != null && resumeAt != null && ORDER.compare(resumeAt, next) > 0) {
+      next = worstFirst.ceiling(resumeAt);
     }
-    reached = walk(next, taken, enough);
+    resumeAt = walk(next, taken, enough);
   }
 
-  /** Returns the first one that it did not come to. */
+  /** Makes one pass, and returns the first entry that it did not reach. */
   private @Nullable Need walk(
       @Nullable Need first, Predicate<ChunkId> taken, BooleanSupplier enough) {
     Need next = first;
-    int passed = 0;
-    while (next != null && passed < PASSED_MAX && !enough.getAsBoolean()) {
+    int skipped = 0;
+    while (next != null && skipped < SKIPPED_MAX && !enough.getAsBoolean()) {
       if (taken.test(next.chunk)) {
         remove(next.chunk);
       } else {
-        passed++;
+        skipped++;
       }
       next = worstFirst.higher(next);
     }

@@ -13,132 +13,138 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what a sealed chunk should have with what it has, and says the one thing to do next.
+ * Compares the replicas of a sealed chunk with its replication factor, and returns the next action.
  *
- * <p>A replica counts by its server: good ones count in full. Those whose server has been silent
- * for a while count too, since most come back; but not when there is only one good replica left. An
- * operator may say that a server will be away: then it is waited for as long as there are the
- * minimum elsewhere. What is on its way (a copy, a seal not yet carried out) counts as there, but
- * not on a server that is away for as long as an operator said; and so does a server that this node
- * cannot have heard of yet. Nothing is taken away before there are as many good ones as there
- * should be.
+ * <p>How a replica counts depends on its chunkserver. Healthy ones count fully. Briefly offline
+ * ones count too, because most return, unless at most one healthy replica is left. Those in
+ * maintenance count as long as the minimum number of replicas is elsewhere. Pending replicas (a
+ * copy in progress, or an unapplied seal) count, except on a chunkserver that is lost or is offline
+ * for maintenance. So do replicas whose chunkserver's state is still unknown. No replica is removed
+ * until there are enough healthy ones.
  */
 public final class RepairPolicy {
-  /** The rack of servers that were not told of theirs. */
-  static final String UNNAMED = "";
+  /** The rack of chunkservers that have none configured. */
+  static final String UNKNOWN_RACK = "";
 
   private RepairPolicy() {}
 
-  /** How the replicas of a server count. */
+  /** The state of a chunkserver, which decides how its replicas count. */
   public enum ServerState {
-    GOOD,
-    /** To be emptied: its replicas serve, but do not count. */
-    LEAVING,
-    /** Not heard of by a node that has not listened for long enough to miss it. */
-    UNHEARD,
-    /** About to be away, as an operator said. */
-    RESTING,
-    /** Away, and an operator said that it would be. */
-    RESTING_SILENT,
-    /** Silent, not for long: it may come back. */
-    AWAY,
-    /** Silent for so long that it is taken for lost. */
-    GONE
+    HEALTHY,
+    /** Being emptied. Its replicas can be read, but do not count. */
+    DECOMMISSIONING,
+    /** No heartbeat has arrived, but this node has not listened for a whole lease yet. */
+    UNKNOWN,
+    /** In maintenance, and still running. */
+    MAINTENANCE,
+    /** In maintenance, and offline. */
+    MAINTENANCE_OFFLINE,
+    /** Offline for less than the repair delay, so it may return. */
+    OFFLINE,
+    /** Offline for longer than the repair delay, or replaced by another store. */
+    LOST
   }
 
-  /** The servers at one moment. */
+  /** Describes the chunkservers at one point in time. */
   public interface Servers {
     ServerState state(StoreId store);
 
-    /** Empty if it is not known. */
+    /** Returns the store's rack; empty if it is unknown. */
     String rack(StoreId store);
 
-    /** A key that the disks of one chunkserver share. */
+    /** Returns a key that the disks of one chunkserver share. */
     default String chunkserver(StoreId store) {
       return store.toString();
     }
 
     /**
-     * Which part of its space is in use at least: without what may have gone since it said so, or
-     * is to go, of other chunks than this one.
+     * Returns a lower bound on the store's utilization. It subtracts the pending deletions of all
+     * chunks except this one.
      */
     double fullnessMin(StoreId store, ChunkId chunk);
 
-    /** Whether it is worth ordering a copy there: not after it could not make one. */
+    /**
+     * Whether a copy may be ordered on the store, which is false for a while after a failed copy.
+     */
     boolean mayTake(StoreId store, ChunkId chunk);
 
-    /** Whether its replica is said to be bad, and was not seen to be whole since. */
-    boolean isDoubted(StoreId store, ChunkId chunk);
+    /** Whether the store's replica was reported as bad, and has not been verified since. */
+    boolean isSuspect(StoreId store, ChunkId chunk);
   }
 
-  /** A server a copy may go to. */
+  /** Describes a possible destination of a copy. */
   public record Target(
       StoreId store, String rack, long freeBytes, long capacityBytes, int arriving) {
-    /** Which part of its space is in use if there are so many bytes more than it says. */
+    /** Returns its utilization with this many bytes added to its reported usage. */
     double fullness(long moreBytes) {
       return capacityBytes == 0 ? 0 : 1 - (double) (freeBytes - moreBytes) / capacityBytes;
     }
 
-    /** With so many bytes more than it says. */
+    /** Returns this target with this many bytes added to its usage. */
     Target withMore(long bytes) {
       return new Target(store, rack, freeBytes - bytes, capacityBytes, arriving);
     }
 
-    /** With one more copy on its way there. */
+    /** Returns this target with one more copy in flight. */
     Target withArriving() {
       return new Target(store, rack, freeBytes, capacityBytes, arriving + 1);
     }
 
-    /** Whether it has room for such a chunk, and some more: its server judges by the same rule. */
+    /**
+     * Whether it has enough space for a copy of this size. The chunkserver applies the same rule.
+     */
     boolean hasRoom(long bytes) {
       return CopySpace.allowsCopy(capacityBytes, freeBytes, bytes);
     }
   }
 
   /**
-   * What the chunk needs.
+   * Returns the next action for a chunk.
    *
-   * @param goal valid replicas it should have
-   * @param minimum of them, that have to be elsewhere than on servers in maintenance
+   * @param goal the number of valid replicas that it should have
+   * @param minimum how many of them must be on chunkservers that are not in maintenance
    */
   public static ReplicaNeed need(ChunkRow row, int goal, int minimum, Servers servers) {
     List<StoreId> good = new ArrayList<>();
     List<StoreId> unwanted = new ArrayList<>();
-    int away = 0;
-    int resting = 0;
-    int coming = 0;
+    int offline = 0;
+    int inMaintenance = 0;
+    int pending = 0;
     for (Replica replica : row.replicas()) {
       StoreId store = replica.store();
       ServerState server = servers.state(store);
-      boolean onItsWay =
-          !row.isValid(store) && server != ServerState.GONE && server != ServerState.RESTING_SILENT;
-      if (onItsWay || server == ServerState.UNHEARD) {
-        coming++;
-      } else if (server == ServerState.GOOD) {
+      boolean isPending =
+          !row.isValid(store)
+              && server != ServerState.LOST
+              && server != ServerState.MAINTENANCE_OFFLINE;
+      if (isPending || server == ServerState.UNKNOWN) {
+        pending++;
+      } else if (server == ServerState.HEALTHY) {
         good.add(store);
-      } else if (server == ServerState.AWAY) {
-        away++;
-      } else if (server == ServerState.RESTING || server == ServerState.RESTING_SILENT) {
-        resting++;
+      } else if (server == ServerState.OFFLINE) {
+        offline++;
+      } else if (server == ServerState.MAINTENANCE || server == ServerState.MAINTENANCE_OFFLINE) {
+        inMaintenance++;
       } else {
         unwanted.add(store);
       }
     }
     // Two replicas on disks of one chunkserver count as one.
-    int apart = chunkservers(good, servers);
-    int here = apart + coming;
-    int waitedFor = resting + (apart > 1 ? away : 0);
-    int missing = Math.max(goal - here - waitedFor, resting > 0 ? minimum - here : 0);
+    int healthy = chunkservers(good, servers);
+    int available = healthy + pending;
+    int waitedFor = inMaintenance + (healthy > 1 ? offline : 0);
+    int missing =
+        Math.max(goal - available - waitedFor, inMaintenance > 0 ? minimum - available : 0);
     List<StoreId> sources = missing > 0 ? sources(row, servers) : List.of();
     if (!sources.isEmpty()) {
-      long left = sources.stream().filter(each -> !servers.isDoubted(each, row.id())).count();
-      return new ReplicaNeed.Copies(missing, (int) left);
+      long intact = sources.stream().filter(each -> !servers.isSuspect(each, row.id())).count();
+      return new ReplicaNeed.Copies(missing, (int) intact);
     }
-    if (apart >= goal && !unwanted.isEmpty()) {
+    if (healthy >= goal && !unwanted.isEmpty()) {
       return new ReplicaNeed.Dismissal(unwanted.get(0), goal);
     }
-    if (apart >= goal && good.size() > goal) {
-      return new ReplicaNeed.Dismissal(oneTooMany(row.id(), good, servers), goal);
+    if (healthy >= goal && good.size() > goal) {
+      return new ReplicaNeed.Dismissal(chooseExcess(row.id(), good, servers), goal);
     }
     return new ReplicaNeed.None();
   }
@@ -148,7 +154,7 @@ public final class RepairPolicy {
     return (int) stores.stream().map(servers::chunkserver).distinct().count();
   }
 
-  /** Servers that are there and have a valid replica. */
+  /** Returns the running stores that have a valid replica. */
   private static List<StoreId> sources(ChunkRow row, Servers servers) {
     return row.replicas().stream()
         .map(Replica::store)
@@ -156,15 +162,18 @@ public final class RepairPolicy {
         .filter(
             each -> {
               ServerState server = servers.state(each);
-              return server == ServerState.GOOD
-                  || server == ServerState.LEAVING
-                  || server == ServerState.RESTING;
+              return server == ServerState.HEALTHY
+                  || server == ServerState.DECOMMISSIONING
+                  || server == ServerState.MAINTENANCE;
             })
         .toList();
   }
 
-  /** One whose going leaves the most chunkservers and racks; of these the fullest store. */
-  static StoreId oneTooMany(ChunkId chunk, List<StoreId> good, Servers servers) {
+  /**
+   * Chooses the replica whose removal leaves the most chunkservers and racks, preferring the
+   * fullest store.
+   */
+  static StoreId chooseExcess(ChunkId chunk, List<StoreId> good, Servers servers) {
     return good.stream()
         .max(
             Comparator.comparing(
@@ -177,30 +186,35 @@ public final class RepairPolicy {
         .orElseThrow();
   }
 
-  /** On how many racks they are if one of them goes. */
-  static long racksWithout(List<StoreId> stores, StoreId one, Servers servers) {
-    return stores.stream().filter(each -> !each.equals(one)).map(servers::rack).distinct().count();
+  /** Counts the racks that remain if one store is removed. */
+  static long racksWithout(List<StoreId> stores, StoreId removed, Servers servers) {
+    return stores.stream()
+        .filter(each -> !each.equals(removed))
+        .map(servers::rack)
+        .distinct()
+        .count();
   }
 
   /**
-   * Whether two of the replicas a chunk should have share a rack, though none is on another one of
-   * these racks. Nobody knows that of a server whose rack has no name.
+   * Whether two of a chunk's replicas share a rack although one of these racks has none. Returns
+   * false if a replica's rack is unknown.
    *
-   * @param good stores that have it; one of them may be one too many, on its way out
+   * @param good the stores with a healthy replica, one of which may be in excess
    */
   static boolean isCrowded(List<StoreId> good, int goal, Set<String> racks, Servers servers) {
     Set<String> taken = good.stream().map(servers::rack).collect(Collectors.toSet());
     return taken.size() < Math.min(good.size(), goal)
-        && !taken.contains(UNNAMED)
-        && racks.stream().anyMatch(each -> !taken.contains(each) && !each.equals(UNNAMED));
+        && !taken.contains(UNKNOWN_RACK)
+        && racks.stream().anyMatch(each -> !taken.contains(each) && !each.equals(UNKNOWN_RACK));
   }
 
   /**
-   * Where to put one more copy: on another rack than the others if that can be, then where the
-   * fewest copies arrive, then where most is free. Null if no server can take it, now or later.
+   * Chooses the destination of a copy. It prefers a new rack, then the fewest copies in flight,
+   * then the most free space. Returns null if no chunkserver can take the copy, now or later.
    *
-   * @param taken stores that have or had to do with the chunk
-   * @param arrivingMax a server where so many arrive comes after all others, whatever its rack
+   * @param taken the stores to exclude
+   * @param arrivingMax a chunkserver with this many copies in flight is chosen last, whatever its
+   *     rack
    */
   public static @Nullable Target target(
       List<Target> targets,

@@ -4,7 +4,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.model.ChunkRow;
@@ -25,88 +25,89 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through the sealed chunks again and again, some at each call, and proposes what brings them
- * to where they should be: the worst first among those found so far, and those of servers that are
- * lost or leave are found first. What it remembers it can lose: the next round finds it again.
+ * Scans the sealed chunks in repeated rounds, a few in each call, and proposes the commands that
+ * restore their replication. The most urgent chunks found so far come first, and the chunks of lost
+ * or decommissioning chunkservers are found first. Losing this state is harmless, because the next
+ * round rebuilds it.
  */
 public final class RepairRound {
-  /** Of servers that are lost, looked at in one call beside the round. */
+  /** The most chunks of lost chunkservers that one call scans in addition to the round. */
   private static final int LOST_PER_CALL = 500;
 
   private static final int DISMISSALS_MAX = 64;
 
   private final int arrivingMax;
   private final RepairBacklog backlog = new RepairBacklog();
-  private final LostServerScan losses = new LostServerScan();
-  private final AdminStateWatch dutyWatch = new AdminStateWatch();
+  private final LostServerScan lostServerScan = new LostServerScan();
+  private final AdminStateWatch adminStateWatch = new AdminStateWatch();
   private @Nullable ChunkId next;
-  private boolean amiss;
-  private ReplicaCounts countingHoldings = new ReplicaCounts();
-  private @Nullable ReplicaCounts holdings;
+  private boolean foundProblem;
+  private ReplicaCounts partialCounts = new ReplicaCounts();
+  private @Nullable ReplicaCounts replicaCounts;
   private long moved;
-  private RepairSummary counting = RepairSummary.NONE;
+  private RepairSummary partialSummary = RepairSummary.NONE;
   private RepairSummary summary = RepairSummary.NONE;
 
   /**
-   * Begins with the first chunk.
+   * Starts at the first chunk.
    *
-   * @param arrivingMax copies one server makes at a time
+   * @param arrivingMax the most copies that one chunkserver makes at a time
    */
   public RepairRound(int arrivingMax) {
     this.arrivingMax = arrivingMax;
   }
 
   /**
-   * The cluster at one moment.
+   * Describes the cluster at one point in time.
    *
-   * @param duties of the servers that are registered
-   * @param transit is told what else moves
-   * @param balance null if nothing is to be moved
-   * @param refused copies that could not be made just now
-   * @param doubted replicas that may be bad
-   * @param seen whether the others of a chunk are known to be good, so that the replica there may
-   *     go
+   * @param pendingCopies records the moves and removals that are ordered
+   * @param adminStates the admin states of the registered chunkservers
+   * @param balance null if no replica may be moved
+   * @param inBackoff whether a copy has failed recently
+   * @param suspect whether a replica may be bad
+   * @param mayRemove whether a chunk's other replicas are known to be good, so that this one may be
+   *     removed
    */
   public record View(
       RowSource rows,
       Map<StoreId, ServerRow> registered,
       Map<StoreId, ServerState> states,
       Map<StoreId, Target> targets,
-      PendingCopies transit,
-      Map<StoreId, AdminState> duties,
+      PendingCopies pendingCopies,
+      Map<StoreId, AdminState> adminStates,
       @Nullable BalancePolicy balance,
-      BiPredicate<StoreId, ChunkId> refused,
-      BiPredicate<StoreId, ChunkId> doubted,
-      BiPredicate<ChunkRow, StoreId> seen)
+      BiPredicate<StoreId, ChunkId> inBackoff,
+      BiPredicate<StoreId, ChunkId> suspect,
+      BiPredicate<ChunkRow, StoreId> mayRemove)
       implements RepairPolicy.Servers {
     @Override
     public ServerState state(StoreId store) {
-      return states.getOrDefault(store, ServerState.GONE);
+      return states.getOrDefault(store, ServerState.LOST);
     }
 
-    /** What a chunk of this file is in need of. */
+    /** Returns the next action for a chunk of this file. */
     ReplicaNeed need(ChunkRow row, FileRow file) {
       return RepairPolicy.need(
           row, file.options().replication(), file.options().minimumReplicas(), this);
     }
 
-    /** Servers that are to be emptied and are not said to be empty yet. */
+    /** Returns the stores that are being decommissioned. */
     public Set<StoreId> leaving() {
-      return duties.keySet().stream()
-          .filter(each -> duties.get(each) == AdminState.LEAVING)
+      return adminStates.keySet().stream()
+          .filter(each -> adminStates.get(each) == AdminState.LEAVING)
           .collect(Collectors.toSet());
     }
 
     /**
-     * Whether a chunk that is sealed next, with all replicas it should have, may need something all
-     * the same: one of them may be where it cannot stay. None is where a server was emptied, though
-     * that may run on.
+     * Whether a newly sealed chunk may need repair despite having all its replicas, because a
+     * chunkserver is in a transient state. Decommissioned chunkservers hold no replicas and are
+     * ignored, even if they still run.
      */
     boolean isChanging() {
       return states.entrySet().stream()
-          .filter(each -> duties.get(each.getKey()) != AdminState.LEFT)
+          .filter(each -> adminStates.get(each.getKey()) != AdminState.LEFT)
           .map(Map.Entry::getValue)
-          .anyMatch(each -> each != ServerState.GOOD && each != ServerState.GONE);
+          .anyMatch(each -> each != ServerState.HEALTHY && each != ServerState.LOST);
     }
 
     @Override
@@ -124,55 +125,59 @@ public final class RepairRound {
     @Override
     public double fullnessMin(StoreId store, ChunkId chunk) {
       Target target = targets.get(store);
-      return target == null ? 0 : target.fullness(-transit.goingBytes(store, chunk));
+      return target == null ? 0 : target.fullness(-pendingCopies.outgoingBytes(store, chunk));
     }
 
-    /** Where the good servers stand. */
+    /** Returns the racks of the healthy chunkservers. */
     private Set<String> racks() {
       return states.keySet().stream()
-          .filter(each -> state(each) == ServerState.GOOD)
+          .filter(each -> state(each) == ServerState.HEALTHY)
           .map(this::rack)
           .collect(Collectors.toSet());
     }
 
     @Override
     public boolean mayTake(StoreId store, ChunkId chunk) {
-      return !refused.test(store, chunk);
+      return !inBackoff.test(store, chunk);
     }
 
     @Override
-    public boolean isDoubted(StoreId store, ChunkId chunk) {
-      return doubted.test(store, chunk);
+    public boolean isSuspect(StoreId store, ChunkId chunk) {
+      return suspect.test(store, chunk);
     }
   }
 
-  /** How all of them stood when the last round ended. */
+  /** Returns the state of the chunks as of the last complete round. */
   public RepairSummary summary() {
     return summary.waiting(backlog.size()).moved(moved);
   }
 
-  /** What depended on each server in the last round; null before its end. */
-  public @Nullable ReplicaCounts holdings() {
-    return holdings;
+  /**
+   * Returns how many chunks depended on each chunkserver in the last round, or null before the
+   * first round ends.
+   */
+  public @Nullable ReplicaCounts replicaCounts() {
+    return replicaCounts;
   }
 
-  /** Whether the round has come to its end; the next call begins another one. */
+  /** Whether the round has ended. The next step then starts a new one. */
   public boolean isComplete() {
     return next == null;
   }
 
-  /** Whether every chunk of this round was where it should be, and nothing had to be logged. */
-  public boolean isAllWell() {
-    return !amiss;
+  /** Whether this round found no problem and proposed no command. */
+  public boolean isClean() {
+    return !foundProblem;
   }
 
   /**
-   * Looks at more chunks, one at least, and says what to log.
+   * Scans at least one more chunk, and returns the commands to propose.
    *
-   * @param enough asked after each with how many it has looked at
+   * @param enough called after each chunk with the number scanned; the step ends when it returns
+   *     true
    */
-  public List<Command> look(View view, IntPredicate enough) {
-    List<Command> commands = new ArrayList<>(lostCopies(view));
+  public List<Command> step(View view, IntPredicate enough) {
+    List<Command> commands = new ArrayList<>(cancelCopiesToOfflineServers(view));
     MovePlanner moves = new MovePlanner(view);
     findLost(view);
     scan(view, enough, moves, commands);
@@ -181,41 +186,44 @@ public final class RepairRound {
       commands.add(new Command.PlanCopies(moves.plans()));
       moved += moves.plans().size();
     }
-    amiss |= !commands.isEmpty() || view.isChanging();
+    foundProblem |= !commands.isEmpty() || view.isChanging();
     return commands;
   }
 
   /**
-   * Copies that were ordered from a server that is silent now; one that is complete by the time the
-   * command is applied stays, however few there are.
+   * Cancels the copies whose destinations are offline. A copy that is complete by the time the
+   * command is applied stays, because the command allows no valid replica to be removed.
    */
-  private static List<Command> lostCopies(View view) {
+  private static List<Command> cancelCopiesToOfflineServers(View view) {
     List<Command> commands = new ArrayList<>();
-    try (Cursor<Copy, Long> arriving = view.rows().rows(ChunkTables.ARRIVING).scan(null, null)) {
+    try (Cursor<ReplicaKey, Long> arriving =
+        view.rows().rows(ChunkTables.ARRIVING).scan(null, null)) {
       while (commands.size() < DISMISSALS_MAX && arriving.next()) {
-        Copy copy = arriving.key();
-        ServerState state = view.state(copy.store());
-        if (state == ServerState.AWAY
-            || state == ServerState.RESTING_SILENT
-            || state == ServerState.GONE) {
+        ReplicaKey key = arriving.key();
+        ServerState state = view.state(key.store());
+        if (state == ServerState.OFFLINE
+            || state == ServerState.MAINTENANCE_OFFLINE
+            || state == ServerState.LOST) {
           commands.add(
-              new Command.DismissReplica(
-                  new ChunkId(copy.chunk()), copy.store(), Integer.MAX_VALUE));
+              new Command.DismissReplica(new ChunkId(key.chunk()), key.store(), Integer.MAX_VALUE));
         }
       }
     }
     return commands;
   }
 
-  /** Chunks of lost servers do not wait until the round comes by. */
+  /**
+   * Adds the chunks of lost chunkservers to the backlog, without waiting for the round to reach
+   * them.
+   */
   private void findLost(View view) {
     ChunkIndex index = new ChunkIndex(view.rows());
-    int room = Math.min(LOST_PER_CALL, backlog.room());
-    for (ChunkId each : losses.step(view, room)) {
+    int limit = Math.min(LOST_PER_CALL, backlog.remainingCapacity());
+    for (ChunkId each : lostServerScan.step(view, limit)) {
       ChunkRow row = index.existing(each);
       FileRow file = row.isRemoved() ? null : index.owner(row);
       if (file != null) {
-        backlog.remember(each, view.need(row, file));
+        backlog.update(each, view.need(row, file));
       }
     }
   }
@@ -223,64 +231,66 @@ public final class RepairRound {
   private void scan(View view, IntPredicate enough, MovePlanner moves, List<Command> commands) {
     if (next == null) {
       next = new ChunkId(1);
-      amiss = false;
-      counting = RepairSummary.NONE;
-      countingHoldings = new ReplicaCounts();
-      dutyWatch.begin(view);
+      foundProblem = false;
+      partialSummary = RepairSummary.NONE;
+      partialCounts = new ReplicaCounts();
+      adminStateWatch.begin(view);
     }
-    dutyWatch.look(view);
-    countingHoldings.look(view.states());
+    adminStateWatch.update(view);
+    partialCounts.recordStates(view.states());
     ChunkIndex index = new ChunkIndex(view.rows());
     Set<String> racks = view.racks();
-    int looked = 0;
-    boolean goesOn = true;
+    int scanned = 0;
+    boolean keepScanning = true;
     try (Cursor<ChunkId, ChunkRow> rows = view.rows().rows(ChunkTables.CHUNKS).scan(next, null)) {
-      while (goesOn && rows.next()) {
+      while (keepScanning && rows.next()) {
         ChunkRow row = rows.value();
         FileRow file = row.isRemoved() ? null : index.owner(row);
         if (file != null) {
           count(view, row, file, racks);
-          judge(view, row, file, moves, commands);
+          evaluate(view, row, file, moves, commands);
         }
         next = new ChunkId(row.id().value() + 1);
-        goesOn = !enough.test(++looked);
+        keepScanning = !enough.test(++scanned);
       }
     }
-    if (goesOn) {
+    if (keepScanning) {
       next = null;
-      summary = counting;
-      holdings = countingHoldings;
-      emptied(view, commands);
+      summary = partialSummary;
+      replicaCounts = partialCounts;
+      finishDecommissioning(view, commands);
     }
   }
 
   /**
-   * Servers that were to be emptied when the round began, and are: nothing new goes there since, so
-   * what was looked at first has not changed. That is not so if one was in service for a moment
-   * meanwhile; so after any change of a duty it is left to the next round.
+   * Marks chunkservers as decommissioned if no chunk of this round depended on them. They get no
+   * new replicas, so the chunks scanned earlier are still unaffected. That does not hold if one was
+   * briefly back in service, so after any change of an admin state this is left to the next round.
    */
-  private void emptied(View view, List<Command> commands) {
-    if (dutyWatch.mayHaveChanged()) {
+  private void finishDecommissioning(View view, List<Command> commands) {
+    if (adminStateWatch.mayHaveChanged()) {
       return;
     }
     for (StoreId each : view.leaving()) {
-      if (countingHoldings.depending(each) == 0) {
+      if (partialCounts.depending(each) == 0) {
         commands.add(new Command.AssignDuty(each, AdminState.LEFT, 0));
       }
     }
   }
 
   private void count(View view, ChunkRow row, FileRow file, Set<String> racks) {
-    countingHoldings.add(row, file.options().minimumReplicas(), view);
+    partialCounts.add(row, file.options().minimumReplicas(), view);
     if (view.rows().rows(NamespaceTables.DETACHED).get(file.id()) == null) {
-      countingHoldings.addReadable(row, view);
+      partialCounts.addReadable(row, view);
     }
     ChunkRow.Decision decision = row.decision();
     if (decision != null) {
       List<StoreId> good =
-          decision.valid().stream().filter(each -> view.state(each) == ServerState.GOOD).toList();
-      counting =
-          counting.with(
+          decision.valid().stream()
+              .filter(each -> view.state(each) == ServerState.HEALTHY)
+              .toList();
+      partialSummary =
+          partialSummary.with(
               RepairPolicy.chunkservers(good, view),
               decision.valid().stream().map(view::state).filter(ReplicaCounts::isReadable).count(),
               file.options().replication(),
@@ -288,23 +298,23 @@ public final class RepairRound {
     }
   }
 
-  private void judge(
+  private void evaluate(
       View view, ChunkRow row, FileRow file, MovePlanner moves, List<Command> commands) {
     ChunkRow.Decision decision = row.decision();
     if (decision == null) {
       return;
     }
     ReplicaNeed need = view.need(row, file);
-    amiss |= !(need instanceof ReplicaNeed.None);
-    backlog.remember(row.id(), need);
+    foundProblem |= !(need instanceof ReplicaNeed.None);
+    backlog.update(row.id(), need);
     if (need instanceof ReplicaNeed.Dismissal dismissal
         && commands.size() < DISMISSALS_MAX
-        && view.seen().test(row, dismissal.store())) {
+        && view.mayRemove().test(row, dismissal.store())) {
       commands.add(
           new ChunkIndex(view.rows()).mayBeLonger(row, dismissal.store())
               ? new Command.SetAside(row.id(), dismissal.store())
               : new Command.DismissReplica(row.id(), dismissal.store(), dismissal.keep()));
-      view.transit().goes(dismissal.store(), row.id(), decision.at().length());
+      view.pendingCopies().addOutgoing(dismissal.store(), row.id(), decision.at().length());
     }
     if (need instanceof ReplicaNeed.None) {
       moves.plan(row, decision.at().length(), file.options().replication());

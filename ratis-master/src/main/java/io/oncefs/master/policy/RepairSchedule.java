@@ -10,54 +10,54 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairSchedule {
   private static final long GAP_NANOS = 1_000_000_000L;
-  private static final long REST_NANOS_MAX = 3_600 * GAP_NANOS;
-  private static final int REST = 9;
+  private static final long PAUSE_NANOS_MAX = 3_600 * GAP_NANOS;
+  private static final int PAUSE_FACTOR = 9;
 
-  private long begunNanos;
+  private long startedNanos;
   private long endedNanos;
-  private long askedNanos;
-  private boolean underWay = true;
-  private boolean allWell;
-  private @Nullable Object grounds;
+  private long checkedNanos;
+  private boolean running = true;
+  private boolean clean;
+  private @Nullable Object inputs;
 
-  /** The first round is under way. */
+  /** Starts with the first round in progress. */
   public RepairSchedule(long nowNanos) {
-    this.begunNanos = nowNanos;
+    this.startedNanos = nowNanos;
   }
 
-  public boolean isUnderWay() {
-    return underWay;
+  public boolean isRunning() {
+    return running;
   }
 
-  /** Whether it is time to {@link #begin} a round or to ask whether one is due. */
-  public boolean isToBeAsked(long nowNanos) {
-    return !underWay && nowNanos - askedNanos >= GAP_NANOS;
+  /** Whether it is time to call {@link #beginIfDue} again. */
+  public boolean isCheckDue(long nowNanos) {
+    return !running && nowNanos - checkedNanos >= GAP_NANOS;
   }
 
   /**
    * Begins the next round if it is due.
    *
-   * @param current what it would rest on: a round that rests on what is equal finds the same
+   * @param current the round's inputs; rounds with equal inputs find the same
    */
-  public void begin(long nowNanos, Object current) {
-    askedNanos = nowNanos;
-    long rest = Math.min(REST_NANOS_MAX, REST * (endedNanos - begunNanos));
-    if (!allWell || !current.equals(grounds) || nowNanos - endedNanos >= rest) {
-      begunNanos = nowNanos;
-      underWay = true;
-      grounds = current;
+  public void beginIfDue(long nowNanos, Object current) {
+    checkedNanos = nowNanos;
+    long pauseNanos = Math.min(PAUSE_NANOS_MAX, PAUSE_FACTOR * (endedNanos - startedNanos));
+    if (!clean || !current.equals(inputs) || nowNanos - endedNanos >= pauseNanos) {
+      startedNanos = nowNanos;
+      running = true;
+      inputs = current;
     }
   }
 
   /**
-   * The round is through.
+   * Ends the round.
    *
-   * @param well whether nothing was amiss
+   * @param wasClean whether it found no problem
    */
-  public void end(long nowNanos, boolean well) {
-    underWay = false;
+  public void end(long nowNanos, boolean wasClean) {
+    running = false;
     endedNanos = nowNanos;
-    askedNanos = nowNanos;
-    allWell = well;
+    checkedNanos = nowNanos;
+    clean = wasClean;
   }
 }

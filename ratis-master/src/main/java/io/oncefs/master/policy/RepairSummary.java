@@ -1,18 +1,17 @@
 package io.oncefs.master.policy;
 
 /**
- * How the sealed chunks stand, as the leader found them when it last looked through all of them;
- * zeros elsewhere.
+ * Summarizes the sealed chunks as of the leader's last complete scan. It is all zeros on other
+ * masters.
  *
- * @param chunks sealed ones
- * @param underGoal with fewer good replicas than their files should have
- * @param lastCopy of these, with only one, or only one that can be read
- * @param unavailable with none that can be read, open ones included: only servers that are silent
- *     have one
- * @param sharingRack with two good replicas in a rack, though none is on another one
- * @param waiting in need of a copy that is not ordered yet, though there are servers for it
- * @param damaged with a replica that does not read well and no other that was seen to be whole
- * @param moved replicas that were to go to other racks or emptier servers, since this node leads
+ * @param chunks the number of sealed chunks
+ * @param underGoal chunks with fewer healthy replicas than their replication factor
+ * @param lastCopy those of them with only one healthy or only one readable replica
+ * @param unavailable chunks, including open ones, whose replicas are all on offline chunkservers
+ * @param sharingRack chunks with two healthy replicas in one rack although another rack has none
+ * @param waiting chunks in the backlog, whose copies are not ordered yet
+ * @param damaged chunks with a bad replica and no verified intact one
+ * @param moved the moves that the balancer has ordered since this node became the leader
  */
 public record RepairSummary(
     long chunks,
@@ -26,11 +25,12 @@ public record RepairSummary(
   public static final RepairSummary NONE = new RepairSummary(0, 0, 0, 0, 0, 0, 0, 0);
 
   /**
-   * With one chunk more.
+   * Returns this summary with one more chunk.
    *
-   * @param good replicas that are there to stay
-   * @param readable these, and those on servers that are to go or to rest and still run
-   * @param crowded whether two share a rack that need not
+   * @param good its healthy replicas
+   * @param readable those, plus its replicas on running chunkservers that are decommissioning or in
+   *     maintenance
+   * @param crowded whether two replicas share a rack unnecessarily
    */
   RepairSummary with(long good, long readable, int goal, boolean crowded) {
     return new RepairSummary(
@@ -49,13 +49,13 @@ public record RepairSummary(
         chunks, underGoal, lastCopy, unavailable, sharingRack, number, damaged, moved);
   }
 
-  /** With so many that are damaged. */
+  /** Returns this summary with the number of damaged chunks replaced. */
   public RepairSummary damaged(long number) {
     return new RepairSummary(
         chunks, underGoal, lastCopy, unavailable, sharingRack, waiting, number, moved);
   }
 
-  /** With so many more that are unavailable. */
+  /** Returns this summary with more unavailable chunks added. */
   public RepairSummary withUnavailable(long number) {
     return new RepairSummary(
         chunks, underGoal, lastCopy, unavailable + number, sharingRack, waiting, damaged, moved);

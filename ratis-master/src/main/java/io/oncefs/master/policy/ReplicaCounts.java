@@ -15,15 +15,15 @@ import java.util.Set;
 
 /** Counts the chunks that depend on each chunkserver, during one pass over all chunks. */
 public final class ReplicaCounts {
-  /** Chunks that are named of those that are nowhere else. */
+  /** The most chunks that {@link #nowhereElse} lists for a store. */
   public static final int NAMED_MAX = 10;
 
   private final Map<StoreId, Long> depending = new HashMap<>();
   private final Map<StoreId, List<ChunkId>> nowhereElse = new HashMap<>();
   private final Set<StoreId> readable = new HashSet<>();
 
-  /** Notes which servers can be read, as far as is known when some more chunks are counted. */
-  void look(Map<StoreId, ServerState> states) {
+  /** Records which chunkservers are readable during the current step of the pass. */
+  void recordStates(Map<StoreId, ServerState> states) {
     states.forEach(
         (store, state) -> {
           if (isReadable(state)) {
@@ -42,63 +42,72 @@ public final class ReplicaCounts {
     }
   }
 
-  /** Counts one of a file that somebody can still read. */
+  /**
+   * Records the stores that hold the only readable replica of a chunk whose file can still be read.
+   */
   void addReadable(ChunkRow row, Servers servers) {
     List<StoreId> stores = row.replicas().stream().map(Replica::store).toList();
     for (StoreId each : stores) {
       boolean counts = row.isOpen() || row.isValid(each);
       if (counts && stores.stream().noneMatch(other -> isElsewhere(row, each, other, servers))) {
-        List<ChunkId> named = nowhereElse.computeIfAbsent(each, one -> new ArrayList<>());
-        if (named.size() < NAMED_MAX) {
-          named.add(row.id());
+        List<ChunkId> examples = nowhereElse.computeIfAbsent(each, one -> new ArrayList<>());
+        if (examples.size() < NAMED_MAX) {
+          examples.add(row.id());
         }
       }
     }
   }
 
-  /** One in maintenance is depended on while there are not enough others; any other always. */
+  /**
+   * Whether a chunk depends on a store. A sealed chunk depends on one in maintenance only while it
+   * has too few other replicas.
+   */
   private static boolean dependsOn(
       ChunkRow row, StoreId store, List<StoreId> stores, int minimum, Servers servers) {
     ServerState state = servers.state(store);
-    boolean resting = state == ServerState.RESTING || state == ServerState.RESTING_SILENT;
-    return !resting
+    boolean inMaintenance =
+        state == ServerState.MAINTENANCE || state == ServerState.MAINTENANCE_OFFLINE;
+    return !inMaintenance
         || row.isOpen()
         || stores.stream()
-                .filter(each -> row.isValid(each) && servers.state(each) == ServerState.GOOD)
+                .filter(each -> row.isValid(each) && servers.state(each) == ServerState.HEALTHY)
                 .map(servers::chunkserver)
                 .distinct()
                 .count()
             < minimum;
   }
 
-  /** Whether this other replica can be read. */
+  /** Whether {@code other} is another store with a readable replica. */
   private static boolean isElsewhere(ChunkRow row, StoreId store, StoreId other, Servers servers) {
     return !other.equals(store)
         && (row.isOpen() || row.isValid(other))
         && isReadable(servers.state(other));
   }
 
-  /** Whether replicas there serve, though perhaps not for long. */
+  /** Whether replicas on a chunkserver in this state can be read now. */
   static boolean isReadable(ServerState state) {
-    return state == ServerState.GOOD
-        || state == ServerState.LEAVING
-        || state == ServerState.RESTING;
+    return state == ServerState.HEALTHY
+        || state == ServerState.DECOMMISSIONING
+        || state == ServerState.MAINTENANCE;
   }
 
-  /** How many chunks would be worse off without this server. */
+  /** Returns how many chunks depend on this store. */
   public long depending(StoreId store) {
     return depending.getOrDefault(store, 0L);
   }
 
   /**
-   * Servers that were taken for readable at some time of the look; what {@link #nowhereElse} says
-   * holds only while all of them still are.
+   * Returns the stores that counted as readable at any time during the pass. The result of {@link
+   * #nowhereElse} holds only while all of them still are.
    */
   public Set<StoreId> readable() {
     return Set.copyOf(readable);
   }
 
-  /** Some chunks of which no other replica can be read; empty if there are none. */
+  /**
+   * Returns some of the chunks that have no readable replica outside this store; empty if there are
+   * none.
+   */
   public List<ChunkId> nowhereElse(StoreId store) {
     return List.copyOf(nowhereElse.getOrDefault(store, List.of()));
   }

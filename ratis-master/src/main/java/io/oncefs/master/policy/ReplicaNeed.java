@@ -3,33 +3,32 @@ package io.oncefs.master.policy;
 import io.oncefs.common.StoreId;
 import java.util.Comparator;
 
-/** What the replicas of one sealed chunk are in need of. */
+/** Describes the next repair action for a sealed chunk. */
 public sealed interface ReplicaNeed {
-  /** Nothing, or nothing that could be done now. */
+  /** The chunk needs nothing, or nothing can be done now. */
   record None() implements ReplicaNeed {}
 
   /**
-   * More copies.
+   * The chunk needs more replicas.
    *
-   * @param missing so many
-   * @param left replicas that could be copied and that nothing speaks against; 0 if all may be
-   *     damaged
+   * @param missing the number of copies to make
+   * @param sources the readable replicas that are not suspect; 0 if all may be damaged
    */
-  record Copies(int missing, int left) implements ReplicaNeed {
+  record Copies(int missing, int sources) implements ReplicaNeed {
     /**
-     * Who is the closest to being lost, whatever its goal, and of these who lacks the most. What
-     * may be damaged everywhere comes last: others are not to wait for a copy that may be in vain.
+     * Sorts by the fewest remaining replicas, and then by the most missing ones. Chunks whose
+     * replicas may all be damaged come last, so that others do not wait for a copy that may fail.
      */
     static final Comparator<Copies> WORST_FIRST =
-        Comparator.comparing((Copies each) -> each.left == 0)
-            .thenComparing(Copies::left)
+        Comparator.comparing((Copies each) -> each.sources == 0)
+            .thenComparing(Copies::sources)
             .thenComparing(Comparator.comparing(Copies::missing).reversed());
   }
 
   /**
-   * One replica less.
+   * The chunk has a replica to remove.
    *
-   * @param keep so many valid ones have to be left
+   * @param keep the number of valid replicas that must remain
    */
   record Dismissal(StoreId store, int keep) implements ReplicaNeed {}
 }

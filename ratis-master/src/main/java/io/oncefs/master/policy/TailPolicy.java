@@ -15,52 +15,55 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the open chunks that have to end: of a file that was deleted, on a server that has started
- * again, on one whose lease has expired, or with fewer replicas than the file should have while
- * there are servers enough. And, after all of these, those on a server that is to take nothing new:
- * what is sealed can be copied away.
+ * Finds the open chunks that must be sealed. These are chunks of deleted files, chunks with a
+ * replica whose chunkserver has restarted or lost its lease, and under-replicated chunks for which
+ * enough chunkservers exist. After those come chunks on a chunkserver that takes no new replicas,
+ * because only a sealed chunk can be copied away.
  *
- * <p>None of them is a chunk whose replicas are all on servers whose leases have expired: nobody
- * could say where it ends. It is found once one of them is back.
+ * <p>A chunk is skipped while the leases of all its replicas have expired, because its end cannot
+ * be determined. It is found when one of them returns.
  */
 public final class TailPolicy {
   private final Function<StoreId, @Nullable ServerRow> servers;
   private final Function<ChunkRow, @Nullable FileRow> files;
   private final Predicate<StoreId> expired;
-  private final Function<StoreId, AdminState> duties;
-  private final ToIntFunction<ChunkRow> places;
+  private final Function<StoreId, AdminState> adminStates;
+  private final ToIntFunction<ChunkRow> eligibleServers;
 
   /**
-   * Looks at one moment.
+   * Creates the policy for one point in time.
    *
-   * @param files null for one that was deleted
-   * @param places how many servers would take a replica of such a chunk now
+   * @param files returns a chunk's file, or null if it was deleted
+   * @param eligibleServers returns how many chunkservers could take a replica of such a chunk now
    */
   public TailPolicy(
       Function<StoreId, @Nullable ServerRow> servers,
       Function<ChunkRow, @Nullable FileRow> files,
       Predicate<StoreId> expired,
-      Function<StoreId, AdminState> duties,
-      ToIntFunction<ChunkRow> places) {
+      Function<StoreId, AdminState> adminStates,
+      ToIntFunction<ChunkRow> eligibleServers) {
     this.servers = servers;
     this.files = files;
     this.expired = expired;
-    this.duties = duties;
-    this.places = places;
+    this.adminStates = adminStates;
+    this.eligibleServers = eligibleServers;
   }
 
-  /** At most {@code max} of these, the most urgent reason for each. */
+  /**
+   * Returns at most {@code max} of these chunks that must be sealed, each with its most urgent
+   * reason.
+   */
   public List<OverdueChunk> overdue(List<ChunkRow> open, int max) {
     List<OverdueChunk> overdue = new ArrayList<>();
     List<OverdueChunk> leaving = new ArrayList<>();
     for (ChunkRow row : open) {
-      if (isAway(row)) {
+      if (allLeasesExpired(row)) {
         continue;
       }
       SealReason reason = overdue.size() < max ? reason(row) : null;
       if (reason != null) {
         overdue.add(new OverdueChunk(row.id(), reason));
-      } else if (overdue.size() + leaving.size() < max && isToLeave(row)) {
+      } else if (overdue.size() + leaving.size() < max && mustMove(row)) {
         leaving.add(new OverdueChunk(row.id(), SealReason.REQUESTED));
       }
     }
@@ -68,45 +71,49 @@ public final class TailPolicy {
     return overdue;
   }
 
-  private boolean isAway(ChunkRow row) {
+  private boolean allLeasesExpired(ChunkRow row) {
     return row.replicas().stream().allMatch(each -> expired.test(each.store()));
   }
 
-  /** Whether its file can be neither appended to nor read to its end until a server is back. */
+  /** Whether its file cannot be appended to or read to its end until a chunkserver returns. */
   public boolean isUnavailable(ChunkRow row) {
-    return isAway(row) && files.apply(row) != null;
+    return allLeasesExpired(row) && files.apply(row) != null;
   }
 
   /**
-   * Whether it has fewer replicas than its file could have now, one on a server that has started
-   * again or is silent not counted: until it is sealed and goes on elsewhere, appends depend on the
-   * others.
+   * Whether it has fewer working replicas than it could have now. Replicas on restarted or silent
+   * chunkservers do not count.
    */
-  public boolean isShortNow(ChunkRow row) {
-    return !isAway(row) && isShortNow(reason(row));
+  public boolean isUnderReplicated(ChunkRow row) {
+    return !allLeasesExpired(row) && isUnderReplicated(reason(row));
   }
 
-  /** The same of one that has to end for this reason; null for none. */
-  public static boolean isShortNow(@Nullable SealReason reason) {
+  /**
+   * Whether a chunk that must be sealed for this reason is under-replicated. A null reason means
+   * that it need not be sealed.
+   */
+  public static boolean isUnderReplicated(@Nullable SealReason reason) {
     return reason != null && reason != SealReason.REQUESTED;
   }
 
-  /** Whether more speaks for its end than that a server is to take nothing new. */
+  /** Whether it must be sealed for a reason other than a chunkserver's admin state. */
   public boolean isUrgent(ChunkRow row) {
     return reason(row) != null;
   }
 
   /**
-   * What is to leave a server for good gets as many replicas elsewhere as it has. For a maintenance
-   * the file's minimum will do, or it would never be safe to stop one server of three; once it is
-   * over the chunk is short.
+   * Whether the chunk should move off a chunkserver that takes no new replicas. For
+   * decommissioning, the next tail must get as many replicas as this one has. For maintenance the
+   * file's minimum is enough, or one of three chunkservers could never be stopped safely. The next
+   * tail is then under-replicated when the maintenance ends.
    */
-  private boolean isToLeave(ChunkRow row) {
+  private boolean mustMove(ChunkRow row) {
     int replicas = row.replicas().size();
     for (Replica each : row.replicas()) {
-      AdminState duty = duties.apply(each.store());
-      int wanted = duty == AdminState.MAINTENANCE ? Math.min(minimum(row), replicas) : replicas;
-      if (!duty.acceptsNewReplicas() && places.applyAsInt(row) >= wanted) {
+      AdminState adminState = adminStates.apply(each.store());
+      int wanted =
+          adminState == AdminState.MAINTENANCE ? Math.min(minimum(row), replicas) : replicas;
+      if (!adminState.acceptsNewReplicas() && eligibleServers.applyAsInt(row) >= wanted) {
         return true;
       }
     }
@@ -135,16 +142,16 @@ public final class TailPolicy {
         return SealReason.LEASE_EXPIRED;
       }
     }
-    return isShort(row) ? SealReason.UNDER_REPLICATED : null;
+    return couldHaveMoreReplicas(row) ? SealReason.UNDER_REPLICATED : null;
   }
 
-  private boolean isShort(ChunkRow row) {
-    if (row.replicas().size() >= places.applyAsInt(row)) {
+  private boolean couldHaveMoreReplicas(ChunkRow row) {
+    if (row.replicas().size() >= eligibleServers.applyAsInt(row)) {
       return false;
     }
     FileRow file = files.apply(row);
     return file != null
         && row.replicas().size() < file.options().replication()
-        && places.applyAsInt(row) >= file.options().replication();
+        && eligibleServers.applyAsInt(row) >= file.options().replication();
   }
 }

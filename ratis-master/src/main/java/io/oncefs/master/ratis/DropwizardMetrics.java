@@ -11,12 +11,12 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** The metrics of one component of one node, held as often as they were asked for. */
+/** Holds the metrics of one Ratis component of one node. Instances are reference-counted. */
 final class DropwizardMetrics implements RatisMetricRegistry {
   private final MetricRegistryInfo info;
   private final MetricRegistry registry;
   private final String prefix;
-  private int holders;
+  private int references;
 
   DropwizardMetrics(MetricRegistryInfo info, MetricRegistry registry) {
     this.info = info;
@@ -26,18 +26,20 @@ final class DropwizardMetrics implements RatisMetricRegistry {
             info.getApplicationName(), info.getMetricsComponentName(), info.getPrefix());
   }
 
-  synchronized DropwizardMetrics hold() {
-    holders++;
+  synchronized DropwizardMetrics retain() {
+    references++;
     return this;
   }
 
-  /** True if that was the last hold; then the metrics are gone. */
+  /**
+   * Releases one reference. Returns true if it was the last, in which case the metrics are removed.
+   */
   synchronized boolean release() {
-    holders--;
-    if (holders == 0) {
+    references--;
+    if (references == 0) {
       removeAll();
     }
-    return holders == 0;
+    return references == 0;
   }
 
   void removeAll() {
@@ -75,7 +77,7 @@ final class DropwizardMetrics implements RatisMetricRegistry {
     };
   }
 
-  /** A gauge that is set again replaces the former, which reads an object that is gone. */
+  /** Replaces any gauge with the same name, because that one reads an obsolete object. */
   @Override
   public <T> void gauge(String name, Supplier<Supplier<T>> gauge) {
     Supplier<T> value = gauge.get();

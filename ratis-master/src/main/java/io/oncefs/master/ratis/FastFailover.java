@@ -2,7 +2,7 @@ package io.oncefs.master.ratis;
 
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.PeerCalls;
-import io.oncefs.master.log.PeerCalls.Silence;
+import io.oncefs.master.log.PeerCalls.Failure;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.ratis.membership.VoterSet;
 import io.oncefs.runtime.Clock;
@@ -32,26 +32,29 @@ import org.jspecify.annotations.Nullable;
  * that fails here.
  */
 final class FastFailover {
-  /** Between two rounds of questions: the others miss the leader at about the same time. */
+  /**
+   * The pause between two rounds of status requests. The other followers lose the leader at about
+   * the same time.
+   */
   static final long PAUSE_NANOS = 5_000_000L;
 
   private static final Comparator<Map.Entry<RaftPeerId, Long>> BY_LENGTH_OF_LOG =
       Map.Entry.<RaftPeerId, Long>comparingByValue()
           .thenComparing(orphan -> orphan.getKey().toString());
 
-  /** This node's place in the log; both calls may wait for it. */
-  interface Seat {
-    /** Null unless it follows a leader and could stand for election. */
+  /** Gives access to this node's Raft server. Both calls may block. */
+  interface LocalNode {
+    /** Returns its state, or null unless it follows a leader and could start an election. */
     @Nullable Following following();
 
-    /** Stands for election, unless it has heard of a later term meanwhile. */
-    void stand(Following following);
+    /** Starts an election, unless this node has seen a later term in the meantime. */
+    void startElection(Following following);
   }
 
   /**
-   * A follower at one moment.
+   * Holds a follower's state at one point in time.
    *
-   * @param lastIndex of its log; that entry is of this term
+   * @param lastIndex the index of its last log entry, which is of this term
    */
   record Following(
       RaftPeerId self, RaftPeerId leader, long term, long lastIndex, VoterSet voters) {}
@@ -59,133 +62,133 @@ final class FastFailover {
   private final PeerCalls calls;
   private final Clock clock;
   private final EventLoop loop;
-  private final long patienceNanos;
-  private final AtomicReference<@Nullable Seat> seat = new AtomicReference<>();
+  private final long windowNanos;
+  private final AtomicReference<@Nullable LocalNode> node = new AtomicReference<>();
   private volatile @Nullable Following orphan;
 
-  /** What follows is known to the loop alone. */
-  private boolean asking;
+  /** This field and the following ones are confined to the event loop. */
+  private boolean polling;
 
-  private boolean suspectedAnew;
+  private boolean suspectedAgain;
   private long untilNanos;
 
   /**
-   * @param patience for how long after a connection has ended the others are asked
+   * @param window how long the other voters are polled after a connection has closed
    */
-  FastFailover(PeerCalls calls, Clock clock, EventLoop loop, Duration patience) {
+  FastFailover(PeerCalls calls, Clock clock, EventLoop loop, Duration window) {
     this.calls = calls;
     this.clock = clock;
     this.loop = loop;
-    this.patienceNanos = patience.toNanos();
+    this.windowNanos = window.toNanos();
   }
 
-  /** Until then it does nothing. */
-  void use(Seat taken) {
-    seat.set(taken);
+  /** Attaches the Raft server. Until then this class does nothing. */
+  void attach(LocalNode localNode) {
+    node.set(localNode);
   }
 
-  /** How this node stands, which is in that term; at once, on any thread. */
-  PeerStatus standing(long term) {
+  /** Returns the status of this node, whose current term is given. Thread-safe and non-blocking. */
+  PeerStatus peerStatus(long term) {
     Following known = orphan;
     return known != null && known.term() == term
         ? new PeerStatus(term, known.lastIndex())
-        : PeerStatus.in(term);
+        : PeerStatus.ofTerm(term);
   }
 
-  /** A connection has ended that may have been the leader's; on any thread. */
+  /** Reports that a connection has closed, which may have been the leader's. Thread-safe. */
   void suspect() {
     loop.execute(
         () -> {
-          untilNanos = clock.nanos() + patienceNanos;
-          suspectedAnew = true;
-          if (!asking) {
-            ask();
+          untilNanos = clock.nanos() + windowNanos;
+          suspectedAgain = true;
+          if (!polling) {
+            poll();
           }
         });
   }
 
-  private void ask() {
-    Seat taken = seat.get();
-    Following following = taken == null ? null : taken.following();
-    if (taken == null || following == null || clock.nanos() - untilNanos >= 0) {
-      rest();
+  private void poll() {
+    LocalNode localNode = node.get();
+    Following following = localNode == null ? null : localNode.following();
+    if (localNode == null || following == null || clock.nanos() - untilNanos >= 0) {
+      stopPolling();
       return;
     }
-    asking = true;
-    suspectedAnew = false;
-    new Round(taken, following).ask();
+    polling = true;
+    suspectedAgain = false;
+    new Round(localNode, following).poll();
   }
 
-  private void rest() {
-    asking = false;
+  private void stopPolling() {
+    polling = false;
     orphan = null;
   }
 
-  /** One question to each of the other voters. */
+  /** Sends one status request to each of the other voters, and evaluates the replies. */
   private final class Round {
-    private final Seat seat;
+    private final LocalNode node;
     private final Following following;
 
-    /** With the last index of each. */
+    /** The orphans, each with its last log index. */
     private final Map<RaftPeerId, Long> orphans = new HashMap<>();
 
-    /** The leader is there, or somebody is in a later term already. */
+    /** Whether the leader has replied, or a voter is already in a later term. */
     private boolean settled;
 
-    private int awaited;
+    private int outstanding;
 
-    Round(Seat seat, Following following) {
-      this.seat = seat;
+    Round(LocalNode node, Following following) {
+      this.node = node;
       this.following = following;
     }
 
-    void ask() {
+    void poll() {
       Collection<RaftPeer> others = following.voters().others(following.self());
-      awaited = others.size();
+      outstanding = others.size();
       for (RaftPeer each : others) {
         calls.ask(
             new NodeId(each.getId().toString()),
             each.getAddress(),
-            standing -> loop.execute(() -> heard(each.getId(), standing)),
-            silence -> loop.execute(() -> missed(each.getId(), silence)));
+            peerStatus -> loop.execute(() -> onStatus(each.getId(), peerStatus)),
+            failure -> loop.execute(() -> onFailure(each.getId(), failure)));
       }
-      judgeIfComplete();
+      decideIfComplete();
     }
 
-    private void heard(RaftPeerId voter, PeerStatus standing) {
-      if (voter.equals(following.leader()) || standing.term() > following.term()) {
+    private void onStatus(RaftPeerId voter, PeerStatus peerStatus) {
+      if (voter.equals(following.leader()) || peerStatus.term() > following.term()) {
         settled = true;
-      } else if (standing.term() == following.term() && standing.isOrphaned()) {
-        orphans.put(voter, standing.orphanedAt());
+      } else if (peerStatus.term() == following.term() && peerStatus.isOrphaned()) {
+        orphans.put(voter, peerStatus.orphanedAt());
       }
-      awaited--;
-      judgeIfComplete();
+      outstanding--;
+      decideIfComplete();
     }
 
-    private void missed(RaftPeerId voter, Silence silence) {
-      if (voter.equals(following.leader()) && silence == Silence.GONE) {
+    private void onFailure(RaftPeerId voter, Failure failure) {
+      if (voter.equals(following.leader()) && failure == Failure.UNREACHABLE) {
         orphan = following;
         orphans.put(following.self(), following.lastIndex());
       }
-      awaited--;
-      judgeIfComplete();
+      outstanding--;
+      decideIfComplete();
     }
 
-    private void judgeIfComplete() {
-      if (awaited > 0) {
+    private void decideIfComplete() {
+      if (outstanding > 0) {
         return;
       }
-      if (settled && !suspectedAnew) {
-        rest();
-      } else if (!settled && isHeir()) {
-        seat.stand(following);
-        rest();
+      if (settled && !suspectedAgain) {
+        stopPolling();
+      } else if (!settled && shouldStartElection()) {
+        node.startElection(following);
+        stopPolling();
       } else {
-        loop.after(PAUSE_NANOS, FastFailover.this::ask);
+        loop.after(PAUSE_NANOS, FastFailover.this::poll);
       }
     }
 
-    private boolean isHeir() {
+    private boolean shouldStartElection() {
       return following.voters().isMajority(orphans.keySet())
           && orphans.entrySet().stream()
               .max(BY_LENGTH_OF_LOG)

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
-/** Tells the listeners, on a loop of its own, when this node begins and ceases to lead. */
+/** Notifies listeners of this node's changes of leadership, on a dedicated event loop. */
 final class LeadershipEvents {
   private final EventLoop loop;
 
-  // Touched on the loop only.
+  // Confined to the event loop.
   private final List<LeadershipListener> listeners = new ArrayList<>();
   private OptionalLong leadingTerm = OptionalLong.empty();
 
@@ -28,9 +28,10 @@ final class LeadershipEvents {
   }
 
   /**
-   * This node leads.
+   * Reports that this node has become a ready leader.
    *
-   * @param stillLeads says so when it is told: the loss may have been told before
+   * @param stillLeads checked just before the notification, because the loss of leadership may have
+   *     been reported first
    */
   void ready(long term, BooleanSupplier stillLeads) {
     loop.execute(
@@ -56,7 +57,7 @@ final class LeadershipEvents {
     }
   }
 
-  /** Ends the loop after what has happened so far was told. */
+  /** Closes the event loop after the pending notifications are delivered. */
   void close() {
     loop.execute(loop::close);
   }

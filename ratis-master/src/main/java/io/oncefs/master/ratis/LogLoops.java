@@ -5,18 +5,18 @@ import io.oncefs.runtime.EventLoop;
 import io.oncefs.runtime.Host;
 
 /**
- * The log's own threads.
+ * Holds the log's event loops.
  *
- * @param calls calls Ratis, which may make its caller wait for a lock or for room in a queue
- * @param answers completes what callers wait for: Ratis' threads hold locks that a caller's next
- *     call may need
- * @param closing closes Ratis, which may make its caller wait without a bound
- * @param checks reads all tables, which takes seconds
- * @param leadership tells listeners, who may take their time
+ * @param calls calls Ratis, which may block on a lock or on a full queue
+ * @param completions completes the callers' futures, because Ratis' threads hold locks that a
+ *     caller's next call may need
+ * @param closing closes Ratis, which may block indefinitely
+ * @param checks verifies the tables, which takes seconds
+ * @param leadership notifies the listeners, which may block
  */
 record LogLoops(
     EventLoop calls,
-    EventLoop answers,
+    EventLoop completions,
     EventLoop closing,
     EventLoop checks,
     LeadershipEvents leadership) {
@@ -29,10 +29,10 @@ record LogLoops(
         new LeadershipEvents(host.newLoop("leadership-" + self)));
   }
 
-  /** Makes no more calls, gives the answers that are due, then ends. */
+  /** Stops making calls, runs the pending completions, and closes all loops. */
   void close() {
     calls.close();
-    answers.execute(answers::close);
+    completions.execute(completions::close);
     closing.close();
     checks.close();
     leadership.close();

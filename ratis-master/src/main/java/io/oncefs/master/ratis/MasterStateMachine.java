@@ -33,11 +33,11 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables as Ratis sees them.
+ * Adapts the tables to Ratis' state machine interface.
  *
- * <p>Ratis begins at the last snapshot after a restart; what the tables already hold is passed
- * over. An entry that cannot be applied stops the process: passing over it would make this master
- * differ from the others.
+ * <p>After a restart Ratis replays the log from the last snapshot, and entries that the tables
+ * already hold are skipped. An entry that cannot be applied stops the process, because skipping it
+ * would make this master diverge from the others.
  */
 final class MasterStateMachine extends BaseStateMachine {
   private final TableStore tables;
@@ -46,13 +46,14 @@ final class MasterStateMachine extends BaseStateMachine {
   private final VotersFile voters;
   private final SubmissionQueue submissions;
   private final LeadershipEvents leadership;
-  private final ReadIndexCheck proof;
+  private final ReadIndexCheck readIndexCheck;
   private final RaftFaults faults;
 
   /**
-   * The last entry Ratis has handed in; behind the tables as long as old entries are passed over.
+   * The index of the last entry that Ratis has delivered. It is behind the tables while old entries
+   * are being skipped.
    */
-  private volatile long handedIn = RaftLog.INVALID_LOG_INDEX;
+  private volatile long deliveredIndex = RaftLog.INVALID_LOG_INDEX;
 
   private volatile long configurationTerm;
   private volatile boolean frozen;
@@ -64,7 +65,7 @@ final class MasterStateMachine extends BaseStateMachine {
       VotersFile voters,
       SubmissionQueue submissions,
       LeadershipEvents leadership,
-      ReadIndexCheck proof,
+      ReadIndexCheck readIndexCheck,
       RaftFaults faults) {
     this.tables = tables;
     this.applier = applier;
@@ -72,11 +73,11 @@ final class MasterStateMachine extends BaseStateMachine {
     this.voters = voters;
     this.submissions = submissions;
     this.leadership = leadership;
-    this.proof = proof;
+    this.readIndexCheck = readIndexCheck;
     this.faults = faults;
   }
 
-  /** From here on nothing is applied, as if the process were gone. */
+  /** Stops applying entries, as if the process had crashed. */
   void freeze() {
     frozen = true;
   }
@@ -90,7 +91,7 @@ final class MasterStateMachine extends BaseStateMachine {
 
   @Override
   public TermIndex getLastAppliedTermIndex() {
-    // The superclass asks before the constructor has run.
+    // The superclass calls this before this class's constructor has run.
     AppliedPosition applied = tables == null ? AppliedPosition.NOTHING : tables.applied();
     return TermIndex.valueOf(applied.term(), applied.index());
   }
@@ -110,7 +111,7 @@ final class MasterStateMachine extends BaseStateMachine {
         reply == null ? Message.EMPTY : Message.valueOf(UnsafeByteOperations.unsafeWrap(reply)));
   }
 
-  /** An entry that is not a command; the tables follow its position all the same. */
+  /** Advances the applied position past an entry that holds no command. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     apply(term, index, null);
@@ -123,11 +124,11 @@ final class MasterStateMachine extends BaseStateMachine {
     try {
       AppliedPosition position = new AppliedPosition(term, index);
       byte[] reply = index <= tables.applied().index() ? null : applyNew(position, command);
-      handedIn = index;
+      deliveredIndex = index;
       return reply;
-    } catch (Throwable broken) {
-      faults.fatal("cannot apply the log entry at term " + term + ", index " + index, broken);
-      throw broken;
+    } catch (Throwable failure) {
+      faults.fatal("cannot apply the log entry at term " + term + ", index " + index, failure);
+      throw failure;
     }
   }
 
@@ -136,14 +137,15 @@ final class MasterStateMachine extends BaseStateMachine {
       tables.apply(position, () -> {});
       return null;
     }
-    byte[][] answers = new byte[1][];
+    byte[][] results = new byte[1][];
     tables.apply(
-        position, () -> answers[0] = CommandBatch.apply(applier, position, command.toByteArray()));
-    return answers[0];
+        position, () -> results[0] = CommandBatch.apply(applier, position, command.toByteArray()));
+    return results[0];
   }
 
   /**
-   * Linearizable reads come here when the tables are up to date; the reader then reads them itself.
+   * Does nothing. Ratis calls it once the tables are up to date for a read, and the caller then
+   * reads them directly.
    */
   @Override
   public CompletableFuture<Message> query(Message request) {
@@ -158,8 +160,8 @@ final class MasterStateMachine extends BaseStateMachine {
   @Override
   public synchronized long takeSnapshot() throws IOException {
     AppliedPosition position = tables.applied();
-    boolean passingOver = handedIn < position.index();
-    if (frozen || passingOver || getLifeCycleState() != LifeCycle.State.RUNNING) {
+    boolean skipping = deliveredIndex < position.index();
+    if (frozen || skipping || getLifeCycleState() != LifeCycle.State.RUNNING) {
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {
@@ -172,12 +174,12 @@ final class MasterStateMachine extends BaseStateMachine {
     return position.index();
   }
 
-  /** A snapshot from the leader has arrived and is about to take the place of ours. */
+  /** Called when a snapshot from the leader has arrived and is about to replace the local one. */
   @Override
   public synchronized void pause() {
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     try {
-      snapshots.forceArrived();
+      snapshots.forceReceived();
     } catch (IOException e) {
       faults.fatal("cannot store the snapshot from the leader", e);
     }
@@ -191,10 +193,10 @@ final class MasterStateMachine extends BaseStateMachine {
     getLifeCycle().transition(LifeCycle.State.STARTING);
     try {
       if (tables.applied().isBehind(arrived.position())) {
-        snapshots.requireOurs(arrived);
+        snapshots.requireSameCluster(arrived);
         arrived.restoreTo(tables);
       }
-      handedIn = tables.applied().index();
+      deliveredIndex = tables.applied().index();
     } catch (TableStoreException | StorageRefused e) {
       faults.fatal("cannot restore the snapshot at " + arrived.position(), e);
       throw e;
@@ -203,15 +205,15 @@ final class MasterStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Comes before {@link #notifyLeaderReady}, whose term it tells: a leader begins with a
-   * configuration entry.
+   * Records the term for {@link #notifyLeaderReady}, which is called later, because a leader starts
+   * with a configuration entry.
    */
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
     configurationTerm = term;
     try {
-      voters.keep(term, index, configuration);
+      voters.updateCopy(term, index, configuration);
     } catch (IOException e) {
       faults.fatal("cannot store the list of voters", e);
     }
@@ -219,10 +221,10 @@ final class MasterStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    leadership.ready(configurationTerm, this::leads);
+    leadership.ready(configurationTerm, this::isLeaderReady);
   }
 
-  private boolean leads() {
+  private boolean isLeaderReady() {
     try {
       return getServer().join().getDivision(getGroupId()).getInfo().isLeaderReady();
     } catch (IOException closed) {
@@ -232,7 +234,7 @@ final class MasterStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
-    proof.lost();
+    readIndexCheck.lost();
     leadership.lost();
   }
 

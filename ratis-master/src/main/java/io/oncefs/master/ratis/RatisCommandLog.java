@@ -70,42 +70,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node of the replicated log.
+ * Implements one node of the replicated log on Apache Ratis.
  *
- * <p>It applies to the tables it is given and replaces their content when a leader sends a
- * snapshot, but does not own them: close them after the log. A fault (an entry that cannot be
- * applied, a log that cannot be written, a long pause) is reported to the host once and ends the
+ * <p>It applies entries to the given tables, and replaces their content when a leader sends a
+ * snapshot. It does not own the tables, so close them after the log. A fault, such as an entry that
+ * cannot be applied or a log that cannot be written, is reported to the host once and stops the
  * node.
  */
 public final class RatisCommandLog implements CommandLog, LogAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(RatisCommandLog.class);
 
-  /** Of commands that share an entry: snapshots and purges count entries, so none may be huge. */
-  private static final int TOGETHER_BYTES_MAX = 16 << 10;
+  /**
+   * The size limit of a batch of commands. Snapshots and purges count entries, so entries must stay
+   * small.
+   */
+  private static final int BATCH_BYTES_MAX = 16 << 10;
 
-  /** Of what is left of Ratis once the log itself is closed. */
+  /** How long to wait for the rest of Ratis once the log itself is closed. */
   private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
 
   private final RatisConfig config;
   private final TableStore tables;
   private final SnapshotFiles snapshots;
   private final LogLoops loops;
-  private final LogDiskSpace room;
+  private final LogDiskSpace diskSpace;
   private final RaftFaults faults;
   private final SubmissionQueue submissions;
   private final EntrySender entries;
   private final LogReads reads;
-  private final FastFailover succession;
+  private final FastFailover failover;
   private final MasterStateMachine stateMachine;
   private final RaftServer server;
   private final RaftServer.Division division;
   private final LocalClient client;
-  private final CheckQuorum contact;
-  private final CallCompleter answers;
+  private final CheckQuorum checkQuorum;
+  private final CallCompleter completer;
   private final DurableVote vote;
-  private final ElectionGuard election;
-  private final RaftRpcSerializer intake;
-  private final VoterChanges changes;
+  private final ElectionGuard electionGuard;
+  private final RaftRpcSerializer serializer;
+  private final VoterChanges voterChanges;
   private final PeerReconnector reconnector;
 
   private RatisCommandLog(
@@ -115,7 +118,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       CommandApplier applier,
       SnapshotFiles snapshots,
       LogLoops loops,
-      PeerCalls others,
+      PeerCalls peerCalls,
       ConnectionLimit connections,
       Host host)
       throws IOException {
@@ -123,18 +126,19 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     this.tables = tables;
     this.snapshots = snapshots;
     this.loops = loops;
-    this.room = LogDiskSpace.in(storage.raft(), config.sizes());
-    this.faults = new RaftFaults(host.faults(), room);
+    this.diskSpace = LogDiskSpace.in(storage.raft(), config.sizes());
+    this.faults = new RaftFaults(host.faults(), diskSpace);
     this.submissions =
         new SubmissionQueue(
-            TOGETHER_BYTES_MAX, config.sizes().pendingCommands(), config.sizes().pendingBytes());
-    CheckedReads provenReads =
+            BATCH_BYTES_MAX, config.sizes().pendingCommands(), config.sizes().pendingBytes());
+    CheckedReads checkedReads =
         new CheckedReads(
-            new ReadIndexCheck(others, host.clock(), loops.answers(), config.timing().request()));
-    ReceivedVotes ballots = new ReceivedVotes();
+            new ReadIndexCheck(
+                peerCalls, host.clock(), loops.completions(), config.timing().request()));
+    ReceivedVotes receivedVotes = new ReceivedVotes();
     this.reconnector = new PeerReconnector(host, config.timing(), this::reconnect);
-    this.succession =
-        new FastFailover(others, host.clock(), loops.calls(), config.timing().electionMax());
+    this.failover =
+        new FastFailover(peerCalls, host.clock(), loops.calls(), config.timing().electionMax());
     this.stateMachine =
         new MasterStateMachine(
             tables,
@@ -143,11 +147,11 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             VotersFile.in(storage.raftGroup()),
             submissions,
             loops.leadership(),
-            provenReads.proof(),
+            checkedReads.readIndexCheck(),
             faults);
     RaftGroupId group = RaftGroupId.valueOf(uuid(storage.identity().group()));
     List<RaftPeer> voters =
-        storage.firstVoters(config.quorum()).stream().map(Member::peer).toList();
+        storage.initialVoters(config.quorum()).stream().map(Member::peer).toList();
     this.server =
         RaftServer.newBuilder()
             .setServerId(config.self().peer().getId())
@@ -157,46 +161,54 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
             .setProperties(RatisProperties.of(config, storage.raft()))
             .setParameters(
                 GuardedGrpcFactory.parameters(
-                    transportParts(provenReads, ballots, connections, host.clock()), config.tls()))
+                    transportParts(checkedReads, receivedVotes, connections, host.clock()),
+                    config.tls()))
             .build();
     this.division = server.getDivision(group);
     this.vote =
-        new DurableVote(division, VoteFile.in(storage.raftGroup()), loops.answers(), faults);
-    this.intake =
+        new DurableVote(division, VoteFile.in(storage.raftGroup()), loops.completions(), faults);
+    this.serializer =
         new RaftRpcSerializer(division, vote, snapshots, faults, config.timing().request());
-    this.election = new ElectionGuard(division, ballots, vote, faults);
-    this.answers = new CallCompleter(config.self().id(), division, loops.answers());
-    this.contact = new CheckQuorum(division, config.timing().electionMax());
-    ClientId ourselves = ClientId.valueOf(uuid(host.entropy().nextId()));
+    this.electionGuard = new ElectionGuard(division, receivedVotes, vote, faults);
+    this.completer = new CallCompleter(config.self().id(), division, loops.completions());
+    this.checkQuorum = new CheckQuorum(division, config.timing().electionMax());
+    ClientId clientId = ClientId.valueOf(uuid(host.entropy().nextId()));
     this.client =
-        new LocalClient(ourselves, division, config.timing().request().toMillis(), loops.calls());
+        new LocalClient(clientId, division, config.timing().request().toMillis(), loops.calls());
     this.entries =
         new EntrySender(
             config.self().id(),
             submissions,
             client::nextCallId,
             client::write,
-            loops.answers(),
+            loops.completions(),
             host.clock(),
             faults::fatal);
-    this.reads = new LogReads(new RatisLeaderState(division, tables), client, provenReads, answers);
-    this.changes = new VoterChanges(division, client, answers);
+    this.reads =
+        new LogReads(new RatisLeaderState(division, tables), client, checkedReads, completer);
+    this.voterChanges = new VoterChanges(division, client, completer);
   }
 
-  /** The serializer and the election guard need the server that is built with these. */
+  /**
+   * Passes the serializer and the election guard lazily, because they need the server that is built
+   * from these parts.
+   */
   private GuardedGrpcFactory.Parts transportParts(
-      CheckedReads provenReads, ReceivedVotes ballots, ConnectionLimit connections, Clock clock) {
-    SnapshotVerifier sound =
+      CheckedReads checkedReads,
+      ReceivedVotes receivedVotes,
+      ConnectionLimit connections,
+      Clock clock) {
+    SnapshotVerifier verifier =
         new SnapshotVerifier(tables::verify, loops.checks(), clock, faults::fatal);
     return new GuardedGrpcFactory.Parts(
-        provenReads,
-        () -> intake,
-        ballots,
-        () -> election.requireWon(),
-        new GuardedLogAppender.Node(this::resign, sound::areSound),
+        checkedReads,
+        () -> serializer,
+        receivedVotes,
+        () -> electionGuard.requireWon(),
+        new GuardedLogAppender.Node(this::resign, verifier::isVerified),
         reconnector,
         connections,
-        succession::suspect);
+        failover::suspect);
   }
 
   private void reconnect(RaftPeerId peer) {
@@ -206,24 +218,25 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   /**
    * Starts the node on a directory that was opened and checked.
    *
-   * @param tables the tables below that directory; they may lack a suffix of what was applied, or
-   *     everything
-   * @param others asks the other masters how they stand
-   * @param connections limits the connections to its port
-   * @throws io.oncefs.master.ratis.storage.StorageRefused if log and tables do not fit together
-   * @throws LogStartFailed if the port is taken or Ratis cannot read its files
+   * @param tables the tables in that directory; they may lack some or all of the entries that were
+   *     applied
+   * @param peerCalls asks the other masters for their status
+   * @param connections limits the connections to the Raft port
+   * @throws io.oncefs.master.ratis.storage.StorageRefused if the log and the tables are
+   *     inconsistent
+   * @throws LogStartFailed if the port is in use or Ratis cannot read its files
    */
   public static RatisCommandLog start(
       RatisConfig config,
       MasterStorage storage,
       TableStore tables,
       CommandApplier applier,
-      PeerCalls others,
+      PeerCalls peerCalls,
       ConnectionLimit connections,
       Host host)
       throws IOException {
-    RatisExitGuard.tame();
-    RatisExitGuard.requireFree(config.self(), config.bindHost());
+    RatisExitGuard.disableExits();
+    RatisExitGuard.requireFreePort(config.self(), config.bindHost());
     LOG.info("starting the log of {} in {}: {}", storage.identity(), storage.directory(), config);
     SnapshotFiles snapshots = new SnapshotFiles(storage.raftGroup(), storage.identity().cluster());
     new LogRecovery(storage, tables, snapshots).run();
@@ -232,9 +245,9 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     try {
       log =
           new RatisCommandLog(
-              config, storage, tables, applier, snapshots, loops, others, connections, host);
+              config, storage, tables, applier, snapshots, loops, peerCalls, connections, host);
       log.server.start();
-      log.succession.use(new RatisFollower(log.division, log.intake, log.room));
+      log.failover.attach(new RatisFollower(log.division, log.serializer, log.diskSpace));
       log.watchDisk();
       log.watchFollowers();
       return log;
@@ -255,19 +268,19 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   private void watchDisk() {
     vote.watch();
-    new StuckDiskMonitor(division, loops.answers(), config.timing().stuckDisk(), this::resign)
+    new StuckDiskMonitor(division, loops.completions(), config.timing().stuckDisk(), this::resign)
         .watch();
   }
 
   private void watchFollowers() {
     DivisionInfo info = division.getInfo();
     reconnector.watch(
-        loops.answers(),
+        loops.completions(),
         () -> info.isLeader() ? RoleReader.of(info) : RoleInfoProto.getDefaultInstance());
   }
 
-  private void resign(String why) {
-    LOG.warn("this master is stepping down as leader: {}", why);
+  private void resign(String reason) {
+    LOG.warn("this master is stepping down as leader: {}", reason);
     var unused =
         stepDown()
             .whenComplete(
@@ -288,14 +301,14 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
       return CompletableFuture.failedFuture(closed());
     }
     if (!division.getInfo().isLeader()) {
-      return CompletableFuture.failedFuture(answers.notLeader());
+      return CompletableFuture.failedFuture(completer.notLeader());
     }
-    if (contact.isLost()) {
+    if (checkQuorum.isLost()) {
       return CompletableFuture.failedFuture(
           new LogUnavailable("the leader cannot reach a majority of the masters", null));
     }
-    if (!room.isThere()) {
-      return CompletableFuture.failedFuture(new LogUnavailable(room.problem(), null));
+    if (!diskSpace.hasReserve()) {
+      return CompletableFuture.failedFuture(new LogUnavailable(diskSpace.problem(), null));
     }
     CompletableFuture<byte[]> answer = submissions.add(command);
     entries.sendNext();
@@ -312,28 +325,28 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   @Override
-  public @Nullable LeaderInfo reigning() {
-    return faults.isRunning() ? reads.reigning() : null;
+  public @Nullable LeaderInfo leaderInfo() {
+    return faults.isRunning() ? reads.leaderInfo() : null;
   }
 
   @Override
   public CompletableFuture<Void> transferLeadership(NodeId target) {
-    return answers.done(client.transfer(target));
+    return completer.done(client.transfer(target));
   }
 
   @Override
   public CompletableFuture<Void> stepDown() {
-    return answers.done(client.transfer(null));
+    return completer.done(client.transfer(null));
   }
 
   @Override
   public CompletableFuture<Long> triggerSnapshot() {
-    return answers.of(client.snapshot().thenApply(RaftClientReply::getLogIndex));
+    return completer.of(client.snapshot().thenApply(RaftClientReply::getLogIndex));
   }
 
   @Override
   public CompletableFuture<Void> changeVoters(Set<NodeId> leaving, List<Voter> joining) {
-    return changes.join(leaving, joining);
+    return voterChanges.join(leaving, joining);
   }
 
   @Override
@@ -343,13 +356,13 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
         .read(
             tables.applied().index(),
             snapshot == null ? -1 : snapshot.getIndex(),
-            room.isThere(),
+            diskSpace.hasReserve(),
             faults.hasFailed());
   }
 
   @Override
-  public PeerStatus standing() {
-    return succession.standing(division.getInfo().getCurrentTerm());
+  public PeerStatus peerStatus() {
+    return failover.peerStatus(division.getInfo().getCurrentTerm());
   }
 
   @Override
@@ -360,16 +373,16 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
 
   @Override
   public boolean hasRoom() {
-    return room.isThere();
+    return diskSpace.hasReserve();
   }
 
   RaftServer.Division division() {
     return division;
   }
 
-  /** Whether this node's disk can take what an election stores. */
+  /** Whether this node's disk has enough free space for an election. */
   public boolean permitsElection() {
-    return room.permitsElection();
+    return diskSpace.permitsElection();
   }
 
   @Override
@@ -377,7 +390,7 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
     loops.leadership().listen(listener);
   }
 
-  /** Stops in order: what is committed here is applied, then everything is closed. Idempotent. */
+  /** Applies the entries that are committed here, and then closes everything. Idempotent. */
   @Override
   public void close() {
     faults.closing();
@@ -385,9 +398,10 @@ public final class RatisCommandLog implements CommandLog, LogAdmin {
   }
 
   /**
-   * Ends the node as a crash would, as far as one process permits: nothing more is applied or
-   * answered, nobody is told, connections break. The others miss it at once; this call returns when
-   * its files are free again, after a second or so. What was submitted is of unknown outcome.
+   * Stops the node as a crash would, as far as that is possible within a process. Nothing more is
+   * applied, no peer is notified, and connections break. The peers notice immediately. This call
+   * returns once the files are released, after about a second. Pending commands fail with an
+   * unknown outcome.
    */
   public void kill() {
     stateMachine.freeze();

@@ -11,9 +11,9 @@ import io.oncefs.master.ratis.workaround.RaftTls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a master's log is run.
+ * Configures a master's Raft log.
  *
- * @param bindHost the local address its port listens on
+ * @param bindHost the local address that the Raft port is bound to
  */
 public record RatisConfig(
     MasterQuorum quorum,
@@ -23,7 +23,7 @@ public record RatisConfig(
     SnapshotPolicy snapshots,
     RaftSizes sizes,
     @Nullable RaftTls tls) {
-  /** For a log in plaintext. */
+  /** Creates a configuration without TLS. */
   public RatisConfig(
       MasterQuorum quorum,
       Member self,
@@ -40,7 +40,7 @@ public record RatisConfig(
     bindHost = HostPort.parseHost(bindHost);
   }
 
-  /** With everything at its default, listening on the member's own address only. */
+  /** Returns the default configuration, which listens only on the member's own address. */
   public static RatisConfig standard(MasterQuorum quorum, Member self) {
     return new RatisConfig(
         quorum,

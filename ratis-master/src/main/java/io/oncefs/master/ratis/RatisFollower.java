@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * Adapts a Ratis follower to {@link FastFailover}. It starts an election as if the leader had
  * transferred leadership to it.
  */
-record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, LogDiskSpace room)
-    implements FastFailover.Seat {
+record RatisFollower(
+    RaftServer.Division division, RaftRpcSerializer serializer, LogDiskSpace diskSpace)
+    implements FastFailover.LocalNode {
   private static final Logger LOG = LoggerFactory.getLogger(RatisFollower.class);
 
   @Override
@@ -29,7 +30,7 @@ record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, Log
     DivisionInfo info = division.getInfo();
     long term = info.getCurrentTerm();
     RaftPeerId leader = info.getLeaderId();
-    if (leader == null || !info.isAlive() || !info.isFollower() || !room.permitsElection()) {
+    if (leader == null || !info.isAlive() || !info.isFollower() || !diskSpace.permitsElection()) {
       return null;
     }
     TermIndex last = lastEntry();
@@ -49,11 +50,11 @@ record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, Log
   }
 
   @Override
-  public void stand(Following following) {
+  public void startElection(Following following) {
     LOG.info("a majority reports that leader {} is down: starting an election", following.leader());
     RaftGroupIdProto.Builder group =
         RaftGroupIdProto.newBuilder().setId(division.getMemberId().getGroupId().toByteString());
-    // Ratis refuses it in any later term than that of the entry.
+    // Ratis refuses the request if its term is later than that of this entry.
     StartLeaderElectionRequestProto request =
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(
@@ -65,11 +66,11 @@ record RatisFollower(RaftServer.Division division, RaftRpcSerializer intake, Log
                 TermIndex.valueOf(following.term(), following.lastIndex()).toProto())
             .build();
     try {
-      intake.stand(request);
-    } catch (IOException | IllegalStateException ending) {
+      serializer.startElection(request);
+    } catch (IOException | IllegalStateException failure) {
       LOG.warn(
           "this master cannot start an election; the others will elect a leader: {}",
-          ending.toString());
+          failure.toString());
     }
   }
 }

@@ -3,8 +3,8 @@ package io.oncefs.master.ratis;
 import com.codahale.metrics.MetricRegistry;
 
 /**
- * Ratis' metrics in a Dropwizard registry. Ratis has one of them for the process, so the names
- * carry the node: {@code ratis.COMPONENT.NODE@GROUP.metric}.
+ * Holds Ratis' metrics in a Dropwizard registry. Ratis has one registry per process, so the names
+ * include the node: {@code ratis.COMPONENT.NODE@GROUP.metric}.
  */
 public final class RatisMetrics {
   private static final MetricRegistry REGISTRY = new MetricRegistry();

@@ -12,8 +12,8 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * What Ratis finds as its metrics service and fills {@link RatisMetrics} through; public for no
- * other reason.
+ * Implements Ratis' metrics service on {@link RatisMetrics}. It is public only so that Ratis can
+ * load it.
  */
 public final class RatisMetricsService extends MetricRegistries {
   private final Map<MetricRegistryInfo, DropwizardMetrics> byInfo = new ConcurrentHashMap<>();
@@ -22,13 +22,15 @@ public final class RatisMetricsService extends MetricRegistries {
   public RatisMetricRegistry create(MetricRegistryInfo info) {
     return byInfo.compute(
         info,
-        (key, known) ->
-            (known == null ? new DropwizardMetrics(key, RatisMetrics.registry()) : known).hold());
+        (key, existing) ->
+            (existing == null ? new DropwizardMetrics(key, RatisMetrics.registry()) : existing)
+                .retain());
   }
 
   @Override
   public boolean remove(MetricRegistryInfo info) {
-    return byInfo.computeIfPresent(info, (key, known) -> known.release() ? null : known) == null;
+    return byInfo.computeIfPresent(info, (key, existing) -> existing.release() ? null : existing)
+        == null;
   }
 
   @Override
@@ -52,7 +54,7 @@ public final class RatisMetricsService extends MetricRegistries {
     byInfo.clear();
   }
 
-  // Whoever reports reads the registry.
+  // Does nothing, because reporters read the registry directly.
 
   @Override
   public void addReporterRegistration(

@@ -16,14 +16,14 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Our configuration in Ratis' terms. Nothing that matters is left to a default, because
- * documentation and code disagree on several.
+ * Translates a {@link RatisConfig} into Ratis properties. Every important property is set
+ * explicitly, because Ratis' documentation and code disagree on several defaults.
  */
 final class RatisProperties {
-  /** What Ratis adds around a command in an entry; generous. */
+  /** A generous bound on the bytes that Ratis adds to a command in an entry. */
   private static final int ENTRY_OVERHEAD_BYTES = 64 << 10;
 
-  /** Length and checksum around an entry in a file. */
+  /** The length field and checksum of an entry in a log segment. */
   private static final int FRAME_BYTES = 8;
 
   private static final int MIB = 1 << 20;
@@ -31,25 +31,30 @@ final class RatisProperties {
   private static final int CACHED_SEGMENTS_MAX = 4;
 
   /**
-   * Pauses after failed sends and how often; by default a master that is back waits up to 5 s for
-   * its leader.
+   * Pairs of delay and count for retries of failed sends. With the default, a restarted master
+   * waits up to 5 s for its leader.
    */
   private static final String APPEND_RETRIES = "10ms,10, 250ms,1000000000";
 
   private static final int SNAPSHOT_CHUNK_BYTES = MIB;
   private static final int SNAPSHOTS_KEPT = 2;
 
-  /** None does: whoever wakes up hears who leads now and what it missed, as after a restart. */
-  private static final Duration PAUSE_THAT_ENDS_THE_SERVER = Duration.ofDays(3_650);
+  /**
+   * Effectively disables Ratis' shutdown after a JVM pause. A paused master catches up as it does
+   * after a restart.
+   */
+  private static final Duration CLOSE_THRESHOLD = Duration.ofDays(3_650);
 
-  /** Ratis remembers answers for clients that retry. Ours never do under the same call id. */
+  /**
+   * Ratis caches replies for clients that retry. The master never retries with the same call id.
+   */
   private static final Duration RETRY_CACHE = Duration.ofSeconds(2);
 
-  /** A master that joins gets its vote when it lacks fewer entries than this. */
-  private static final int JOINS_WHEN_BEHIND_BY = 100;
+  /** A joining master gets its vote when it lacks fewer entries than this. */
+  private static final int CATCH_UP_GAP_ENTRIES = 100;
 
-  /** A master that joins and lets so many requests time out is given up. */
-  private static final int REQUESTS_A_JOINER_MAY_MISS = 5;
+  /** A join is abandoned after this many request timeouts. */
+  private static final int JOIN_TIMEOUT_REQUESTS = 5;
 
   private final RaftProperties properties = new RaftProperties();
 
@@ -79,18 +84,20 @@ final class RatisProperties {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(timing.electionMin()));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(timing.electionMax()));
     RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(timing.request()));
-    // Only to a follower it calls slow does a leader not send as fast as it can: one that is down
-    // would keep a core busy.
+    // A leader throttles its retries only for a follower that it considers slow. Otherwise one that
+    // is down keeps a core busy.
     RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, time(timing.electionMax()));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRIES);
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // How long one that lost its majority does not stand again; the default of 10 s is an outage.
+    // How long a leader that lost its majority waits before it runs again. The default of 10 s is
+    // an outage.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, time(timing.electionMax().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, false);
-    // A follower that overslept by more than this gives the leader another chance.
+    // A follower that was paused for longer than this waits for the leader again instead of
+    // starting an election.
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, time(timing.electionMax()));
-    RaftServerConfigKeys.setCloseThreshold(properties, time(PAUSE_THAT_ENDS_THE_SERVER));
+    RaftServerConfigKeys.setCloseThreshold(properties, time(CLOSE_THRESHOLD));
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(RETRY_CACHE));
   }
 
@@ -113,9 +120,10 @@ final class RatisProperties {
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-    // Would add an entry to the log for each commit; a new leader finds the commit index without.
+    // This would add a log entry for each commit. A new leader finds the commit index without them.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-    // Would add two threads to an entry's path, for an order that RaftRpcSerializer already keeps.
+    // This would add two threads to an entry's path, for an order that RaftRpcSerializer already
+    // keeps.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, size(sizes.segmentBytes()));
     RaftServerConfigKeys.Log.setPreallocatedSize(
@@ -128,7 +136,7 @@ final class RatisProperties {
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, snapshots.keptEntries());
     RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-    // By default a leader sends a follower nothing within a millisecond of what it sent before.
+    // By default, a leader waits a millisecond between two messages to a follower.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, size(entryBytes));
     RaftServerConfigKeys.Write.setElementLimit(properties, sizes.pendingCommands());
@@ -142,16 +150,16 @@ final class RatisProperties {
     RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
     RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
     RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS_KEPT);
-    // The leader sends the files itself; the other mode repeats installs without end in 3.3.0.
+    // The leader sends the files itself. In Ratis 3.3.0, the other mode repeats installs forever.
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         properties, size(SNAPSHOT_CHUNK_BYTES));
   }
 
   private void joining(RaftTiming timing) {
-    RaftServerConfigKeys.setStagingCatchupGap(properties, JOINS_WHEN_BEHIND_BY);
+    RaftServerConfigKeys.setStagingCatchupGap(properties, CATCH_UP_GAP_ENTRIES);
     RaftServerConfigKeys.setStagingTimeout(
-        properties, time(timing.request().multipliedBy(REQUESTS_A_JOINER_MAY_MISS)));
+        properties, time(timing.request().multipliedBy(JOIN_TIMEOUT_REQUESTS)));
   }
 
   private void transport(RatisConfig config) {

@@ -13,36 +13,41 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** The change of voters that is under way: who asks for the same again waits for its outcome. */
+/**
+ * Runs one change of the voters at a time. A repeated request waits for the outcome of the change
+ * in progress.
+ */
 final class VoterChanges {
-  private record Wish(Set<NodeId> leaving, List<Voter> joining) {}
+  private record Request(Set<NodeId> leaving, List<Voter> joining) {}
 
   private final RaftServer.Division division;
   private final LocalClient client;
-  private final CallCompleter answers;
-  private @Nullable Wish wish;
+  private final CallCompleter completer;
+  private @Nullable Request current;
   private CompletableFuture<Void> outcome = CompletableFuture.completedFuture(null);
 
-  VoterChanges(RaftServer.Division division, LocalClient client, CallCompleter answers) {
+  VoterChanges(RaftServer.Division division, LocalClient client, CallCompleter completer) {
     this.division = division;
     this.client = client;
-    this.answers = answers;
+    this.completer = completer;
   }
 
-  /** Begins it if none is under way. */
+  /** Starts the change, or joins it if it is already in progress. */
   synchronized CompletableFuture<Void> join(Set<NodeId> leaving, List<Voter> joining) {
-    Wish asked = new Wish(leaving, joining);
+    Request request = new Request(leaving, joining);
     if (outcome.isDone()) {
-      wish = asked;
+      current = request;
       outcome = begin(leaving, joining);
     }
-    return asked.equals(wish) ? outcome : CompletableFuture.failedFuture(new VotersChanging(null));
+    return request.equals(current)
+        ? outcome
+        : CompletableFuture.failedFuture(new VotersChanging(null));
   }
 
   private CompletableFuture<Void> begin(Set<NodeId> leaving, List<Voter> joining) {
     if (!division.getInfo().isLeader()) {
-      // Its idea of the voters may be old.
-      return CompletableFuture.failedFuture(answers.notLeader());
+      // A follower's list of voters may be out of date.
+      return CompletableFuture.failedFuture(completer.notLeader());
     }
     VoterChange change = VoterChange.of(division.getRaftConf().getCurrentPeers(), leaving, joining);
     VotersRefused refusal = change.refusal();
@@ -51,6 +56,6 @@ final class VoterChanges {
     }
     return change.changesNothing()
         ? CompletableFuture.completedFuture(null)
-        : answers.done(client.change(change));
+        : completer.done(client.change(change));
   }
 }

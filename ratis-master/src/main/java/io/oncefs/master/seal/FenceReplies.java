@@ -15,27 +15,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class FenceReplies {
   private final ChunkId chunk;
-  private final List<Fenced> answers;
+  private final List<Fenced> replies;
 
-  private FenceReplies(ChunkId chunk, List<Fenced> answers) {
+  private FenceReplies(ChunkId chunk, List<Fenced> replies) {
     this.chunk = chunk;
-    this.answers = answers;
+    this.replies = replies;
   }
 
   /**
-   * Those that do not lack what a replica knows to be committed: that one voted for it.
+   * Keeps the replies that hold everything that any replica knows to be committed. Every replica
+   * voted for that data, so one that lacks it has lost it.
    *
-   * @param alarms hears of the others
+   * @param alarms receives a message for each excluded reply
    */
   static FenceReplies among(List<Fenced> all, ChunkId chunk, Consumer<String> alarms) {
-    List<Fenced> answers = new ArrayList<>(all);
+    List<Fenced> replies = new ArrayList<>(all);
     long committed = 0;
     for (Fenced each : all) {
       committed = each.sealed() ? committed : Math.max(committed, each.committed());
     }
     for (Fenced each : all) {
       if (each.prepared().lsn() < committed) {
-        answers.remove(each);
+        replies.remove(each);
         alarms.accept(
             each.store()
                 + " lost data of "
@@ -47,51 +48,52 @@ final class FenceReplies {
                 + " was committed with its vote");
       }
     }
-    return new FenceReplies(chunk, answers);
+    return new FenceReplies(chunk, replies);
   }
 
   boolean isEmpty() {
-    return answers.isEmpty();
+    return replies.isEmpty();
   }
 
-  /** Whether they are more than half of so many replicas. */
+  /** Whether the replies come from more than half of this many replicas. */
   boolean isMajorityOf(int replicas) {
-    return answers.size() > replicas / 2;
+    return replies.size() > replicas / 2;
   }
 
-  /** Whether one of them says where the chunk was sealed. */
+  /** Whether any of the replicas is already sealed. */
   boolean isSealed() {
-    return answers.stream().anyMatch(Fenced::sealed);
+    return replies.stream().anyMatch(Fenced::sealed);
   }
 
-  /** Those of replicas that have something; all of them if none has. */
+  /** Returns the replies of the replicas that hold data, or all replies if none does. */
   FenceReplies ofHolders() {
-    List<Fenced> holders = answers.stream().filter(each -> each.prepared().lsn() > 0).toList();
+    List<Fenced> holders = replies.stream().filter(each -> each.prepared().lsn() > 0).toList();
     return holders.isEmpty() ? this : new FenceReplies(chunk, holders);
   }
 
   /**
-   * The largest position that two of them hold, or the only one does; null if they contradict.
+   * Returns the position of an already sealed replica, or else the highest position that two
+   * replicas hold, or that of the only one. Returns null if the replies contradict each other.
    *
-   * @param alarms hears of a contradiction
+   * @param alarms receives a message about a contradiction
    */
   @Nullable Position end(Consumer<String> alarms) {
-    for (Fenced one : answers) {
-      for (Fenced other : answers) {
+    for (Fenced one : replies) {
+      for (Fenced other : replies) {
         if (contradict(one, other)) {
           alarms.accept(contradiction(one, other));
           return null;
         }
       }
     }
-    for (Fenced each : answers) {
+    for (Fenced each : replies) {
       if (each.sealed()) {
-        // A decision was logged: wherever that log is, this is what it said.
+        // A seal was logged earlier, possibly by lost masters, and this is its position.
         return each.prepared();
       }
     }
     List<Position> held =
-        answers.stream()
+        replies.stream()
             .map(Fenced::prepared)
             .sorted((one, other) -> Long.compare(other.lsn(), one.lsn()))
             .toList();
@@ -118,9 +120,9 @@ final class FenceReplies {
         + "; the chunk stays open until one of them is gone";
   }
 
-  /** Whose replicas are valid if the chunk is sealed there. */
+  /** Returns the stores whose replicas are valid if the chunk is sealed at this position. */
   List<StoreId> valid(Position at) {
-    return answers.stream()
+    return replies.stream()
         .filter(each -> at.lsn() > 0 && each.prepared().lsn() >= at.lsn())
         .map(Fenced::store)
         .toList();

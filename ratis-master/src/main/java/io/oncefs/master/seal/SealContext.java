@@ -16,52 +16,61 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives a {@link Sealer} access to the master that runs it. Called on the master's event loop. */
 public interface SealContext {
-  /** A chunk as this node has applied it. */
+  /** Returns the chunk's row as this node has applied it, or null if there is none. */
   @Nullable ChunkRow chunk(ChunkId chunk);
 
-  /** Whether masters that are lost may have sealed this chunk and moved its replicas. */
+  /**
+   * Whether the chunk predates a metadata restore, so that lost masters may have sealed and moved
+   * it.
+   */
   boolean isRestored(ChunkId chunk);
 
-  /** Whether they may have sealed this replica further on than the chunk is sealed now. */
+  /**
+   * Whether lost masters may have sealed this replica at a later position than the current seal.
+   */
   boolean mayBeLonger(ChunkRow chunk, StoreId store);
 
-  /** Where there is something of such a chunk, as far as the servers were asked. */
+  /** Returns the replicas of a restored chunk that the chunkservers have listed so far. */
   SearchResult search(ChunkId chunk);
 
-  /** Where a replica is found now. */
+  /** Returns the current location of a replica. */
   ReplicaLocation locate(Replica replica);
 
-  /** Those of these stores whose leases have expired. */
+  /** Returns those of the stores whose leases have expired. */
   Set<StoreId> expired(List<StoreId> stores);
 
-  /** The store's replica is said not to be what was decided. */
-  void doubt(StoreId store, ChunkId chunk);
+  /** Reports that the store's replica may not match the seal. */
+  void suspectReplica(StoreId store, ChunkId chunk);
 
-  /** The store does not answer, or holds others up. */
+  /** Reports that the store does not reply, or delays others. */
   void suspect(StoreId store);
 
   /**
-   * Where the tail behind a chunk may go; null if it should not be opened yet.
+   * Chooses chunkservers for the tail after a chunk, or returns null if it should not be opened
+   * yet.
    *
-   * @param misfired whether the chunk is to be sealed before it has begun
-   * @param reason why it is sealed: after trouble the next primary is another server
+   * @param neverStarted whether the chunk is being sealed at LSN 0
+   * @param reason why it is sealed; after a failure, another chunkserver becomes the primary
    */
   @Nullable List<Candidate> nextTail(
-      ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond);
+      ChunkRow chunk, boolean neverStarted, SealReason reason, long bytesPerSecond);
 
-  /** The decision about a chunk was applied, the first one or not. */
+  /** Called after a seal command for the chunk was applied, whether or not it was the first. */
   void decided(ChunkInfo sealed);
 
-  /** A tail was opened: the primary has to hear of it. */
+  /** Called after a tail was opened, so that its primary is notified. */
   void opened(ChunkInfo tail);
 
-  /** Opens or finds the tail of a file; null if there is none to be had now. */
-  void openTail(FileId file, Consumer<@Nullable ChunkInfo> then);
+  /**
+   * Passes the file's tail to the callback, opening one if necessary. The result is null if none
+   * can be opened now.
+   */
+  void openTail(FileId file, Consumer<@Nullable ChunkInfo> callback);
 
   /**
-   * A replica has carried the decision out, or never will: it need not be told again.
+   * Called when a replica has applied the seal or never can, so that the seal need not be resent.
    *
-   * @param kept whether it stands at exactly the decided position
+   * @param matches whether the replica is at exactly the decided position
    */
-  void confirmed(StoreId store, ChunkId chunk, boolean kept);
+  void confirmed(StoreId store, ChunkId chunk, boolean matches);
 }

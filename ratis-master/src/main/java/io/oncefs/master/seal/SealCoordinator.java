@@ -17,30 +17,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where a chunk may be sealed, as ops/docs/protocol.md describes.
+ * Determines where a chunk may be sealed, as ops/docs/protocol.md describes.
  *
  * <pre>
- * COLLECTING --enough usable answers--> PROPOSED
+ * COLLECTING --enough usable replies--> PROPOSED
  * </pre>
  *
- * <p>Enough is: an answer of every replica; or of a majority, or of one that is sealed already, and
- * a short grace is over; or, when the leases of those that are silent have expired, what is there,
- * but at least one. While there is not enough it asks again and again, and never guesses. Whatever
- * it proposes covers every record that was ever acknowledged: such a record lies below {@code
- * prepared} of every honest answer.
+ * <p>The replies are enough in three cases. All replicas have replied. Or a majority, or an already
+ * sealed replica, has replied and a short grace period has passed. Or at least one has replied and
+ * the leases of all others have expired. Until then the coordinator retries, and never guesses. Its
+ * proposal covers every acknowledged record, because such a record lies below {@code prepared} in
+ * every correct reply.
  *
- * <p>The grace is for an answer that is on its way. Where nobody listens none is, so a majority
- * does not wait for that replica; but it counts as silent, never as an answer or as expired.
+ * <p>The grace period is for replies in flight. An unreachable replica has none, so a majority does
+ * not wait for it. It still counts as silent, and never as having replied or expired.
  *
- * <p>The row of a chunk that came back with a backup may name servers that have let go of it since.
- * An answer that has nothing says nothing then: unless most have something and none has nothing, it
- * is not concluded before all servers were asked what they hold, and whoever has a replica has
- * answered. Where one has nothing, that goes for servers that are silent, too.
+ * <p>The row of a restored chunk may name chunkservers that have since deleted their replicas, so
+ * an empty replica proves nothing. Unless a replica is sealed, or a majority has data and none is
+ * empty, the coordinator waits until the chunkservers have listed their replicas and every replica
+ * found has replied. If a replica is empty, it also waits for chunkservers whose leases have
+ * expired.
  *
- * <p>It knows no clock and sends nothing: its caller hands events in and carries effects out.
+ * <p>This class reads no clock and sends nothing. Its caller passes in events and executes the
+ * effects.
  */
 public final class SealCoordinator {
-  /** How long the slow ones get once a majority has answered. */
+  /** How long the remaining replicas are waited for once a majority has replied. */
   static final long GRACE_NANOS = 50_000_000;
 
   static final long RETRY_MIN_NANOS = 50_000_000;
@@ -48,54 +50,53 @@ public final class SealCoordinator {
 
   private final ChunkId chunk;
   private final boolean restored;
-  private final Map<StoreId, Asked> asked = new LinkedHashMap<>();
+  private final Map<StoreId, FenceState> fences = new LinkedHashMap<>();
   private final Set<String> alarmed = new HashSet<>();
   private Set<StoreId> expired = Set.of();
   private boolean proposed;
   private @Nullable Long graceEndNanos;
 
   /**
-   * @param restored whether the chunk may have been sealed, and its replicas moved, by masters that
-   *     are lost
+   * @param restored whether lost masters may have sealed the chunk and moved its replicas
    */
   public SealCoordinator(ChunkId chunk, List<Replica> replicas, boolean restored) {
     this.chunk = chunk;
     this.restored = restored;
     for (Replica replica : replicas) {
-      asked.put(replica.store(), new Asked(replica));
+      fences.put(replica.store(), new FenceState(replica));
     }
   }
 
   /** Fences all replicas. */
   public List<SealEffect> begin() {
     List<SealEffect> effects = new ArrayList<>();
-    for (StoreId store : asked.keySet()) {
+    for (StoreId store : fences.keySet()) {
       effects.add(new SealEffect.Fence(store, 0));
     }
     return effects;
   }
 
   /**
-   * Whether this answer of the primary says that the chunk ends there and every replica has voted
-   * for all of it: a primary knows as committed what all have voted for, and has nothing else.
+   * Whether the primary's reply proves that all replicas end at this position. The primary must
+   * have prepared exactly that much and know it to be committed, which takes the votes of all.
    */
-  public boolean isCommittedAt(Position at, StoreId primary, Fenced answer) {
-    Asked replica = asked.get(primary);
+  public boolean isCommittedAt(Position at, StoreId primary, Fenced reply) {
+    FenceState replica = fences.get(primary);
     return replica != null
-        && answer.store().equals(primary)
-        && answer.generation().compareTo(replica.generation()) >= 0
-        && answer.prepared().equals(at)
-        && answer.committed() == at.lsn();
+        && reply.store().equals(primary)
+        && reply.generation().compareTo(replica.generation()) >= 0
+        && reply.prepared().equals(at)
+        && reply.committed() == at.lsn();
   }
 
-  /** A replica says where it stands. */
-  public List<SealEffect> fenced(StoreId from, Fenced answer, long nowNanos) {
+  /** Handles a replica's reply to its fence. */
+  public List<SealEffect> fenced(StoreId from, Fenced reply, long nowNanos) {
     List<SealEffect> effects = new ArrayList<>();
-    Asked replica = asked.get(from);
-    if (replica == null || !answer.store().equals(from)) {
+    FenceState replica = fences.get(from);
+    if (replica == null || !reply.store().equals(from)) {
       return effects;
     }
-    if (answer.generation().compareTo(replica.generation()) < 0) {
+    if (reply.generation().compareTo(replica.generation()) < 0) {
       replica.unusable = true;
       alarm(
           effects,
@@ -103,36 +104,39 @@ public final class SealCoordinator {
               + " replies for "
               + chunk
               + " with generation "
-              + answer.generation()
+              + reply.generation()
               + " but opened it with "
               + replica.generation()
               + ": it was restored from an older copy, so its reply is ignored");
     } else {
-      replica.answer = answer;
+      replica.reply = reply;
     }
     replica.unreachable = false;
     conclude(effects, nowNanos);
     return effects;
   }
 
-  /** A fence got no usable answer: ask again, ever less often. */
+  /** Handles a fence that got no usable reply, by retrying with exponential backoff. */
   public List<SealEffect> unanswered(StoreId from) {
-    Asked replica = asked.get(from);
-    return replica == null || replica.isSettled() ? List.of() : askAgain(replica, false);
+    FenceState replica = fences.get(from);
+    return replica == null || replica.hasReplied() ? List.of() : retry(replica, false);
   }
 
-  /** A fence reached nobody, and none of it is on its way: not waited for, but asked again. */
+  /**
+   * Handles a fence that could not be delivered. It is retried, but the grace period does not wait
+   * for it.
+   */
   public List<SealEffect> unreachable(StoreId from, long nowNanos) {
-    Asked replica = asked.get(from);
-    if (replica == null || replica.isSettled()) {
+    FenceState replica = fences.get(from);
+    if (replica == null || replica.hasReplied()) {
       return List.of();
     }
-    List<SealEffect> effects = askAgain(replica, true);
+    List<SealEffect> effects = retry(replica, true);
     conclude(effects, nowNanos);
     return effects;
   }
 
-  private static List<SealEffect> askAgain(Asked replica, boolean unreachable) {
+  private static List<SealEffect> retry(FenceState replica, boolean unreachable) {
     replica.unreachable = unreachable;
     long delay = RETRY_MIN_NANOS << Math.min(replica.failures, 10);
     replica.failures++;
@@ -141,30 +145,33 @@ public final class SealCoordinator {
     return effects;
   }
 
-  /** Who else has a replica is asked as well, and counts like the others. */
+  /**
+   * Handles the result of a search. Newly found replicas are fenced too, and count like the others.
+   */
   public List<SealEffect> searched(SearchResult result, long nowNanos) {
     List<SealEffect> effects = new ArrayList<>();
-    boolean over = result.unasked().isEmpty() && (result.silent().isEmpty() || !isAbsent());
+    boolean complete =
+        result.unasked().isEmpty() && (result.silent().isEmpty() || !hasEmptyReplica());
     for (Replica each : result.found()) {
-      Asked known = asked.get(each.store());
-      if (known == null) {
-        asked.put(each.store(), new Asked(each));
+      FenceState existing = fences.get(each.store());
+      if (existing == null) {
+        fences.put(each.store(), new FenceState(each));
         effects.add(new SealEffect.Fence(each.store(), 0));
       }
-      over &= known != null && known.isSettled();
+      complete &= existing != null && existing.hasReplied();
     }
-    if (over) {
+    if (complete) {
       conclude(effects, /* searched= */ true, nowNanos);
     }
     return effects;
   }
 
-  /** One of those that are asked. */
+  /** Returns one of the replicas that are being fenced. */
   Replica replica(StoreId store) {
-    return Objects.requireNonNull(asked.get(store)).replica;
+    return Objects.requireNonNull(fences.get(store)).replica;
   }
 
-  /** Time has passed, and these are the stores whose leases have expired. */
+  /** Re-evaluates the replies at a later time, given the stores whose leases have now expired. */
   public List<SealEffect> wake(Set<StoreId> expiredNow, long nowNanos) {
     expired = Set.copyOf(expiredNow);
     List<SealEffect> effects = new ArrayList<>();
@@ -172,26 +179,29 @@ public final class SealCoordinator {
     return effects;
   }
 
-  /** Replicas that have not answered: what a stuck seal waits for. */
+  /** Returns the replicas that have not replied. */
   public List<StoreId> awaited() {
-    return asked.values().stream().filter(each -> !each.isSettled()).map(Asked::store).toList();
+    return fences.values().stream()
+        .filter(each -> !each.hasReplied())
+        .map(FenceState::store)
+        .toList();
   }
 
   /**
-   * The one replica that lies behind all others, if there is one: if they waited for somebody, it
-   * was this.
+   * Returns the single replica that is behind all others, and so probably delayed them; null if
+   * there is none.
    */
   public @Nullable StoreId straggler() {
-    List<Fenced> answers = new ArrayList<>();
-    for (Asked each : asked.values()) {
-      Fenced answer = each.answer;
-      if (answer != null) {
-        answers.add(answer);
+    List<Fenced> replies = new ArrayList<>();
+    for (FenceState each : fences.values()) {
+      Fenced reply = each.reply;
+      if (reply != null) {
+        replies.add(reply);
       }
     }
-    answers.sort(Comparator.comparingLong(each -> each.prepared().lsn()));
-    return answers.size() > 1 && answers.get(0).prepared().lsn() < answers.get(1).prepared().lsn()
-        ? answers.get(0).store()
+    replies.sort(Comparator.comparingLong(each -> each.prepared().lsn()));
+    return replies.size() > 1 && replies.get(0).prepared().lsn() < replies.get(1).prepared().lsn()
+        ? replies.get(0).store()
         : null;
   }
 
@@ -204,12 +214,12 @@ public final class SealCoordinator {
       return;
     }
     FenceReplies usable = usable(effects);
-    boolean othersGone = awaited().stream().allMatch(expired::contains);
-    boolean enough = usable.isMajorityOf(asked.size()) || usable.isSealed();
-    if (!othersGone && !graceIsOver(enough, effects, nowNanos)) {
+    boolean othersExpired = awaited().stream().allMatch(expired::contains);
+    boolean enough = usable.isMajorityOf(fences.size()) || usable.isSealed();
+    if (!othersExpired && !graceIsOver(enough, effects, nowNanos)) {
       return;
     }
-    if (restored && !searched && !isEvident(usable)) {
+    if (restored && !searched && !isConclusive(usable)) {
       effects.add(new SealEffect.Search());
       return;
     }
@@ -224,16 +234,18 @@ public final class SealCoordinator {
     }
   }
 
-  /** Whether these answers alone show that no replica was moved, or where the chunk was sealed. */
-  private boolean isEvident(FenceReplies usable) {
-    return usable.isSealed() || (usable.isMajorityOf(asked.size()) && !isAbsent());
+  /** Whether these replies alone show where the chunk was sealed, or that no replica was moved. */
+  private boolean isConclusive(FenceReplies usable) {
+    return usable.isSealed() || (usable.isMajorityOf(fences.size()) && !hasEmptyReplica());
   }
 
-  /** Whether a replica is not there: it may have been let go of once there were others. */
-  private boolean isAbsent() {
-    for (Asked each : asked.values()) {
-      Fenced answer = each.answer;
-      if (answer != null && answer.prepared().lsn() == 0) {
+  /**
+   * Whether any replica is empty. It may have been deleted after the chunk was copied elsewhere.
+   */
+  private boolean hasEmptyReplica() {
+    for (FenceState each : fences.values()) {
+      Fenced reply = each.reply;
+      if (reply != null && reply.prepared().lsn() == 0) {
         return true;
       }
     }
@@ -241,14 +253,14 @@ public final class SealCoordinator {
   }
 
   private FenceReplies usable(List<SealEffect> effects) {
-    List<Fenced> answers = new ArrayList<>();
-    for (Asked each : asked.values()) {
-      Fenced answer = each.answer;
-      if (answer != null && !each.unusable) {
-        answers.add(answer);
+    List<Fenced> replies = new ArrayList<>();
+    for (FenceState each : fences.values()) {
+      Fenced reply = each.reply;
+      if (reply != null && !each.unusable) {
+        replies.add(reply);
       }
     }
-    return FenceReplies.among(answers, chunk, message -> alarm(effects, message));
+    return FenceReplies.among(replies, chunk, message -> alarm(effects, message));
   }
 
   private boolean graceIsOver(boolean enough, List<SealEffect> effects, long nowNanos) {
@@ -256,7 +268,7 @@ public final class SealCoordinator {
       graceEndNanos = null;
       return false;
     }
-    if (asked.values().stream().noneMatch(this::mayStillAnswer)) {
+    if (fences.values().stream().noneMatch(this::mayStillReply)) {
       return true;
     }
     Long end = graceEndNanos;
@@ -268,29 +280,29 @@ public final class SealCoordinator {
     return nowNanos - end >= 0;
   }
 
-  private boolean mayStillAnswer(Asked each) {
-    return !each.isSettled() && !each.unreachable && !expired.contains(each.store());
+  private boolean mayStillReply(FenceState each) {
+    return !each.hasReplied() && !each.unreachable && !expired.contains(each.store());
   }
 
-  /** Each alarm once, however often the answers are looked at. */
+  /** Raises each alarm once, however often the replies are evaluated. */
   private void alarm(List<SealEffect> effects, String message) {
     if (alarmed.add(message)) {
       effects.add(new SealEffect.Alarm(message));
     }
   }
 
-  /** A replica and what it has answered. */
-  private static final class Asked {
+  /** Tracks the fence of one replica. */
+  private static final class FenceState {
     private final Replica replica;
-    private @Nullable Fenced answer;
+    private @Nullable Fenced reply;
     private boolean unusable;
 
-    /** Whether the last fence found nobody there. */
+    /** Whether the last fence could not be delivered. */
     private boolean unreachable;
 
     private int failures;
 
-    Asked(Replica replica) {
+    FenceState(Replica replica) {
       this.replica = replica;
     }
 
@@ -302,8 +314,8 @@ public final class SealCoordinator {
       return replica.generation();
     }
 
-    boolean isSettled() {
-      return answer != null || unusable;
+    boolean hasReplied() {
+      return reply != null || unusable;
     }
   }
 }

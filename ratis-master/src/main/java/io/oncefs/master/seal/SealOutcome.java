@@ -8,23 +8,23 @@ import io.oncefs.protocol.ChunkInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody hears who asked for a seal. */
+/** Describes the outcome of a request to seal a chunk. */
 public sealed interface SealOutcome {
-  /** The decision, and the next tail if one was wanted and could be had. */
+  /** The chunk is sealed. The next tail is included if one was requested and could be opened. */
   record Decided(Position at, @Nullable ChunkInfo nextTail) implements SealOutcome {}
 
-  /** It cannot be sealed. */
-  record Refused(Result.Refused why) implements SealOutcome {}
+  /** The chunk cannot be sealed. */
+  record Refused(Result.Refused cause) implements SealOutcome {}
 
-  /** This node cannot say: it does not lead any more. */
-  record Lost(ProposalResult.Lost why) implements SealOutcome {}
+  /** The outcome is unknown, because this node no longer leads. */
+  record Lost(ProposalResult.Lost cause) implements SealOutcome {}
 
-  /** Too many are waiting for this seal already. */
+  /** Too many requests are already waiting for this seal. */
   record Overloaded() implements SealOutcome {}
 
-  /** It takes longer than anybody is kept waiting; whoever asks again joins it. */
-  record UnderWay(List<StoreId> awaited) implements SealOutcome {
-    public UnderWay {
+  /** The seal is taking longer than a request may wait. A retry joins the same seal. */
+  record InProgress(List<StoreId> awaited) implements SealOutcome {
+    public InProgress {
       awaited = List.copyOf(awaited);
     }
   }

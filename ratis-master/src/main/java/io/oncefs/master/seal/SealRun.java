@@ -28,13 +28,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One seal under way: carries out what its coordinator wants until a decision is applied. */
+/**
+ * Runs one seal. It executes the effects of its {@link SealCoordinator} until a decision is
+ * applied.
+ */
 final class SealRun {
   private static final Logger LOG = LoggerFactory.getLogger(SealRun.class);
   private static final long FENCE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final Set<SealReason> WAITED_FOR_A_REPLICA =
+  private static final Set<SealReason> REPLICA_DELAY_REASONS =
       Set.of(SealReason.REPLICA_SILENT, SealReason.REPLICA_BROKEN, SealReason.TAIL_NOT_STARTED);
-  private static final long PROPOSE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long PROPOSE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private final ChunkRow row;
   private final SealReason reason;
@@ -43,7 +46,7 @@ final class SealRun {
   private final SealCoordinator coordinator;
   private final Queue<Waiter> waiters = new ArrayDeque<>();
   private List<StoreId> unasked = List.of();
-  private boolean begun;
+  private boolean started;
   private boolean tailWanted;
   private boolean proposing;
 
@@ -53,7 +56,7 @@ final class SealRun {
   /** The time of the last append, as far as the replies to the fences know it; otherwise 0. */
   private long appendedMillis;
 
-  private boolean appendTimeIsPrimarys;
+  private boolean appendTimeFromPrimary;
 
   SealRun(ChunkRow row, SealReason reason, long startNanos, Sealer sealer) {
     this.row = row;
@@ -61,10 +64,13 @@ final class SealRun {
     this.startNanos = startNanos;
     this.sealer = sealer;
     this.coordinator =
-        new SealCoordinator(row.id(), row.replicas(), sealer.world().isRestored(row.id()));
+        new SealCoordinator(row.id(), row.replicas(), sealer.context().isRestored(row.id()));
   }
 
-  /** Who waits for the decision; without {@code wantTail} the next tail is not their concern. */
+  /**
+   * Holds a request that waits for the decision. It gets the next tail only if {@code wantTail} is
+   * set.
+   */
   record Waiter(boolean wantTail, long sinceNanos, Consumer<SealOutcome> answer) {}
 
   ChunkRow row() {
@@ -88,7 +94,10 @@ final class SealRun {
     tailWanted |= waiter.wantTail();
   }
 
-  /** Those who came before that moment do not wait any longer; what they wanted stays wanted. */
+  /**
+   * Removes and returns the waiters that arrived before this time. A tail that they requested is
+   * still opened.
+   */
   List<Waiter> takeWaiters(long beforeNanos) {
     List<Waiter> taken = new ArrayList<>();
     Waiter first = waiters.peek();
@@ -99,28 +108,28 @@ final class SealRun {
     return taken;
   }
 
-  /** Whom the decision waits for. */
+  /** Returns the stores that the decision is waiting for. */
   List<StoreId> awaited() {
     return Stream.concat(coordinator.awaited().stream(), unasked.stream()).distinct().toList();
   }
 
-  /** Whether there is no decision to be had before a server comes back. */
+  /** Whether no decision is possible until a chunkserver returns. */
   boolean isStuck() {
     List<StoreId> awaited = coordinator.awaited();
-    return !proposing && sealer.world().expired(awaited).containsAll(awaited);
+    return !proposing && sealer.context().expired(awaited).containsAll(awaited);
   }
 
-  /** Asks all replicas where they stand. */
+  /** Fences all replicas. */
   void begin() {
-    if (!begun) {
-      begun = true;
-      carryOut(coordinator.begin());
+    if (!started) {
+      started = true;
+      execute(coordinator.begin());
     }
   }
 
   /**
-   * Somebody says, for the primary, that all replicas stand at this position and that it has fenced
-   * itself. If the primary itself says so too, the others need not be asked.
+   * Starts a seal at a position that the primary is said to have committed. Only the primary is
+   * fenced if it confirms that position, and otherwise all replicas are.
    */
   void beginClean(CleanSeal clean) {
     Replica primary = row.replicas().get(0);
@@ -139,21 +148,21 @@ final class SealRun {
   }
 
   void wake() {
-    carryOut(coordinator.wake(sealer.world().expired(coordinator.awaited()), sealer.nowNanos()));
+    execute(coordinator.wake(sealer.context().expired(coordinator.awaited()), sealer.nowNanos()));
   }
 
-  private void carryOut(List<SealEffect> effects) {
+  private void execute(List<SealEffect> effects) {
     for (SealEffect effect : effects) {
       if (effect instanceof SealEffect.Fence fence) {
-        sealer.later(this, fence.delayNanos(), () -> fence(fence.replica()));
+        sealer.schedule(this, fence.delayNanos(), () -> fence(fence.replica()));
       } else if (effect instanceof SealEffect.Wake wake) {
-        sealer.later(this, wake.delayNanos(), this::wake);
+        sealer.schedule(this, wake.delayNanos(), this::wake);
       } else if (effect instanceof SealEffect.Search) {
-        SearchResult result = sealer.world().search(row.id());
+        SearchResult result = sealer.context().search(row.id());
         unasked = Stream.concat(result.unasked().stream(), result.silent().stream()).toList();
-        carryOut(coordinator.searched(result, sealer.nowNanos()));
+        execute(coordinator.searched(result, sealer.nowNanos()));
       } else if (effect instanceof SealEffect.Propose proposal) {
-        suspects().forEach(sealer.world()::suspect);
+        suspects().forEach(sealer.context()::suspect);
         propose(proposal.at(), proposal.valid());
       } else if (effect instanceof SealEffect.Alarm alarm) {
         LOG.error("{}", alarm.message());
@@ -162,11 +171,14 @@ final class SealRun {
     }
   }
 
-  /** Who held the chunk up: those that do not answer, or the one that lies behind. */
+  /**
+   * Returns the stores that delayed the chunk: those that have not replied, or else the one that is
+   * behind.
+   */
   private List<StoreId> suspects() {
     List<StoreId> suspects = new ArrayList<>(coordinator.awaited());
     StoreId straggler = coordinator.straggler();
-    if (straggler != null && suspects.isEmpty() && WAITED_FOR_A_REPLICA.contains(reason)) {
+    if (straggler != null && suspects.isEmpty() && REPLICA_DELAY_REASONS.contains(reason)) {
       suspects.add(straggler);
     }
     return suspects;
@@ -175,56 +187,56 @@ final class SealRun {
   private void fence(StoreId store) {
     fence(
         coordinator.replica(store),
-        fenced -> carryOut(coordinator.fenced(store, fenced, sealer.nowNanos())),
+        fenced -> execute(coordinator.fenced(store, fenced, sealer.nowNanos())),
         failure ->
-            carryOut(
+            execute(
                 failure == CallFailure.UNREACHABLE
                     ? coordinator.unreachable(store, sealer.nowNanos())
                     : coordinator.unanswered(store)));
   }
 
   /**
-   * Asks one replica.
+   * Fences one replica.
    *
-   * @param failed is given null if there was an answer, but not to the question
+   * @param onFailure receives null if the replica sent another reply than {@code Fenced}
    */
   private void fence(
       Replica replica,
-      Consumer<ChunkReply.Fenced> answered,
-      Consumer<@Nullable CallFailure> failed) {
+      Consumer<ChunkReply.Fenced> onFenced,
+      Consumer<@Nullable CallFailure> onFailure) {
     StoreId store = replica.store();
     sealer.call(
         this,
-        sealer.world().locate(replica).destination(),
+        sealer.context().locate(replica).destination(),
         new ChunkRequest.Fence(row.id()),
         FENCE_TIMEOUT_NANOS,
         CallListener.of(
             reply -> {
               if (reply instanceof ChunkReply.Fenced fenced) {
-                noteAppendTime(store, fenced.appendedMillis());
-                answered.accept(fenced);
+                recordAppendTime(store, fenced.appendedMillis());
+                onFenced.accept(fenced);
               } else {
                 suspect(store, reply.toString());
-                failed.accept(null);
+                onFailure.accept(null);
               }
             },
             (failure, detail) -> {
               suspect(store, failure + " " + detail);
-              failed.accept(failure);
+              onFailure.accept(failure);
             }));
   }
 
   /** The primary's time is preferred, because it is the one that clients have seen. */
-  private void noteAppendTime(StoreId store, long millis) {
-    if (millis != 0 && !appendTimeIsPrimarys) {
-      appendTimeIsPrimarys = store.equals(row.replicas().get(0).store());
-      appendedMillis = appendTimeIsPrimarys ? millis : Math.max(appendedMillis, millis);
+  private void recordAppendTime(StoreId store, long millis) {
+    if (millis != 0 && !appendTimeFromPrimary) {
+      appendTimeFromPrimary = store.equals(row.replicas().get(0).store());
+      appendedMillis = appendTimeFromPrimary ? millis : Math.max(appendedMillis, millis);
     }
   }
 
-  private void suspect(StoreId store, String why) {
-    LOG.debug("could not fence {} on {}: {}", row.id(), store, why);
-    sealer.world().suspect(store);
+  private void suspect(StoreId store, String detail) {
+    LOG.debug("could not fence {} on {}: {}", row.id(), store, detail);
+    sealer.context().suspect(store);
   }
 
   private void propose(Position at, List<StoreId> valid) {
@@ -233,15 +245,15 @@ final class SealRun {
     }
     proposing = true;
     List<Candidate> candidates =
-        tailWanted ? sealer.world().nextTail(row, at.lsn() == 0, reason, bytesPerSecond) : null;
+        tailWanted ? sealer.context().nextTail(row, at.lsn() == 0, reason, bytesPerSecond) : null;
     sealer
         .proposer()
         .propose(
             new Command.Seal(row.id(), at, valid, candidates, null, appendedMillis),
-            answer -> proposed(answer, at, valid));
+            answer -> onProposalResult(answer, at, valid));
   }
 
-  private void proposed(ProposalResult answer, Position at, List<StoreId> valid) {
+  private void onProposalResult(ProposalResult answer, Position at, List<StoreId> valid) {
     proposing = false;
     if (!sealer.isRunning(this)) {
       return;
@@ -253,11 +265,11 @@ final class SealRun {
         sealer.refused(this, (Result.Refused) applied.result());
       }
     } else if (answer instanceof ProposalResult.Lost lost) {
-      if (lost.why() instanceof NotLeader) {
+      if (lost.cause() instanceof NotLeader) {
         sealer.abandoned(this, lost);
       } else {
         // A repeated Seal changes nothing, so it does not matter whether this one was logged.
-        sealer.later(this, PROPOSE_AGAIN_NANOS, () -> propose(at, valid));
+        sealer.schedule(this, PROPOSE_RETRY_NANOS, () -> propose(at, valid));
       }
     }
   }

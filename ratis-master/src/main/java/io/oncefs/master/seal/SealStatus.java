@@ -6,9 +6,9 @@ import io.oncefs.protocol.MasterRequest.SealReason;
 import java.util.List;
 
 /**
- * A seal under way.
+ * Describes a seal in progress.
  *
- * @param awaited replicas that have not answered
+ * @param awaited the stores that have not replied
  */
 public record SealStatus(ChunkId chunk, SealReason reason, long ageMillis, List<StoreId> awaited) {
   public SealStatus {

@@ -32,27 +32,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the seals of a leader: one for each chunk, however many ask. Lives on the master's loop. */
+/**
+ * Runs the leader's seals, one for each chunk however many requests ask for it. Confined to the
+ * master's event loop.
+ */
 public final class Sealer {
   private static final Logger LOG = LoggerFactory.getLogger(Sealer.class);
   private static final int WAITERS_MAX = 10_000;
 
   /**
-   * Less than any caller waits for its answer. One that has given up asks again, and what it asked
-   * before would count among its unanswered calls for as long as a replica is away: so many that
-   * its heartbeats are not read any more.
+   * How long a request waits for a seal. It is shorter than any caller's timeout. Otherwise the
+   * abandoned calls of a retrying chunkserver would pile up while a replica is down, until its
+   * heartbeats were no longer read.
    */
   private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_500);
 
-  private static final long TELL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long NOTIFY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
-   * A replica that answers a decision with one of these says so for ever: it holds something else,
-   * is what is left of a copy, or does not read.
+   * The permanent refusals of a seal decision: the replica has diverged, is the remainder of a
+   * copy, or is unreadable.
    */
-  private static final Set<Code> FINAL = Set.of(Code.DIVERGED, Code.NOT_HERE, Code.CORRUPT);
+  private static final Set<Code> PERMANENT_REFUSALS =
+      Set.of(Code.DIVERGED, Code.NOT_HERE, Code.CORRUPT);
 
-  private final SealContext world;
+  private final SealContext context;
   private final Proposer proposer;
   private final ChunkCalls calls;
   private final EventLoop loop;
@@ -61,13 +65,13 @@ public final class Sealer {
   private final Map<ChunkId, SealRun> runs = new LinkedHashMap<>();
 
   public Sealer(
-      SealContext world,
+      SealContext context,
       Proposer proposer,
       ChunkCalls calls,
       EventLoop loop,
       Clock clock,
       MasterMetrics metrics) {
-    this.world = world;
+    this.context = context;
     this.proposer = proposer;
     this.calls = calls;
     this.loop = loop;
@@ -76,10 +80,10 @@ public final class Sealer {
   }
 
   /**
-   * Seals a chunk that this node knows, or finds out how it was sealed.
+   * Seals a chunk that this node knows, or returns its existing seal.
    *
-   * @param clean where all replicas are said to stand, which only the primary is asked then; null
-   *     to ask them all
+   * @param clean the position that all replicas are said to have, so that only the primary is
+   *     fenced; null to fence all
    */
   public void seal(
       ChunkRow row,
@@ -93,7 +97,7 @@ public final class Sealer {
       return;
     }
     SealRun run = runs.get(row.id());
-    boolean fresh = run == null;
+    boolean isNew = run == null;
     if (run == null) {
       run = new SealRun(row, reason, clock.nanos(), this);
       runs.put(row.id(), run);
@@ -105,13 +109,13 @@ public final class Sealer {
     run.add(new SealRun.Waiter(wantTail, clock.nanos(), answer));
     if (clean != null) {
       run.beginClean(clean);
-    } else if (fresh) {
+    } else if (isNew) {
       LOG.info("sealing {} of {}: {}", row.id(), row.file(), reason);
       run.begin();
     }
   }
 
-  /** Seals a chunk for which nobody waits. */
+  /** Seals a chunk without waiting for the outcome. */
   public void seal(ChunkRow row, SealReason reason) {
     if (!isSealing(row.id())) {
       seal(row, reason, null, false, outcome -> {});
@@ -119,8 +123,8 @@ public final class Sealer {
   }
 
   /**
-   * How many seals get on: one whose replicas have all answered or are away for longer than their
-   * leases does not, and may stand like that for days.
+   * Counts the seals that are making progress. A seal whose remaining replicas have expired leases
+   * is not counted, because it may wait for days.
    */
   public int running() {
     return (int) runs.values().stream().filter(run -> !run.isStuck()).count();
@@ -130,24 +134,29 @@ public final class Sealer {
     return runs.containsKey(chunk);
   }
 
-  /** To be called a few times a second: leases expire silently, and nobody is left waiting. */
+  /**
+   * Re-evaluates seals against expired leases, and answers requests that have waited too long. Call
+   * it a few times a second.
+   */
   public void tick() {
     long before = clock.nanos() - WAIT_NANOS_MAX;
     for (SealRun run : List.copyOf(runs.values())) {
       run.wake();
       List<SealRun.Waiter> overdue = isRunning(run) ? run.takeWaiters(before) : List.of();
-      overdue.forEach(each -> each.answer().accept(new SealOutcome.UnderWay(run.awaited())));
+      overdue.forEach(each -> each.answer().accept(new SealOutcome.InProgress(run.awaited())));
     }
   }
 
-  /** This node does not lead any more: others will seal what it began to. */
-  public void end(ProposalResult.Lost why) {
+  /**
+   * Abandons all seals, because this node no longer leads. The next leader will seal these chunks.
+   */
+  public void end(ProposalResult.Lost cause) {
     for (SealRun run : List.copyOf(runs.values())) {
-      abandoned(run, why);
+      abandoned(run, cause);
     }
   }
 
-  /** The seals under way. */
+  /** Returns the seals in progress. */
   public List<SealStatus> status() {
     List<SealStatus> status = new ArrayList<>();
     for (SealRun run : runs.values()) {
@@ -157,30 +166,32 @@ public final class Sealer {
     return status;
   }
 
-  /** Tells a replica the decision; what it answers is reported to the world. */
-  public void tell(ChunkRow row, Replica replica) {
+  /** Sends the seal decision to a replica, and reports its reply to the context. */
+  public void sendDecision(ChunkRow row, Replica replica) {
     ChunkRow.Decision decision = row.decision();
     if (decision == null) {
       return;
     }
     StoreId store = replica.store();
     calls.call(
-        world.locate(replica).destination(),
+        context.locate(replica).destination(),
         new ChunkRequest.Sealed(row.id(), decision.at()),
-        TELL_TIMEOUT_NANOS,
+        NOTIFY_TIMEOUT_NANOS,
         CallListener.of(
-            reply -> loop.execute(() -> told(row, decision, replica, reply)),
+            reply -> loop.execute(() -> onDecisionReply(row, decision, replica, reply)),
             (failure, detail) -> {
-              // Heartbeat answers repeat it.
+              // The replies to heartbeats repeat the decision.
               LOG.debug("could not notify {} of the seal of {}: {}", store, row.id(), failure);
             }));
   }
 
-  private void told(ChunkRow row, ChunkRow.Decision decision, Replica replica, ChunkReply reply) {
+  private void onDecisionReply(
+      ChunkRow row, ChunkRow.Decision decision, Replica replica, ChunkReply reply) {
     StoreId store = replica.store();
     if (reply instanceof ChunkReply.Done) {
-      world.confirmed(store, row.id(), true);
-    } else if (reply instanceof ChunkReply.Refused refused && FINAL.contains(refused.code())) {
+      context.confirmed(store, row.id(), true);
+    } else if (reply instanceof ChunkReply.Refused refused
+        && PERMANENT_REFUSALS.contains(refused.code())) {
       if (decision.valid().contains(store)) {
         LOG.error(
             "the log lists {} as valid on {}, but it cannot be sealed there: {}",
@@ -188,32 +199,38 @@ public final class Sealer {
             store,
             refused.message());
         metrics.alarm();
-        world.doubt(store, row.id());
+        context.suspectReplica(store, row.id());
       }
-      if (refused.code() != Code.NOT_HERE && world.mayBeLonger(row, store)) {
-        measure(row.id(), decision.at(), replica);
+      if (refused.code() != Code.NOT_HERE && context.mayBeLonger(row, store)) {
+        queryLength(row.id(), decision.at(), replica);
       } else {
-        world.confirmed(store, row.id(), false);
+        context.confirmed(store, row.id(), false);
       }
     }
   }
 
-  /** Without an answer nothing is concluded: the replica is told the decision again. */
-  private void measure(ChunkId chunk, Position at, Replica replica) {
+  /**
+   * Fences a replica to learn its length. Without a reply nothing is recorded, so the decision is
+   * resent later.
+   */
+  private void queryLength(ChunkId chunk, Position at, Replica replica) {
     calls.call(
-        world.locate(replica).destination(),
+        context.locate(replica).destination(),
         new ChunkRequest.Fence(chunk),
-        TELL_TIMEOUT_NANOS,
+        NOTIFY_TIMEOUT_NANOS,
         CallListener.of(
-            reply -> loop.execute(() -> measured(chunk, at, replica.store(), reply)),
+            reply -> loop.execute(() -> onLength(chunk, at, replica.store(), reply)),
             (failure, detail) ->
                 LOG.debug("{} did not report where {} ends: {}", replica.store(), chunk, failure)));
   }
 
-  /** A shorter replica holds nothing that the valid ones lack; any other may, and stays. */
-  private void measured(ChunkId chunk, Position at, StoreId store, ChunkReply reply) {
+  /**
+   * Discards a shorter replica, which holds nothing that the valid ones lack. Any other may hold
+   * more data, and is set aside.
+   */
+  private void onLength(ChunkId chunk, Position at, StoreId store, ChunkReply reply) {
     if (reply instanceof ChunkReply.Fenced fenced && fenced.prepared().lsn() < at.lsn()) {
-      world.confirmed(store, chunk, false);
+      context.confirmed(store, chunk, false);
     } else if (reply instanceof ChunkReply.Fenced
         || (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT)) {
       LOG.error(
@@ -236,10 +253,10 @@ public final class Sealer {
       return;
     }
     LOG.info("sealed {} of {} at {} after {}", run.row().id(), run.row().file(), at, run.reason());
-    world.decided(sealed);
-    ChunkRow row = world.chunk(run.row().id());
+    context.decided(sealed);
+    ChunkRow row = context.chunk(run.row().id());
     Result.Tail tail = decided.nextTail();
-    // Those who wait first: appenders stand still until the next chunk is open.
+    // Answer the waiters first, because appends are blocked until they learn of the next chunk.
     for (SealRun.Waiter waiter : run.waiters()) {
       if (tail != null || row == null) {
         ChunkInfo next = tail == null ? null : tail.chunk();
@@ -249,10 +266,10 @@ public final class Sealer {
       }
     }
     if (tail != null && tail.opened()) {
-      world.opened(tail.chunk());
+      context.opened(tail.chunk());
     }
     if (row != null) {
-      row.replicas().forEach(replica -> tell(row, replica));
+      row.replicas().forEach(replica -> sendDecision(row, replica));
     }
   }
 
@@ -262,26 +279,26 @@ public final class Sealer {
       answer.accept(new SealOutcome.Decided(at, null));
       return;
     }
-    world.openTail(row.file(), tail -> answer.accept(new SealOutcome.Decided(at, tail)));
+    context.openTail(row.file(), tail -> answer.accept(new SealOutcome.Decided(at, tail)));
   }
 
-  void refused(SealRun run, Result.Refused why) {
+  void refused(SealRun run, Result.Refused cause) {
     runs.remove(run.row().id());
-    LOG.error("{} cannot be sealed: {}", run.row().id(), why.message());
-    run.waiters().forEach(waiter -> waiter.answer().accept(new SealOutcome.Refused(why)));
+    LOG.error("{} cannot be sealed: {}", run.row().id(), cause.message());
+    run.waiters().forEach(waiter -> waiter.answer().accept(new SealOutcome.Refused(cause)));
   }
 
-  void abandoned(SealRun run, ProposalResult.Lost why) {
+  void abandoned(SealRun run, ProposalResult.Lost cause) {
     runs.remove(run.row().id());
-    run.waiters().forEach(waiter -> waiter.answer().accept(new SealOutcome.Lost(why)));
+    run.waiters().forEach(waiter -> waiter.answer().accept(new SealOutcome.Lost(cause)));
   }
 
   boolean isRunning(SealRun run) {
     return runs.get(run.row().id()) == run;
   }
 
-  /** Runs a task of a seal after a delay, if that seal is still under way then. */
-  void later(SealRun run, long delayNanos, Runnable task) {
+  /** Runs a task after a delay, if its seal is still in progress then. */
+  void schedule(SealRun run, long delayNanos, Runnable task) {
     Runnable guarded =
         () -> {
           if (isRunning(run)) {
@@ -295,7 +312,10 @@ public final class Sealer {
     }
   }
 
-  /** Calls a chunkserver; the listener is called on the loop while the seal is under way. */
+  /**
+   * Calls a chunkserver. The listener runs on the event loop, and only if the seal is still in
+   * progress.
+   */
   void call(
       SealRun run,
       Destination to,
@@ -307,13 +327,13 @@ public final class Sealer {
         request,
         timeoutNanos,
         CallListener.of(
-            reply -> loop.execute(() -> later(run, 0, () -> listener.onReply(reply))),
+            reply -> loop.execute(() -> schedule(run, 0, () -> listener.onReply(reply))),
             (failure, detail) ->
-                loop.execute(() -> later(run, 0, () -> listener.onFailure(failure, detail)))));
+                loop.execute(() -> schedule(run, 0, () -> listener.onFailure(failure, detail)))));
   }
 
-  SealContext world() {
-    return world;
+  SealContext context() {
+    return context;
   }
 
   Proposer proposer() {

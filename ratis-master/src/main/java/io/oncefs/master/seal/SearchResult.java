@@ -5,11 +5,11 @@ import io.oncefs.master.model.Replica;
 import java.util.List;
 
 /**
- * What the servers were found to hold of an open chunk that came back with a backup.
+ * Holds the result of a search for the replicas of a restored open chunk.
  *
- * @param found replicas that its row does not name, and copies that were being made
- * @param unasked stores that have yet to say what they hold
- * @param silent stores that have not said it either, and whose leases have expired
+ * @param found replicas that its row does not list, and copies that were in progress
+ * @param unasked stores that have yet to list their replicas
+ * @param silent stores that have not listed them either, and whose leases have expired
  */
 public record SearchResult(List<Replica> found, List<StoreId> unasked, List<StoreId> silent) {
   public SearchResult {

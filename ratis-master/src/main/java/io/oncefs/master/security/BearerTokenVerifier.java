@@ -36,7 +36,7 @@ final class BearerTokenVerifier implements Authenticator.TokenVerifier {
       return jwts.verify(text);
     }
     Slice hash = BearerToken.hashOf(text);
-    TokenRow row = views.look(rows -> rows.rows(TokenTables.TOKENS).get(BearerToken.idOf(hash)));
+    TokenRow row = views.read(rows -> rows.rows(TokenTables.TOKENS).get(BearerToken.idOf(hash)));
     if (row == null || !MessageDigest.isEqual(hash.toBytes(), row.hash().toBytes())) {
       throw new AuthenticationFailed("the bearer token is unknown, expired or revoked");
     }

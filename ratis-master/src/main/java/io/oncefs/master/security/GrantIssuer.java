@@ -51,11 +51,11 @@ final class GrantIssuer {
             request instanceof MasterRequest.ListChunks list
                 ? list.file()
                 : chunks.get(0).description().file();
-        tokens = views.look(rows -> sign(rows, user, file, chunks));
+        tokens = views.read(rows -> sign(rows, user, file, chunks));
       }
     } else if (caller.method() == CallContext.Method.CERTIFICATE
         && reply instanceof MasterReply.HeartbeatAnswer) {
-      keys = views.look(TokenTables::keys);
+      keys = views.read(TokenTables::keys);
     } else {
       return reply;
     }

@@ -115,7 +115,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
     if (settings.tls().mode() == TlsSettings.Mode.ALLOW || !leads.getAsBoolean()) {
       return false;
     }
-    List<TokenKey> keys = views.look(TokenTables::keys);
+    List<TokenKey> keys = views.read(TokenTables::keys);
     long period = Math.max(ROTATION_MILLIS, settings.chunkAccess().toMillis());
     return keys.isEmpty() || keys.get(keys.size() - 1).id() + period < host.clock().wallMillis();
   }
@@ -166,7 +166,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
     User user = caller.user();
     return user != null
         && !user.superuser()
-        && views.look(rows -> IdAccess.findsHiddenFile(rows, user, read, reply));
+        && views.read(rows -> IdAccess.findsHiddenFile(rows, user, read, reply));
   }
 
   private @Nullable Failed refusalById(CallContext caller, MasterRequest request) {
@@ -175,7 +175,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
             || user.superuser()
             || (IdReferences.chunk(request) == null && IdReferences.files(request).isEmpty())
         ? null
-        : views.look(rows -> ids.refusal(rows, user, caller.handles(), request));
+        : views.read(rows -> ids.refusal(rows, user, caller.handles(), request));
   }
 
   /** Audits a request, and attaches the grant to its reply. */
@@ -189,7 +189,7 @@ public final class SecureMasterService implements MasterService, AutoCloseable {
                 || plain instanceof Failed
                 || plain instanceof MasterReply.NotLeader
             ? null
-            : views.look(rows -> ids.issue(rows, user, request, plain));
+            : views.read(rows -> ids.issue(rows, user, request, plain));
     return grants.attach(caller, request, reply, handle);
   }
 

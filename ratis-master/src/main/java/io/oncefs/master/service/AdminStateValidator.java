@@ -51,13 +51,14 @@ final class AdminStateValidator {
   }
 
   private boolean isForgotten(StoreId store) {
-    return views.look(rows -> new Registry(rows).duty(store).duty() == AdminState.FORGOTTEN);
+    return views.read(rows -> new Registry(rows).adminState(store).state() == AdminState.FORGOTTEN);
   }
 
   /**
-   * A server that is forgotten never comes back, and what only it has is lost. So the last look
-   * through all chunks counts only while every server it took for readable is still heard of: one
-   * that has died since may have had the other replica. And it says nothing of damage.
+   * Says why a chunkserver cannot be forgotten; null if it can. A forgotten one never returns, so
+   * any data that only it holds is lost. The last scan of all chunks counts only while every
+   * chunkserver that it found readable still sends heartbeats, because one that has died since may
+   * have held the other replica. The scan does not cover damage, which is checked separately.
    */
   private @Nullable Failed refusalToForget(StoreId store) {
     long now = clock.nanos();
@@ -70,13 +71,13 @@ final class AdminStateValidator {
               + store
               + "`");
     }
-    ReplicaCounts holdings = leader.holdings();
-    if (holdings == null) {
+    ReplicaCounts replicaCounts = leader.replicaCounts();
+    if (replicaCounts == null) {
       return new Failed(
           Code.UNAVAILABLE,
           "the leader has not scanned all chunks yet; try again in a few seconds");
     }
-    for (StoreId each : holdings.readable()) {
+    for (StoreId each : replicaCounts.readable()) {
       if (!liveness.isFresh(each, now)) {
         return new Failed(
             Code.UNAVAILABLE,
@@ -85,42 +86,49 @@ final class AdminStateValidator {
                 + " stopped responding; try again in a few seconds");
       }
     }
-    List<ChunkId> chunks = holdings.nowhereElse(store);
+    List<ChunkId> chunks = replicaCounts.nowhereElse(store);
     if (!chunks.isEmpty()) {
       return new Failed(Code.INVALID, nowhereElse(store, chunks));
     }
-    return holdings.depending(store) == 0 ? null : refusalForDamage(store, holdings, now);
+    return replicaCounts.depending(store) == 0 ? null : refusalForDamage(store, replicaCounts, now);
   }
 
-  private @Nullable Failed refusalForDamage(StoreId store, ReplicaCounts holdings, long nowNanos) {
-    List<ChunkId> chunks = views.look(rows -> doubtedElsewhere(rows, store, nowNanos));
+  private @Nullable Failed refusalForDamage(
+      StoreId store, ReplicaCounts replicaCounts, long nowNanos) {
+    List<ChunkId> chunks = views.read(rows -> suspectElsewhere(rows, store, nowNanos));
     if (!chunks.isEmpty()) {
       return new Failed(
           Code.INVALID,
           "all other replicas of "
-              + named(chunks)
+              + joinIds(chunks)
               + " are reported as damaged; restart "
               + store
               + " on its own directory, or delete the files that `oncefs fsck` names");
     }
-    return holdings.readable().stream().anyMatch(leader.doubts()::mayBeUnheard)
+    return replicaCounts.readable().stream().anyMatch(leader.suspects()::mayHaveMissedReports)
         ? new Failed(
             Code.UNAVAILABLE,
             "the leader may not know yet which other replicas are damaged; try again in a minute")
         : null;
   }
 
-  /** Some chunks of which it may have the only whole replica, by what is doubted now. */
-  private List<ChunkId> doubtedElsewhere(RowSource rows, StoreId store, long nowNanos) {
+  /**
+   * Returns some chunks of which the store may hold the only intact replica, given the current
+   * suspects.
+   */
+  private List<ChunkId> suspectElsewhere(RowSource rows, StoreId store, long nowNanos) {
     return leader
-        .doubts()
+        .suspects()
         .chunks()
         .filter(each -> isNeeded(rows, each, store, nowNanos))
         .limit(ReplicaCounts.NAMED_MAX)
         .toList();
   }
 
-  /** Whether somebody can still read the chunk's file, and no live server is good for it. */
+  /**
+   * Whether the store holds a chunk of a file that can still be read, and all its live replicas are
+   * suspect.
+   */
   private boolean isNeeded(RowSource rows, ChunkId chunk, StoreId store, long nowNanos) {
     ChunkIndex index = new ChunkIndex(rows);
     ChunkRow row = index.row(chunk);
@@ -132,16 +140,16 @@ final class AdminStateValidator {
             == null
         && decision.valid().stream()
             .filter(each -> liveness.isLive(each, nowNanos))
-            .allMatch(each -> leader.doubts().speakAgainst(chunk, each));
+            .allMatch(each -> leader.suspects().isSuspect(chunk, each));
   }
 
-  private static String named(List<ChunkId> chunks) {
+  private static String joinIds(List<ChunkId> chunks) {
     return chunks.stream().map(ChunkId::toString).collect(Collectors.joining(", "));
   }
 
   private static String nowhereElse(StoreId store, List<ChunkId> chunks) {
     return "no other replica of "
-        + named(chunks)
+        + joinIds(chunks)
         + " can be read; restart "
         + store
         + " on its own directory, or the other servers that `oncefs chunk inspect "

@@ -16,59 +16,61 @@ import org.jspecify.annotations.Nullable;
  * taken for the original, which may have acknowledged more data since the copy was made.
  */
 final class DuplicateStoreDetector {
-  /** What a server has sent before it ended is here by then. */
+  /** Heartbeats that a chunkserver sent before it stopped have arrived within this time. */
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final long leaseNanos;
 
-  /** When the registered start of each was heard of last. */
-  private final Map<StoreId, Long> heardNanos = new HashMap<>();
+  /** The time of the last heartbeat of each store's registered process. */
+  private final Map<StoreId, Long> lastHeartbeatNanos = new HashMap<>();
 
-  private final Map<StoreId, Asking> askings = new HashMap<>();
+  private final Map<StoreId, Attempts> attempts = new HashMap<>();
 
-  /** A start that comes from another address, and has asked from then until then. */
-  private record Asking(long firstNanos, long lastNanos) {}
+  /** Holds the first and the latest attempt of a process at another address to register. */
+  private record Attempts(long firstNanos, long lastNanos) {}
 
   DuplicateStoreDetector(long leaseMillis) {
     this.leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
   }
 
-  /** The start that is registered has sent a heartbeat. */
-  void heard(StoreId store, long nowNanos) {
-    heardNanos.put(store, nowNanos);
+  /** Records a heartbeat of the store's registered process. */
+  void onHeartbeat(StoreId store, long nowNanos) {
+    lastHeartbeatNanos.put(store, nowNanos);
   }
 
   /**
-   * Why this start is not registered now; null if it may be.
+   * Says why this process cannot register now; null if it can.
    *
-   * @param known the last one that was
+   * @param registered the store's current registration
    */
-  @Nullable Failed refusal(ServerRow known, RegisterServer request, long nowNanos) {
-    StoreId store = known.store();
-    Long heard = heardNanos.get(store);
-    if (heard == null
-        || nowNanos - heard > leaseNanos
-        || known.address().equals(request.address())
-        || known.generation().compareTo(request.generation()) >= 0) {
-      askings.remove(store);
+  @Nullable Failed refusal(ServerRow registered, RegisterServer request, long nowNanos) {
+    StoreId store = registered.store();
+    Long heartbeatNanos = lastHeartbeatNanos.get(store);
+    if (heartbeatNanos == null
+        || nowNanos - heartbeatNanos > leaseNanos
+        || registered.address().equals(request.address())
+        || registered.generation().compareTo(request.generation()) >= 0) {
+      attempts.remove(store);
       return null;
     }
-    Asking before = askings.get(store);
+    Attempts previous = attempts.get(store);
     long first =
-        before != null && nowNanos - before.lastNanos <= LATE_NANOS ? before.firstNanos : nowNanos;
-    if (heard - first <= LATE_NANOS) {
-      askings.put(store, new Asking(first, nowNanos));
+        previous != null && nowNanos - previous.lastNanos <= LATE_NANOS
+            ? previous.firstNanos
+            : nowNanos;
+    if (heartbeatNanos - first <= LATE_NANOS) {
+      attempts.put(store, new Attempts(first, nowNanos));
       return new Failed(
           Code.UNAVAILABLE,
-          "store " + store + " recently sent a heartbeat from " + known.address());
+          "store " + store + " recently sent a heartbeat from " + registered.address());
     }
-    askings.remove(store);
+    attempts.remove(store);
     return new Failed(
         Code.INVALID,
         "store "
             + store
             + " runs at "
-            + known.address()
+            + registered.address()
             + ", so the directory of the server at "
             + request.address()
             + " is a copy: remove it and format an empty one with `oncefs format chunkserver"

@@ -56,7 +56,7 @@ final class FeatureLevelGate {
 
   /** Gives a new cluster its level without waiting for a request. */
   void tick() {
-    if (proposer.leads() && waiting.isEmpty()) {
+    if (proposer.isLeader() && waiting.isEmpty()) {
       whenInitialized(() -> {}, failure -> {});
     }
   }
@@ -88,7 +88,7 @@ final class FeatureLevelGate {
   void admitChunkserver(int supportedLevel, Runnable proceed, Consumer<MasterReply> answer) {
     whenInitialized(
         () -> {
-          FeatureLevel level = views.look(Counters::level);
+          FeatureLevel level = views.read(Counters::level);
           if (!level.isAutomatic() && supportedLevel < level.number()) {
             answer.accept(
                 new Failed(
@@ -144,17 +144,17 @@ final class FeatureLevelGate {
 
   private boolean hasReached(FeatureLevel level) {
     if (!reached.includes(level)) {
-      reached = views.look(Counters::level);
+      reached = views.read(Counters::level);
     }
     return reached.includes(level);
   }
 
   private void whenInitialized(Runnable proceed, Consumer<MasterReply> answer) {
-    if (!proposer.leads()) {
+    if (!proposer.isLeader()) {
       answer.accept(replies.to(proposer.notLeading()));
       return;
     }
-    initialized = initialized || (waiting.isEmpty() && !views.look(FeatureLevelGate::isNew));
+    initialized = initialized || (waiting.isEmpty() && !views.read(FeatureLevelGate::isNew));
     if (initialized) {
       proceed.run();
       return;

@@ -46,14 +46,15 @@ final class HeartbeatHandler {
   private static final int SEAL_ORDERS_MAX = 1_000;
 
   /**
-   * Orders that are also given by a call of their own: only that hears from a copy that diverged.
+   * The most seals per heartbeat that are also resent as separate calls. Only such a call learns
+   * that a replica has diverged.
    */
-  private static final int TOLD_AGAIN_MAX = 8;
+  private static final int RESENT_SEALS_MAX = 8;
 
   private static final int CONFIRMED_MAX = 10_000;
 
-  /** In one answer: so many take some milliseconds. */
-  private static final int DROPS_LOOKED_AT = 4_000;
+  /** The most delete orders that one request scans, which takes a few milliseconds. */
+  private static final int DROPS_SCANNED_MAX = 4_000;
 
   private final NodeSettings settings;
   private final TableViews views;
@@ -63,8 +64,8 @@ final class HeartbeatHandler {
   private final Leader leader;
   private final ReplyFactory replies;
   private final MasterMetrics metrics;
-  private final AdminStateValidator duties;
-  private final DuplicateStoreDetector whereabouts;
+  private final AdminStateValidator adminStateValidator;
+  private final DuplicateStoreDetector duplicateStores;
   private final FeatureLevelGate levels;
 
   HeartbeatHandler(
@@ -85,8 +86,8 @@ final class HeartbeatHandler {
     this.levels = levels;
     this.replies = new ReplyFactory(settings);
     this.metrics = metrics;
-    this.duties = new AdminStateValidator(views, liveness, leader, clock);
-    this.whereabouts = new DuplicateStoreDetector(settings.leaseMillis());
+    this.adminStateValidator = new AdminStateValidator(views, liveness, leader, clock);
+    this.duplicateStores = new DuplicateStoreDetector(settings.leaseMillis());
   }
 
   void register(MasterRequest.RegisterServer request, Consumer<MasterReply> answer) {
@@ -94,9 +95,10 @@ final class HeartbeatHandler {
     if (refusal == null) {
       refusal = malformed(request);
     }
-    if (refusal == null && proposer.leads()) {
-      ServerRow known = views.look(rows -> new Registry(rows).row(request.store()));
-      refusal = known == null ? null : whereabouts.refusal(known, request, clock.nanos());
+    if (refusal == null && proposer.isLeader()) {
+      ServerRow registered = views.read(rows -> new Registry(rows).row(request.store()));
+      refusal =
+          registered == null ? null : duplicateStores.refusal(registered, request, clock.nanos());
     }
     if (refusal != null) {
       answer.accept(refusal);
@@ -121,7 +123,7 @@ final class HeartbeatHandler {
           answer.accept(replies.to(applied));
           if (applied instanceof ProposalResult.Applied done
               && done.result() instanceof Result.Registered) {
-            leader.serverStarted(request.store());
+            leader.onServerStarted(request.store());
           }
         });
   }
@@ -166,16 +168,16 @@ final class HeartbeatHandler {
     if (refusal != null) {
       return refusal;
     }
-    MasterReply reply = views.look(rows -> heard(rows, request));
+    MasterReply reply = views.read(rows -> onHeartbeat(rows, request));
     if (reply instanceof HeartbeatAnswer answer) {
       answer.seals().stream()
-          .limit(TOLD_AGAIN_MAX)
-          .forEach(order -> leader.tellAgain(order.chunk(), request.store()));
+          .limit(RESENT_SEALS_MAX)
+          .forEach(order -> leader.resendSeal(order.chunk(), request.store()));
     }
     return reply;
   }
 
-  private MasterReply heard(RowSource rows, MasterRequest.Heartbeat request) {
+  private MasterReply onHeartbeat(RowSource rows, MasterRequest.Heartbeat request) {
     metrics.heartbeat();
     ServerRow row = new Registry(rows).row(request.store());
     if (row != null && request.generation().compareTo(row.generation()) < 0) {
@@ -189,7 +191,7 @@ final class HeartbeatHandler {
               + request.generation()
               + " is outdated or runs on a copied directory: stop it");
     }
-    if (row != null && new Registry(rows).duty(row.store()).duty() == AdminState.FORGOTTEN) {
+    if (row != null && new Registry(rows).adminState(row.store()).state() == AdminState.FORGOTTEN) {
       return new Failed(
           Code.STALE_GENERATION,
           "store "
@@ -198,37 +200,37 @@ final class HeartbeatHandler {
               + " `oncefs format chunkserver --cluster ID --dir DIR`");
     }
     if (row == null) {
-      liveness.heardStranger(request.store(), clock.nanos());
+      liveness.onUnregisteredHeartbeat(request.store(), clock.nanos());
     } else {
-      liveness.heard(beat(request), clock.nanos());
+      liveness.onHeartbeat(toReport(request), clock.nanos());
       if (row.generation().equals(request.generation())) {
-        whereabouts.heard(row.store(), clock.nanos());
+        duplicateStores.onHeartbeat(row.store(), clock.nanos());
       }
     }
     ChunkIndex index = new ChunkIndex(rows);
     return new HeartbeatAnswer(
         row == null ? new Generation(0) : row.generation(),
         row == null ? null : row.startId(),
-        proposer.leads(),
+        proposer.isLeader(),
         settings.leaseMillis(),
         orders(index, request),
         index.floor(),
-        proposer.leads() && row != null && index.hasOrders(request.store()));
+        proposer.isLeader() && row != null && index.hasOrders(request.store()));
   }
 
   /**
-   * What a server is to do, as of a fresh read; only for the start of it that is registered. A
-   * replica of a chunk that still exists is not dropped while no valid one is on a live server: it
-   * might be needed yet. Nor while one of the others may be bad, nor one of a chunk that came back
-   * with a backup before they were seen: only the leader knows that.
+   * Returns a chunkserver's orders, if the request comes from its registered generation. It must
+   * follow a linearizable read. A replica of an existing chunk is not deleted while no valid
+   * replica is live, while another replica is suspect, or before the other replicas of a restored
+   * chunk were listed. Only the leader knows these conditions.
    */
   MasterReply orders(MasterRequest.FetchOrders request) {
     Failed refusal = wrongCluster(request.cluster(), request.store());
     if (refusal != null) {
       return refusal;
     }
-    return proposer.leads()
-        ? views.look(rows -> orders(rows, request))
+    return proposer.isLeader()
+        ? views.read(rows -> orders(rows, request))
         : replies.to(proposer.notLeading());
   }
 
@@ -246,7 +248,7 @@ final class HeartbeatHandler {
         index.drops(
             request.store(),
             request.from(),
-            DROPS_LOOKED_AT,
+            DROPS_SCANNED_MAX,
             max,
             row -> isReplaced(rows, row, request.store(), now));
     return new MasterReply.Orders(drops.orders(), index.copies(request.store(), max), drops.next());
@@ -258,25 +260,26 @@ final class HeartbeatHandler {
     return row == null
         || decision == null
         || (decision.valid().stream().anyMatch(each -> liveness.isLive(each, nowNanos))
-            && leader.isSeen(rows, row, leaving));
+            && leader.mayRemoveReplica(rows, row, leaving));
   }
 
-  /** An operator says what a server is to do. */
-  void assign(MasterRequest.AssignDuty request, Consumer<MasterReply> answer) {
-    if (!proposer.leads()) {
+  /** Handles an operator's change of a chunkserver's admin state. */
+  void setAdminState(MasterRequest.AssignDuty request, Consumer<MasterReply> answer) {
+    if (!proposer.isLeader()) {
       answer.accept(replies.to(proposer.notLeading()));
       return;
     }
-    Failed refusal = duties.refusal(request);
+    Failed refusal = adminStateValidator.refusal(request);
     if (refusal != null) {
       answer.accept(refusal);
       return;
     }
-    note(new Command.AssignDuty(request.store(), request.duty(), request.forMillis()), answer);
+    proposeAdminCommand(
+        new Command.AssignDuty(request.store(), request.duty(), request.forMillis()), answer);
   }
 
-  /** Logs what an operator wants. */
-  void note(Command command, Consumer<MasterReply> answer) {
+  /** Proposes an operator's command, and acknowledges it once it is applied. */
+  void proposeAdminCommand(Command command, Consumer<MasterReply> answer) {
     proposer.propose(
         command,
         applied ->
@@ -287,7 +290,7 @@ final class HeartbeatHandler {
                     : replies.to(applied)));
   }
 
-  /** A server says what it has copied and dropped. */
+  /** Handles a chunkserver's report of completed copies and deletions. */
   void settle(MasterRequest.SettleOrders request, Consumer<MasterReply> answer) {
     Failed refusal = wrongCluster(request.cluster(), request.store());
     if (refusal != null) {
@@ -298,7 +301,7 @@ final class HeartbeatHandler {
         new Command.SettleOrders(request.store(), request.settled()),
         applied -> {
           if (applied instanceof ProposalResult.Applied) {
-            leader.settled(request.store(), request.settled());
+            leader.onOrdersSettled(request.store(), request.settled());
             answer.accept(new MasterReply.Noted());
           } else {
             answer.accept(replies.to(applied));
@@ -306,9 +309,9 @@ final class HeartbeatHandler {
         });
   }
 
-  /** What the server has not carried out yet; what it says it has is noted. */
+  /** Records the seals that a heartbeat confirms, and returns those that are still unconfirmed. */
   private List<SealOrder> orders(ChunkIndex index, MasterRequest.Heartbeat request) {
-    if (!proposer.leads()) {
+    if (!proposer.isLeader()) {
       return List.of();
     }
     Set<ChunkId> done =
@@ -323,7 +326,7 @@ final class HeartbeatHandler {
         .toList();
   }
 
-  private static HeartbeatReport beat(MasterRequest.Heartbeat request) {
+  private static HeartbeatReport toReport(MasterRequest.Heartbeat request) {
     return new HeartbeatReport(
         request.store(),
         request.generation(),
@@ -335,19 +338,22 @@ final class HeartbeatHandler {
 
   List<ServerInfo> servers() {
     long now = clock.nanos();
-    return views.look(
+    return views.read(
         rows -> {
-          ServerList roster = views.roster(rows);
-          long ledMillis = Math.max(Counters.read(rows, Counter.LED_MILLIS), proposer.ledMillis());
-          return roster.servers().stream()
-              .map(row -> info(row, roster.duty(row.store()), ledMillis, now))
+          ServerList serverList = views.serverList(rows);
+          long clusterTimeMillis =
+              Math.max(
+                  Counters.read(rows, Counter.CLUSTER_TIME_MILLIS), proposer.clusterTimeMillis());
+          return serverList.servers().stream()
+              .map(row -> info(row, serverList.adminState(row.store()), clusterTimeMillis, now))
               .toList();
         });
   }
 
-  private ServerInfo info(ServerRow row, AdminStateRow duty, long ledMillis, long nowNanos) {
-    ReplicaCounts holdings = leader.holdings();
-    HeartbeatReport beat = liveness.lastBeat(row.store());
+  private ServerInfo info(
+      ServerRow row, AdminStateRow adminState, long clusterTimeMillis, long nowNanos) {
+    ReplicaCounts replicaCounts = leader.replicaCounts();
+    HeartbeatReport heartbeat = liveness.lastHeartbeat(row.store());
     return new ServerInfo(
         row.store(),
         row.generation(),
@@ -356,11 +362,11 @@ final class HeartbeatHandler {
         row.rack(),
         liveness.isLive(row.store(), nowNanos),
         liveness.ageMillis(row.store(), nowNanos),
-        beat == null ? 0 : beat.capacityBytes(),
-        beat == null ? 0 : beat.freeBytes(),
-        beat == null ? 0 : beat.chunks(),
-        duty.at(ledMillis),
-        duty.leftMillis(ledMillis),
-        holdings == null ? -1 : holdings.depending(row.store()));
+        heartbeat == null ? 0 : heartbeat.capacityBytes(),
+        heartbeat == null ? 0 : heartbeat.freeBytes(),
+        heartbeat == null ? 0 : heartbeat.chunks(),
+        adminState.at(clusterTimeMillis),
+        adminState.remainingMillis(clusterTimeMillis),
+        replicaCounts == null ? -1 : replicaCounts.depending(row.store()));
   }
 }

@@ -17,9 +17,10 @@ final class LinearizableReads {
   }
 
   /**
-   * Runs {@code fresh} on the loop once the tables hold all that was committed before this call.
+   * Runs {@code onCurrent} on the event loop once the tables hold all that was committed before
+   * this call.
    */
-  void read(Runnable fresh, Consumer<LogException> failed) {
+  void read(Runnable onCurrent, Consumer<LogException> onFailure) {
     var unused =
         log.linearize()
             .whenComplete(
@@ -27,9 +28,9 @@ final class LinearizableReads {
                     loop.execute(
                         () -> {
                           if (failure == null) {
-                            fresh.run();
+                            onCurrent.run();
                           } else {
-                            failed.accept(Proposer.logFailure(failure));
+                            onFailure.accept(Proposer.logFailure(failure));
                           }
                         }));
   }

@@ -16,36 +16,36 @@ import java.util.List;
  * implies the same entries. An equal row does not, because two changes can have the same timestamp.
  */
 public final class ListingCache {
-  /** Of all pages together; some 30 bytes of heap for each. */
+  /** The most ids in all cached pages together. Each takes about 30 bytes of heap. */
   private static final int IDS_MAX = 200_000;
 
-  /** What a page weighs beside its ids, in ids: names and the directory's row. */
+  /** The overhead of a page, for its key and the directory's row, measured in ids. */
   private static final int PAGE_IDS = 50;
 
-  private record Asked(FileId directory, String startAfter, int max) {}
+  private record PageKey(FileId directory, String startAfter, int max) {}
 
-  private record Found(FileRow directory, List<FileId> ids) {}
+  private record CachedPage(FileRow directory, List<FileId> ids) {}
 
-  private final Cache<Asked, Found> pages =
+  private final Cache<PageKey, CachedPage> pages =
       Caffeine.newBuilder()
           .maximumWeight(IDS_MAX)
-          .weigher((Asked asked, Found found) -> PAGE_IDS + found.ids().size())
+          .weigher((PageKey key, CachedPage page) -> PAGE_IDS + page.ids().size())
           .executor(Runnable::run)
           .build();
 
   /**
-   * What {@link FileTree#children} says.
+   * Returns the same as {@link FileTree#children}.
    *
-   * @param directory as a path in this tree has led to it
+   * @param directory the row object that a path lookup in this tree has returned
    */
   @SuppressWarnings("ReferenceEquality")
-  public List<FileRow> of(FileTree tree, FileRow directory, String startAfter, int max) {
-    Asked asked = new Asked(directory.id(), startAfter, max);
-    Found found = pages.getIfPresent(asked);
-    if (found == null || found.directory() != directory) {
-      found = new Found(directory, tree.childIds(directory.id(), startAfter, max));
-      pages.put(asked, found);
+  public List<FileRow> children(FileTree tree, FileRow directory, String startAfter, int max) {
+    PageKey key = new PageKey(directory.id(), startAfter, max);
+    CachedPage page = pages.getIfPresent(key);
+    if (page == null || page.directory() != directory) {
+      page = new CachedPage(directory, tree.childIds(directory.id(), startAfter, max));
+      pages.put(key, page);
     }
-    return tree.allExisting(found.ids());
+    return tree.allExisting(page.ids());
   }
 }

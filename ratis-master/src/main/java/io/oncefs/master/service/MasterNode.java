@@ -42,12 +42,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One master of a cluster: answers requests, and leads when the log says so. It has one loop for
- * what changes and several for what reads, and knows the world through the seams only, so that it
- * is the same in production and in the simulator.
+ * Implements one master of a cluster. It answers requests, and leads when the log says so. Changes
+ * run on one event loop, and reads on several. It reaches clocks, the network and storage only
+ * through interfaces, so the same code runs in production and in the simulator.
  *
- * <p>The log it is given applies entries with {@code new MasterState(tables)::apply} to the same
- * tables.
+ * <p>The given log must apply its entries to the same tables, with {@code new
+ * MasterState(tables)::apply}.
  */
 public final class MasterNode implements MasterService, AutoCloseable {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -66,12 +66,15 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private final NamespaceChangeHandler changes;
   private final HeartbeatHandler servers;
   private final ReadHandler reads;
-  private final LinearizableReads freshReads;
+  private final LinearizableReads linearizableReads;
   private volatile NodeStatus sampled;
   private long sampleDueNanos;
 
-  /** As of the last tick: who says it is on the network's thread, and must not ask the disk. */
-  private volatile boolean room;
+  /**
+   * Whether the disk had enough space at the last tick. It is cached because a network thread reads
+   * it, and must not touch the disk.
+   */
+  private volatile boolean hasRoom;
 
   public MasterNode(
       NodeSettings settings,
@@ -97,7 +100,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     this.leader =
         new Leader(
             settings.node(),
-            settings.upkeep(),
+            settings.maintenance(),
             host,
             loop,
             views,
@@ -117,13 +120,13 @@ public final class MasterNode implements MasterService, AutoCloseable {
     this.servers =
         new HeartbeatHandler(settings, views, liveness, clock, proposer, leader, levels, metrics);
     this.reads = new ReadHandler(settings, host, log, views, replies);
-    this.freshReads = new LinearizableReads(log, loop);
+    this.linearizableReads = new LinearizableReads(log, loop);
     this.sampled = sample();
-    this.room = log.hasRoom();
+    this.hasRoom = log.hasRoom();
     StatusGauges.register(metrics, this::status);
   }
 
-  /** Begins to take part; to be called once. */
+  /** Starts the node. Call it once. */
   public void start() {
     log.listen(
         new LeadershipListener() {
@@ -145,7 +148,7 @@ public final class MasterNode implements MasterService, AutoCloseable {
     liveness.tick(now);
     leader.tick();
     levels.tick();
-    room = log.hasRoom();
+    hasRoom = log.hasRoom();
     if (now - sampleDueNanos >= 0) {
       sampleDueNanos = now + SAMPLE_NANOS;
       sampled = sample();
@@ -157,12 +160,12 @@ public final class MasterNode implements MasterService, AutoCloseable {
   public void handle(CallContext caller, MasterRequest request, Consumer<MasterReply> answer) {
     if (!caller.maySend(request)) {
       answer.accept(new Failed(Code.PERMISSION_DENIED, caller.refusal(request)));
-    } else if (request instanceof MasterRequest.Query look) {
-      reads.read(look, caller.user(), answer);
+    } else if (request instanceof MasterRequest.Query query) {
+      reads.read(query, caller.user(), answer);
     } else if (request instanceof MasterRequest.Witnessed witnessed) {
       reads.readWitnessed(witnessed.query(), caller.user(), answer);
     } else if (request instanceof MasterRequest.Identify) {
-      // On the network's thread: every linearizable read waits for one of these.
+      // Reply on the network thread, because every linearizable read waits for one of these.
       answer.accept(identity());
     } else if (request instanceof MasterRequest.WhoAmI) {
       answer.accept(whoIs(caller));
@@ -186,9 +189,9 @@ public final class MasterNode implements MasterService, AutoCloseable {
   private void change(MasterRequest request, @Nullable User user, Consumer<MasterReply> answer) {
     // Only a leader's tables are current, and only a leader acts on these requests.
     Failed denied =
-        user == null || !proposer.leads() || request instanceof MasterRequest.Change
+        user == null || !proposer.isLeader() || request instanceof MasterRequest.Change
             ? null
-            : views.look(rows -> new QueryAccess(rows, user).refusal(request));
+            : views.read(rows -> new QueryAccess(rows, user).refusal(request));
     if (denied != null) {
       answer.accept(denied);
     } else if (request instanceof MasterRequest.Change change) {
@@ -202,12 +205,13 @@ public final class MasterNode implements MasterService, AutoCloseable {
     } else if (request instanceof MasterRequest.RegisterServer register) {
       servers.register(register, answer);
     } else if (request instanceof MasterRequest.FetchOrders fetch) {
-      freshReads.read(
-          () -> answer.accept(servers.orders(fetch)), why -> answer.accept(replies.failed(why)));
+      linearizableReads.read(
+          () -> answer.accept(servers.orders(fetch)),
+          cause -> answer.accept(replies.failed(cause)));
     } else if (request instanceof MasterRequest.AssignDuty assign) {
-      servers.assign(assign, answer);
+      servers.setAdminState(assign, answer);
     } else if (request instanceof MasterRequest.SwitchBalancing balancing) {
-      servers.note(new Command.SwitchBalancing(balancing.on()), answer);
+      servers.proposeAdminCommand(new Command.SwitchBalancing(balancing.on()), answer);
     } else if (request instanceof MasterRequest.RaiseFeatureLevel raise) {
       levels.raise(raise.level(), answer);
     } else if (request instanceof MasterRequest.ReportDamage report) {
@@ -224,20 +228,20 @@ public final class MasterNode implements MasterService, AutoCloseable {
   }
 
   private MasterReply identity() {
-    PeerStatus standing = log.standing();
+    PeerStatus peerStatus = log.peerStatus();
     return new MasterReply.Identity(
         settings.cluster(),
         settings.node().value(),
         log.isReadyLeader(),
-        room,
+        hasRoom,
         settings.version(),
-        standing.term(),
-        standing.orphanedAt());
+        peerStatus.term(),
+        peerStatus.orphanedAt());
   }
 
   private void reportDamage(MasterRequest.ReportDamage report, Consumer<MasterReply> answer) {
-    if (proposer.leads()) {
-      leader.damaged(report.store(), report.chunk());
+    if (proposer.isLeader()) {
+      leader.onDamageReport(report.store(), report.chunk());
       answer.accept(new MasterReply.Noted());
     } else {
       answer.accept(replies.to(proposer.notLeading()));
@@ -246,17 +250,17 @@ public final class MasterNode implements MasterService, AutoCloseable {
 
   /** Confirms only if a majority still follows this node. */
   private void confirmLeader(Consumer<MasterReply> answer) {
-    if (!proposer.leads()) {
+    if (!proposer.isLeader()) {
       answer.accept(replies.to(proposer.notLeading()));
       return;
     }
-    freshReads.read(
+    linearizableReads.read(
         () -> answer.accept(new MasterReply.LeaderConfirmed()),
-        why -> answer.accept(replies.failed(why)));
+        cause -> answer.accept(replies.failed(cause)));
   }
 
   private void seal(MasterRequest.SealChunk request, Consumer<MasterReply> answer) {
-    if (!proposer.leads()) {
+    if (!proposer.isLeader()) {
       answer.accept(replies.to(proposer.notLeading()));
       return;
     }
@@ -265,17 +269,17 @@ public final class MasterNode implements MasterService, AutoCloseable {
       seal(known, request, answer);
       return;
     }
-    // Maybe it was opened by a leader this node has not heard of yet.
-    freshReads.read(
+    // A previous leader may have opened the chunk in an entry that this node has not applied yet.
+    linearizableReads.read(
         () -> {
-          ChunkRow row = views.look(rows -> new ChunkIndex(rows).row(request.chunk()));
+          ChunkRow row = views.read(rows -> new ChunkIndex(rows).row(request.chunk()));
           if (row == null) {
             answer.accept(TableQueries.noSuchChunk(request.chunk()));
           } else {
             seal(row, request, answer);
           }
         },
-        why -> answer.accept(replies.failed(why)));
+        cause -> answer.accept(replies.failed(cause)));
   }
 
   private void seal(ChunkRow row, MasterRequest.SealChunk request, Consumer<MasterReply> answer) {
@@ -291,17 +295,17 @@ public final class MasterNode implements MasterService, AutoCloseable {
     if (outcome instanceof SealOutcome.Decided decided) {
       return new MasterReply.SealDecided(chunk, decided.at(), decided.nextTail());
     } else if (outcome instanceof SealOutcome.Refused refused) {
-      return ReplyFactory.failed(refused.why());
+      return ReplyFactory.failed(refused.cause());
     } else if (outcome instanceof SealOutcome.Lost lost) {
-      return replies.to(lost.why());
-    } else if (outcome instanceof SealOutcome.UnderWay underWay) {
+      return replies.to(lost.cause());
+    } else if (outcome instanceof SealOutcome.InProgress inProgress) {
       return new Failed(
-          Code.UNAVAILABLE, chunk + " is still being sealed; waiting for: " + underWay.awaited());
+          Code.UNAVAILABLE, chunk + " is still being sealed; waiting for: " + inProgress.awaited());
     }
     return new Failed(Code.UNAVAILABLE, "too many requests are waiting for the seal of " + chunk);
   }
 
-  /** What this node knew a second ago; on any thread, at once. */
+  /** Returns the status as of about a second ago. Thread-safe and non-blocking. */
   public NodeStatus status() {
     return sampled;
   }
@@ -311,27 +315,28 @@ public final class MasterNode implements MasterService, AutoCloseable {
     return new NodeStatus(
         settings,
         log.status(),
-        views.look(Counts::of),
+        views.read(Counts::of),
         known,
         leader.seals(),
         leader.hasCounted(),
         leader.repairs(),
-        leader.openChunks().shortOnes(),
-        views.look(this::transactions),
-        views.look(Counters::level));
+        leader.openChunks().underReplicated(),
+        views.read(this::transactions),
+        views.read(Counters::level));
   }
 
   private TransactionSummary transactions(RowSource rows) {
-    long ledMillis = Math.max(proposer.ledMillis(), Counters.read(rows, Counter.LED_MILLIS));
-    return new TransactionIndex(rows).summary(ledMillis, clock.wallMillis());
+    long clusterTimeMillis =
+        Math.max(proposer.clusterTimeMillis(), Counters.read(rows, Counter.CLUSTER_TIME_MILLIS));
+    return new TransactionIndex(rows).summary(clusterTimeMillis, clock.wallMillis());
   }
 
   /** Returns a page of the undecided transactions that this node has applied. */
   public MasterReply.Transactions undecidedTransactions(long startAfter) {
-    return views.look(rows -> new TransactionIndex(rows).undecided(startAfter));
+    return views.read(rows -> new TransactionIndex(rows).undecided(startAfter));
   }
 
-  /** Stops at once: nothing that was begun is finished, as if the process had ended. */
+  /** Stops immediately, without finishing work in progress, as if the process had exited. */
   @Override
   public void close() {
     reads.close();

@@ -110,7 +110,7 @@ final class NamespaceChangeHandler {
 
     private void sealAfterGrace(List<ChunkId> chunks) {
       long waitMillis =
-          command.change() instanceof CommitTransaction && proposer.leads()
+          command.change() instanceof CommitTransaction && proposer.isLeader()
               ? chunks.stream().mapToLong(this::graceLeftMillis).max().orElse(0)
               : 0;
       if (waitMillis > 0) {
@@ -124,14 +124,16 @@ final class NamespaceChangeHandler {
       ChunkRow row = leader.chunk(chunk);
       return row == null
               || !row.isOpen()
-              || views.look(rows -> new FileTree(rows).isStaged(row.file()))
+              || views.read(rows -> new FileTree(rows).isStaged(row.file()))
           ? 0
-          : Math.min(TAIL_GRACE_MILLIS, row.ledMillis() + TAIL_GRACE_MILLIS - proposer.ledMillis());
+          : Math.min(
+              TAIL_GRACE_MILLIS,
+              row.clusterTimeMillis() + TAIL_GRACE_MILLIS - proposer.clusterTimeMillis());
     }
 
     private void seal(List<ChunkId> chunks) {
       sealsLeft = 1;
-      for (ChunkId each : proposer.leads() ? chunks : List.<ChunkId>of()) {
+      for (ChunkId each : proposer.isLeader() ? chunks : List.<ChunkId>of()) {
         ChunkRow row = leader.chunk(each);
         if (row != null) {
           holds.add(leader.holdTail(row.file()));
@@ -150,8 +152,8 @@ final class NamespaceChangeHandler {
     private void sealed(ChunkId chunk, SealOutcome outcome) {
       if (!(outcome instanceof SealOutcome.Decided)) {
         String waitingFor =
-            outcome instanceof SealOutcome.UnderWay underWay
-                ? "; waiting for: " + underWay.awaited()
+            outcome instanceof SealOutcome.InProgress inFlight
+                ? "; waiting for: " + inFlight.awaited()
                 : "";
         failure = new Failed(Code.UNAVAILABLE, chunk + " must be sealed first" + waitingFor);
       }

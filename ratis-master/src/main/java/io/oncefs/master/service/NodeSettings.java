@@ -10,12 +10,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a master node has to know before it starts.
+ * Configures a master node.
  *
- * @param addresses host:port of a master's gRPC service, or null if it is not known
- * @param defaults of new files; complete
- * @param leaseMillis after how long a silence a chunkserver's open chunks are sealed
- * @param heartbeatMillis how often chunkservers are expected to be heard of
+ * @param addresses returns the host:port of a master's gRPC service, or null if it is unknown
+ * @param defaults the complete default options of new files
+ * @param leaseMillis how long a chunkserver may be silent before its open chunks are sealed
+ * @param heartbeatMillis the expected interval between a chunkserver's heartbeats
  */
 public record NodeSettings(
     NodeId node,
@@ -25,7 +25,7 @@ public record NodeSettings(
     FileOptions defaults,
     long leaseMillis,
     long heartbeatMillis,
-    MaintenanceSettings upkeep) {
+    MaintenanceSettings maintenance) {
   public NodeSettings {
     String problem = FileOptionRules.problemWith(defaults);
     Checks.argument(problem == null, "%s", problem);
@@ -36,7 +36,7 @@ public record NodeSettings(
         heartbeatMillis);
   }
 
-  /** The address of a node; null if it is not known, or is this one. */
+  /** Returns the address of another node, or null if it is unknown or is this node. */
   public @Nullable String addressOfOther(@Nullable NodeId other) {
     return other == null || other.equals(node) ? null : addresses.apply(other);
   }

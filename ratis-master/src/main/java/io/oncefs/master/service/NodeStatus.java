@@ -10,13 +10,13 @@ import io.oncefs.protocol.ServerInfo;
 import java.util.List;
 
 /**
- * A master as it sees itself and its cluster.
+ * Holds a master's view of itself and its cluster.
  *
- * @param seals under way here; only a leader has any
- * @param counted whether it leads and has looked at all chunks since: before that {@code repair}
- *     and {@code shortTails} are zeros
- * @param repair how the sealed chunks stand; only a leader knows
- * @param shortTails open chunks with fewer replicas than they could have; only a leader knows
+ * @param seals the seals in progress; only a leader has any
+ * @param counted whether it leads and has scanned all chunks in this term; until then {@code
+ *     repair} and {@code shortTails} are zeros
+ * @param repair the state of the sealed chunks; only a leader knows it
+ * @param shortTails open chunks with fewer replicas than they could have; only a leader knows them
  */
 public record NodeStatus(
     NodeSettings settings,

@@ -24,8 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions that reads need, and those of requests that name a file or chunk by its id. A
- * read is checked against the same rows that answer it. A read without a rule is refused.
+ * Checks the permissions of reads, and of requests that name a file or chunk by its id. A read is
+ * checked against the same rows that answer it. A read without a rule is refused.
  */
 final class QueryAccess {
   private static final int READ_OR_WRITE = Permission.READ | Permission.WRITE;
@@ -41,34 +41,34 @@ final class QueryAccess {
   }
 
   /** Answers a read with what the user may see. */
-  MasterReply answer(Query look, Function<Query, MasterReply> query) {
-    MasterReply reply = query.apply(look);
+  MasterReply answer(Query request, Function<Query, MasterReply> query) {
+    MasterReply reply = query.apply(request);
     if (check.user().superuser()) {
       return reply;
     }
-    if (reply instanceof Failed failed && failed.code() == Code.INVALID && pathIsInvalid(look)) {
+    if (reply instanceof Failed failed && failed.code() == Code.INVALID && pathIsInvalid(request)) {
       return reply;
     }
-    String path = pathOf(look);
-    if (look instanceof MasterRequest.ListDirectory && path != null) {
+    String path = pathOf(request);
+    if (request instanceof MasterRequest.ListDirectory && path != null) {
       check.access(
           path, reply instanceof MasterReply.Page ? Permission.READ | Permission.TRAVERSE : 0);
     } else if (path != null) {
-      check.access(path, look instanceof MasterRequest.GetProperties ? Permission.READ : 0);
-    } else if (look instanceof MasterRequest.GetLastCommit get) {
+      check.access(path, request instanceof MasterRequest.GetProperties ? Permission.READ : 0);
+    } else if (request instanceof MasterRequest.GetLastCommit get) {
       check.require(
           owners.mayUse(check.user(), get.name()), TransactionOwners.notOwnName(check.user()));
     } else if (reply instanceof Failed failed && failed.code() == Code.NOT_FOUND) {
       return reply;
-    } else if (look instanceof MasterRequest.StatFile stat) {
+    } else if (request instanceof MasterRequest.StatFile stat) {
       check.reach(stat.file());
-    } else if (look instanceof MasterRequest.ListChunks list) {
+    } else if (request instanceof MasterRequest.ListChunks list) {
       // Like stat, which needs the list to find a file's length. The chunk tokens guard the bytes.
       check.reach(list.file());
-    } else if (look instanceof MasterRequest.DescribeChunk describe) {
+    } else if (request instanceof MasterRequest.DescribeChunk describe) {
       FileId file = fileOf(describe.chunk());
       check.require(file != null && check.reach(file) != null, "may not use " + describe.chunk());
-    } else if (look instanceof MasterRequest.ListTrash list) {
+    } else if (request instanceof MasterRequest.ListTrash list) {
       return visibleTrash(reply, list.max(), query);
     } else if (reply instanceof MasterReply.Transaction one) {
       check.require(
@@ -87,20 +87,20 @@ final class QueryAccess {
     return denied != null ? denied : reply;
   }
 
-  private static boolean pathIsInvalid(Query look) {
-    String path = pathOf(look);
+  private static boolean pathIsInvalid(Query request) {
+    String path = pathOf(request);
     return path != null && FilePath.problemWith(path) != null;
   }
 
-  private static @Nullable String pathOf(Query look) {
-    if (look instanceof MasterRequest.Stat stat) {
+  private static @Nullable String pathOf(Query request) {
+    if (request instanceof MasterRequest.Stat stat) {
       return stat.path();
-    } else if (look instanceof MasterRequest.ListDirectory list) {
+    } else if (request instanceof MasterRequest.ListDirectory list) {
       return list.path();
-    } else if (look instanceof MasterRequest.GetProperties get) {
+    } else if (request instanceof MasterRequest.GetProperties get) {
       return get.path();
     }
-    return look instanceof MasterRequest.GetPermission get ? get.path() : null;
+    return request instanceof MasterRequest.GetPermission get ? get.path() : null;
   }
 
   /** The next page starts after the last entry, so a page is empty only if it is the last. */

@@ -23,10 +23,13 @@ import org.jspecify.annotations.Nullable;
  * reads, and all reads while the tables are slow, run on dedicated event loops.
  */
 final class ReadHandler implements AutoCloseable {
-  /** Tables that are larger than memory have so many reads at their disk at a time. */
+  /**
+   * The number of reader loops, which limits the concurrent disk reads when the tables exceed
+   * memory.
+   */
   private static final int READERS = 4;
 
-  /** As good as none. */
+  /** The nominal size of a short read, for the {@link InlineReadPolicy}. */
   private static final int SHORT_BYTES = 1;
 
   private final NodeSettings settings;
@@ -34,9 +37,9 @@ final class ReadHandler implements AutoCloseable {
   private final CommandLog log;
   private final TableViews views;
   private final ReplyFactory replies;
-  private final TableQueries reads;
+  private final TableQueries queries;
   private final LoopGroup readers;
-  private final InlineReadPolicy pace;
+  private final InlineReadPolicy inlinePolicy;
   private volatile boolean closed;
 
   ReadHandler(
@@ -46,19 +49,19 @@ final class ReadHandler implements AutoCloseable {
     this.log = log;
     this.views = views;
     this.replies = replies;
-    this.reads = new TableQueries(settings.upkeep().trashMillis());
+    this.queries = new TableQueries(settings.maintenance().trashMillis());
     this.readers = new LoopGroup(host, "master-reads-" + settings.node(), READERS);
-    this.pace = new InlineReadPolicy(host.clock());
+    this.inlinePolicy = new InlineReadPolicy(host.clock());
   }
 
   /** Reads once the tables hold all that was committed before this call. */
-  void read(Query look, @Nullable User user, Consumer<MasterReply> answer) {
+  void read(Query query, @Nullable User user, Consumer<MasterReply> answer) {
     var unused =
         log.linearize()
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
-                    readNow(look, user, answer);
+                    readNow(query, user, answer);
                   } else {
                     readers.execute(
                         () -> answer.accept(replies.failed(Proposer.logFailure(failure))));
@@ -66,47 +69,50 @@ final class ReadHandler implements AutoCloseable {
                 });
   }
 
-  /** The same, but a leader leaves it to who asks to prove that it is one. */
-  void readWitnessed(Query look, @Nullable User user, Consumer<MasterReply> answer) {
-    LeaderInfo reigning = log.reigning();
-    if (reigning == null) {
-      read(look, user, answer);
+  /**
+   * Like {@link #read}, but a leader answers immediately, and the client confirms its leadership
+   * with a majority.
+   */
+  void readWitnessed(Query query, @Nullable User user, Consumer<MasterReply> answer) {
+    LeaderInfo leaderInfo = log.leaderInfo();
+    if (leaderInfo == null) {
+      read(query, user, answer);
       return;
     }
     LeaderClaim claim =
         new LeaderClaim(
             settings.cluster(),
-            reigning.term(),
-            reigning.others().stream().map(NodeId::value).toList());
-    readNow(look, user, reply -> answer.accept(new MasterReply.Claimed(reply, claim)));
+            leaderInfo.term(),
+            leaderInfo.others().stream().map(NodeId::value).toList());
+    readNow(query, user, reply -> answer.accept(new MasterReply.Claimed(reply, claim)));
   }
 
-  private void readNow(Query look, @Nullable User user, Consumer<MasterReply> answer) {
-    Runnable reading = () -> answer.accept(views.look(rows -> reads.of(rows, look, user)));
-    if (!isShort(look) || !pace.tryInline(SHORT_BYTES, () -> ran(reading))) {
-      readers.execute(reading);
+  private void readNow(Query query, @Nullable User user, Consumer<MasterReply> answer) {
+    Runnable task = () -> answer.accept(views.read(rows -> queries.answer(rows, query, user)));
+    if (!isShort(query) || !inlinePolicy.tryInline(SHORT_BYTES, () -> runInline(task))) {
+      readers.execute(task);
     }
   }
 
-  private static boolean isShort(Query look) {
-    return look instanceof MasterRequest.Stat
-        || look instanceof MasterRequest.StatFile
-        || look instanceof MasterRequest.DescribeChunk;
+  private static boolean isShort(Query query) {
+    return query instanceof MasterRequest.Stat
+        || query instanceof MasterRequest.StatFile
+        || query instanceof MasterRequest.DescribeChunk;
   }
 
-  private boolean ran(Runnable reading) {
+  private boolean runInline(Runnable task) {
     try {
-      reading.run();
-    } catch (RuntimeException | Error broken) {
-      // What fails when the tables are closed has lost its surroundings: that is no fault.
+      task.run();
+    } catch (RuntimeException | Error failure) {
+      // A read that fails because the tables were closed is not a fault.
       if (!closed) {
-        host.faults().fatal("a read of the tables failed", broken);
+        host.faults().fatal("a read of the tables failed", failure);
       }
     }
     return true;
   }
 
-  /** Reads that come from now on may find the tables closed. */
+  /** Stops the reader loops. Later reads may find the tables closed. */
   @Override
   public void close() {
     closed = true;

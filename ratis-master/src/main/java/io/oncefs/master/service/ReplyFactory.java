@@ -14,7 +14,7 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 
 /** Converts results and failures into protocol replies. */
 final class ReplyFactory {
-  /** Of UTF-8; a surrogate pair has four bytes for two chars. */
+  /** The most UTF-8 bytes per char. A surrogate pair takes four bytes for two chars. */
   private static final int MAX_BYTES_PER_CHAR = 3;
 
   private final NodeSettings settings;
@@ -24,21 +24,22 @@ final class ReplyFactory {
   }
 
   /**
-   * What came of a change with a request id: only for these it matters that it may be in the log.
+   * Converts the result of a change with a request id. Only for those must the client know that the
+   * outcome is unknown.
    */
   MasterReply toChange(ProposalResult answer) {
     return answer instanceof ProposalResult.Lost lost
-            && lost.why() instanceof SubmitOutcomeUnknown unknown
+            && lost.cause() instanceof SubmitOutcomeUnknown unknown
         ? new Failed(
             Code.OUTCOME_UNKNOWN,
             unknown.getMessage() + "; retry with the same request id to learn the outcome")
         : to(answer);
   }
 
-  /** What came of a command that may simply be repeated. */
+  /** Converts the result of a command that is safe to repeat. */
   MasterReply to(ProposalResult answer) {
     if (answer instanceof ProposalResult.Lost lost) {
-      return failed(lost.why());
+      return failed(lost.cause());
     }
     Result result = ((ProposalResult.Applied) answer).result();
     if (result instanceof Result.Entry entry) {
@@ -63,7 +64,7 @@ final class ReplyFactory {
     return new Failed(refused.code(), clipped(refused.message()), refused.detail());
   }
 
-  /** A message may quote a path as long as a message may be: its beginning says enough. */
+  /** Shortens a message to the limit, which a quoted path can make it exceed. */
   private static String clipped(String message) {
     int max = Limits.TEXT_BYTES_MAX / MAX_BYTES_PER_CHAR;
     if (message.length() <= max) {
@@ -73,12 +74,12 @@ final class ReplyFactory {
     return message.substring(0, end);
   }
 
-  /** Why the log did not serve a call. */
-  MasterReply failed(LogException why) {
-    if (why instanceof NotLeader elsewhere) {
-      return new MasterReply.NotLeader(settings.addressOfOther(elsewhere.leader()));
+  /** Converts the failure of a call to the log. */
+  MasterReply failed(LogException cause) {
+    if (cause instanceof NotLeader notLeader) {
+      return new MasterReply.NotLeader(settings.addressOfOther(notLeader.leader()));
     }
-    Code code = why instanceof CommandTooLarge ? Code.LIMIT : Code.UNAVAILABLE;
-    return new Failed(code, clipped(String.valueOf(why.getMessage())));
+    Code code = cause instanceof CommandTooLarge ? Code.LIMIT : Code.UNAVAILABLE;
+    return new Failed(code, clipped(String.valueOf(cause.getMessage())));
   }
 }

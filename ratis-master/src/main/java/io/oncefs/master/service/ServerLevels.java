@@ -145,13 +145,13 @@ final class ServerLevels {
   }
 
   private void checkChunkservers(FeatureLevel level, Obstacles found) {
-    ServerList registered = views.look(views::roster);
+    ServerList registered = views.read(views::serverList);
     for (ServerRow each : registered.servers()) {
-      if (registered.duty(each.store()).duty() == AdminState.LEFT) {
+      if (registered.adminState(each.store()).state() == AdminState.LEFT) {
         continue;
       }
       String name = "chunkserver " + each.address();
-      HeartbeatReport report = liveness.lastBeat(each.store());
+      HeartbeatReport report = liveness.lastHeartbeat(each.store());
       if (report == null
           || !report.generation().equals(each.generation())
           || !liveness.isFresh(each.store(), clock.nanos())) {

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
-/** The numbers of a status as metrics. */
+/** Exposes the numbers of a {@link NodeStatus} as metrics. */
 final class StatusGauges {
   private StatusGauges() {}
 
@@ -83,7 +83,10 @@ final class StatusGauges {
     metrics.gauge(name, () -> value.applyAsLong(status.get()));
   }
 
-  /** Of what a leader counts: elsewhere a zero would say that all is well. */
+  /**
+   * Registers a gauge that has a value only after the leader's first scan. A zero elsewhere would
+   * suggest that all is well.
+   */
   private static void counted(
       MasterMetrics metrics,
       Supplier<NodeStatus> status,

@@ -47,24 +47,24 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers read requests from the tables. Thread-safe. */
 final class TableQueries {
-  private final long keptMillis;
-  private final ListingCache known = new ListingCache();
+  private final long trashMillis;
+  private final ListingCache listings = new ListingCache();
 
   /**
-   * @param keptMillis how long the trash keeps what is deleted
+   * @param trashMillis how long the trash keeps a deletion
    */
-  TableQueries(long keptMillis) {
-    this.keptMillis = keptMillis;
+  TableQueries(long trashMillis) {
+    this.trashMillis = trashMillis;
   }
 
   /** Answers with what the user may see; with everything if there is no user. */
-  MasterReply of(RowSource rows, MasterRequest.Query look, @Nullable User user) {
+  MasterReply answer(RowSource rows, MasterRequest.Query query, @Nullable User user) {
     if (user == null) {
-      return of(rows, look);
+      return answer(rows, query);
     }
-    return look instanceof MasterRequest.ListTokens list
+    return query instanceof MasterRequest.ListTokens list
         ? listTokens(rows, list, each -> user.superuser() || each.user().equals(user.name()))
-        : new QueryAccess(rows, user).answer(look, each -> of(rows, each));
+        : new QueryAccess(rows, user).answer(query, each -> answer(rows, each));
   }
 
   private static MasterReply listTokens(
@@ -77,41 +77,41 @@ final class TableQueries {
             .toList());
   }
 
-  MasterReply of(RowSource rows, MasterRequest.Query look) {
-    if (look instanceof MasterRequest.Stat stat) {
+  MasterReply answer(RowSource rows, MasterRequest.Query query) {
+    if (query instanceof MasterRequest.Stat stat) {
       return atPath(
           rows, stat.path(), row -> new MasterReply.Status(FileTree.status(stat.path(), row)));
-    } else if (look instanceof MasterRequest.StatFile stat) {
+    } else if (query instanceof MasterRequest.StatFile stat) {
       return statFile(rows, stat);
-    } else if (look instanceof MasterRequest.ListDirectory list) {
+    } else if (query instanceof MasterRequest.ListDirectory list) {
       return listDirectory(rows, list);
-    } else if (look instanceof MasterRequest.ListChunks list) {
+    } else if (query instanceof MasterRequest.ListChunks list) {
       return listChunks(rows, list);
-    } else if (look instanceof MasterRequest.DescribeChunk describe) {
+    } else if (query instanceof MasterRequest.DescribeChunk describe) {
       return describeChunk(rows, describe.chunk());
-    } else if (look instanceof MasterRequest.ListTrash list) {
+    } else if (query instanceof MasterRequest.ListTrash list) {
       return listTrash(rows, list);
-    } else if (look instanceof MasterRequest.GetProperties get) {
+    } else if (query instanceof MasterRequest.GetProperties get) {
       return atPath(
           rows,
           get.path(),
           row ->
               new MasterReply.Properties(
                   FileTree.status(get.path(), row), new PropertyIndex(rows).of(row)));
-    } else if (look instanceof MasterRequest.GetPermission get) {
+    } else if (query instanceof MasterRequest.GetPermission get) {
       return atPath(
           rows, get.path(), row -> new MasterReply.Permissions(new PermissionIndex(rows).of(row)));
-    } else if (look instanceof MasterRequest.ListTokens list) {
+    } else if (query instanceof MasterRequest.ListTokens list) {
       return listTokens(rows, list, each -> true);
-    } else if (look instanceof MasterRequest.ListSnapshots list) {
+    } else if (query instanceof MasterRequest.ListSnapshots list) {
       return listSnapshots(rows, list);
-    } else if (look instanceof MasterRequest.GetTransaction get) {
+    } else if (query instanceof MasterRequest.GetTransaction get) {
       TransactionIndex index = new TransactionIndex(rows);
       TransactionRow row = index.row(get.transaction());
       return row == null
           ? ReplyFactory.failed(TransactionIndex.unknown(get.transaction()))
           : new MasterReply.Transaction(index.status(row), false);
-    } else if (look instanceof MasterRequest.GetLastCommit get) {
+    } else if (query instanceof MasterRequest.GetLastCommit get) {
       TransactionIndex index = new TransactionIndex(rows);
       String problem = Transactions.problemWithName(get.name());
       TransactionRow row = problem == null ? index.lastCommit(get.name()) : null;
@@ -121,10 +121,10 @@ final class TableQueries {
       return problem != null
           ? new Failed(Code.INVALID, problem)
           : new Failed(Code.NOT_FOUND, "no transaction named " + get.name() + " was committed");
-    } else if (look instanceof MasterRequest.ListTransactions list) {
+    } else if (query instanceof MasterRequest.ListTransactions list) {
       return new TransactionIndex(rows).undecided(list.startAfter());
     }
-    throw new InvariantBroken("unknown kind of read: " + look);
+    throw new InvariantBroken("unknown kind of read: " + query);
   }
 
   /** Answers from the row at a path, or says why it cannot be read. */
@@ -184,7 +184,7 @@ final class TableQueries {
       return new Failed(Code.NOT_A_DIRECTORY, request.path() + " is a file, not a directory");
     }
     int max = page(request.max());
-    List<FileRow> children = known.of(tree, directory, request.startAfter(), max + 1);
+    List<FileRow> children = listings.children(tree, directory, request.startAfter(), max + 1);
     String prefix = request.path().equals("/") ? "/" : request.path() + "/";
     List<FileStatus> entries =
         children.stream().limit(max).map(row -> FileTree.status(prefix + row.name(), row)).toList();
@@ -197,7 +197,7 @@ final class TableQueries {
     }
     FileTree tree = new FileTree(rows);
     FileRow file = tree.row(request.file());
-    if (file == null || !isThere(rows, tree.topOf(file.id()), request.deletedToo())) {
+    if (file == null || !isReadable(rows, tree.topOf(file.id()), request.deletedToo())) {
       return noSuchFile(request.file());
     }
     if (file.directory()) {
@@ -227,8 +227,11 @@ final class TableQueries {
         chunks.subList(0, Math.min(max, chunks.size())), chunks.size() <= max, index.layout(file));
   }
 
-  /** What has left the trash is cleared away from its end: nobody may take the rest for a file. */
-  private static boolean isThere(RowSource rows, @Nullable FileId top, boolean deletedToo) {
+  /**
+   * Whether a file in this tree may be read. A permanently deleted file is reclaimed from its end,
+   * so its remainder must not be served.
+   */
+  private static boolean isReadable(RowSource rows, @Nullable FileId top, boolean deletedToo) {
     return FileRow.ROOT.equals(top)
         || (top != null && new FileTree(rows).isStaged(top))
         || (deletedToo && top != null && rows.rows(NamespaceTables.DETACHED).get(top) == null);
@@ -246,7 +249,7 @@ final class TableQueries {
     if (problem != null) {
       return new Failed(Code.INVALID, problem);
     }
-    long ledMillis = Counters.read(rows, Counter.LED_MILLIS);
+    long clusterTimeMillis = Counters.read(rows, Counter.CLUSTER_TIME_MILLIS);
     TrashKey from = after == null ? null : new TrashKey(after.path(), after.order() + 1);
     int max = page(request.max());
     List<TrashKey> keys =
@@ -262,7 +265,7 @@ final class TableQueries {
                 file.directory(),
                 file.sealedLength(),
                 row.deletedMillis(),
-                Math.max(0, Trash.dueMillis(rows, row, keptMillis) - ledMillis)));
+                Math.max(0, Trash.expiryMillis(rows, row, trashMillis) - clusterTimeMillis)));
       }
     }
     return new MasterReply.Trash(

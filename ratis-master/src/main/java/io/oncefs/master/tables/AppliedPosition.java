@@ -1,13 +1,13 @@
 package io.oncefs.master.tables;
 
 /**
- * A place in the replicated log: everything up to and including it is in the tables.
+ * Identifies the last entry of the replicated log that the tables include.
  *
- * @param term the term of the leader that logged the entry; never falls as the index grows
- * @param index the index of the entry; {@link #NOTHING} has -1
+ * @param term the term of the leader that logged the entry; it never decreases as the index grows
+ * @param index the index of the entry; -1 for {@link #NOTHING}
  */
 public record AppliedPosition(long term, long index) {
-  /** Before the first entry. */
+  /** The position before the first entry. */
   public static final AppliedPosition NOTHING = new AppliedPosition(0, -1);
 
   public AppliedPosition {

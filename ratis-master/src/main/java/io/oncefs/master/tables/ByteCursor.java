@@ -1,6 +1,8 @@
 package io.oncefs.master.tables;
 
-/** Walks rows of bytes. After a move that answers false it must be placed anew. */
+/**
+ * Iterates over raw rows. After a move that returns false, it must be positioned again with a seek.
+ */
 public interface ByteCursor extends AutoCloseable {
   /** Goes to the first row at or after the key; false if there is none. */
   boolean seek(byte[] key);
@@ -16,7 +18,7 @@ public interface ByteCursor extends AutoCloseable {
 
   byte[] value();
 
-  /** The value, decoded, as {@link ByteReader#get(byte[], Codec)} would. */
+  /** Returns the decoded value, as {@link ByteReader#get(byte[], Codec)} would. */
   default <V> V value(Codec<V> codec) {
     return codec.decode(value());
   }

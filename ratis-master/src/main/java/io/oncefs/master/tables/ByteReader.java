@@ -4,20 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Rows as bytes, in the order of their keys compared as unsigned bytes. */
+/** Reads raw rows, which are sorted by their keys as unsigned bytes. */
 public interface ByteReader {
   byte @Nullable [] get(byte[] key);
 
   /**
-   * The value of a row, decoded; a row is always read by the one codec of its table. An engine that
-   * keeps rows as objects may decode each once: what a codec makes never changes.
+   * Returns the decoded value of a row. A row is always read with its table's codec, and decoded
+   * values are immutable, so an engine may cache them.
    */
   default <V> @Nullable V get(byte[] key, Codec<V> codec) {
     byte[] value = get(key);
     return value == null ? null : codec.decode(value);
   }
 
-  /** The values of these rows, in this order, as {@link #get(byte[])} gives them. */
+  /** Returns the result of {@link #get(byte[])} for each key, in order. */
   default List<byte @Nullable []> getAll(List<byte[]> keys) {
     List<byte @Nullable []> values = new ArrayList<>(keys.size());
     for (byte[] key : keys) {
@@ -26,7 +26,7 @@ public interface ByteReader {
     return values;
   }
 
-  /** The same, decoded, as {@link #get(byte[], Codec)} gives them. */
+  /** Returns the result of {@link #get(byte[], Codec)} for each key, in order. */
   default <V> List<@Nullable V> getAll(List<byte[]> keys, Codec<V> codec) {
     List<@Nullable V> values = new ArrayList<>(keys.size());
     for (byte[] key : keys) {
@@ -35,12 +35,12 @@ public interface ByteReader {
     return values;
   }
 
-  /** A cursor on nothing yet; the caller closes it. */
+  /** Returns an unpositioned cursor, which the caller must close. */
   ByteCursor cursor();
 
   /**
-   * The same for a caller who wants only rows from {@code lower} on and before {@code upper}. It
-   * may still meet others.
+   * Returns a cursor for the rows from {@code lower} to just before {@code upper}. The bounds are a
+   * hint, so it may still return other rows.
    */
   default ByteCursor cursor(byte[] lower, byte[] upper) {
     return cursor();

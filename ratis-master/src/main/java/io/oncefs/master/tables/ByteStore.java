@@ -3,11 +3,11 @@ package io.oncefs.master.tables;
 import java.nio.file.Path;
 
 /**
- * What a storage engine provides below {@link TypedTables}: one ordered space of byte keys.
+ * Defines the storage engine below {@link TypedTables}, which is one ordered space of byte keys.
  *
- * <p>It keeps the guarantees of {@link TableStore}. It may rely on one writer: {@code begin} is not
- * called while a write is open, and {@code checkpoint} and {@code restore} are not called during
- * one. {@code applied} and {@code view} may come from any thread at any time.
+ * <p>It must keep the guarantees of {@link TableStore}. It may assume a single writer: {@code
+ * begin}, {@code checkpoint} and {@code restore} are not called while a write is open. {@code
+ * applied} and {@code view} may be called from any thread at any time.
  */
 public interface ByteStore extends AutoCloseable {
   AppliedPosition applied();

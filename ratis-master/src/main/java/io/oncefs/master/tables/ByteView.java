@@ -1,6 +1,6 @@
 package io.oncefs.master.tables;
 
-/** Committed rows of bytes at one moment; any thread. */
+/** Reads the committed raw rows as of one point in time. Thread-safe. */
 public interface ByteView extends ByteReader, AutoCloseable {
   AppliedPosition position();
 

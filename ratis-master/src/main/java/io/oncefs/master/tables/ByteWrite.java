@@ -1,8 +1,8 @@
 package io.oncefs.master.tables;
 
 /**
- * One atomic write in the making; reads see it laid over what is committed. Closing it without
- * commit drops it.
+ * Builds one atomic write. Its reads see its own changes over the committed rows. Closing it
+ * without a commit discards it.
  */
 public interface ByteWrite extends ByteReader, AutoCloseable {
   void put(byte[] key, byte[] value);
@@ -10,7 +10,8 @@ public interface ByteWrite extends ByteReader, AutoCloseable {
   void delete(byte[] key);
 
   /**
-   * Makes all of it, and the position, visible and recoverable at once. The last call before close.
+   * Atomically makes the changes and the position visible and recoverable. Only {@code close} may
+   * follow.
    */
   void commit(AppliedPosition position);
 

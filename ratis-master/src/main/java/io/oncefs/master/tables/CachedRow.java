@@ -2,15 +2,15 @@ package io.oncefs.master.tables;
 
 import org.jspecify.annotations.Nullable;
 
-/** A row, or that there is none; decoded when it is first asked for. */
+/** Caches a row or its absence, and decodes the value on first use. */
 final class CachedRow {
   static final CachedRow ABSENT = new CachedRow(null);
 
-  /** What the map and the objects take, beside the row's bytes, about. */
+  /** The approximate heap overhead of the cache entry and its objects. */
   private static final int OVERHEAD_BYTES = 192;
 
-  /** The bytes stay, and what is decoded takes about twice as much. */
-  private static final int TIMES = 3;
+  /** The bytes are retained, and the decoded value takes about twice as much again. */
+  private static final int SIZE_FACTOR = 3;
 
   private final byte @Nullable [] bytes;
   private volatile @Nullable Object decoded;
@@ -19,17 +19,20 @@ final class CachedRow {
     this.bytes = bytes;
   }
 
-  /** Takes over the bytes. */
+  /** Wraps the bytes without copying them. */
   static CachedRow of(byte @Nullable [] bytes) {
     return bytes == null ? ABSENT : new CachedRow(bytes);
   }
 
-  /** Null if there is no row; not to be changed. */
+  /** Returns the bytes, which must not be modified, or null if the row is absent. */
   byte @Nullable [] bytes() {
     return bytes;
   }
 
-  /** A row is read by one codec only, and what that makes never changes. */
+  /**
+   * Returns the decoded value. A row is always read with the same codec, and the result is
+   * immutable.
+   */
   @SuppressWarnings("unchecked")
   <V> @Nullable V value(Codec<V> codec) {
     if (bytes == null) {
@@ -44,6 +47,6 @@ final class CachedRow {
   }
 
   int weight() {
-    return OVERHEAD_BYTES + (bytes == null ? 0 : TIMES * bytes.length);
+    return OVERHEAD_BYTES + (bytes == null ? 0 : SIZE_FACTOR * bytes.length);
   }
 }

@@ -3,15 +3,15 @@ package io.oncefs.master.tables;
 import java.nio.file.Path;
 
 /**
- * An engine whose rows are kept decoded after they were read, as many as fit. What is kept is
- * always as of the last entry: a view of an earlier moment reads the engine.
+ * Adds a bounded cache of decoded rows to an engine. The cache always reflects the last entry, so
+ * an older view reads the engine.
  */
 public final class CachedStore implements ByteStore {
   private final ByteStore engine;
   private final RowCache cache;
 
   /**
-   * @param bytes of heap for rows, about
+   * @param bytes the approximate heap limit of the cache
    */
   public CachedStore(ByteStore engine, long bytes) {
     this.engine = engine;
@@ -32,7 +32,7 @@ public final class CachedStore implements ByteStore {
   public ByteView view() {
     long before = cache.version();
     ByteView view = engine.view();
-    return new CachedView(view, cache, cache.isStill(before) ? before : RowCache.NONE);
+    return new CachedView(view, cache, cache.isCurrent(before) ? before : RowCache.NONE);
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One moment of the engine; as long as nothing was applied since, rows come from the cache. */
+/** Reads a view of the engine, and uses the cache as long as no later entry has been applied. */
 final class CachedView implements ByteView {
   private final ByteView engine;
   private final RowCache cache;
@@ -14,7 +14,7 @@ final class CachedView implements ByteView {
   private volatile boolean closed;
 
   /**
-   * @param version which this moment is
+   * @param version the cache version that corresponds to the view
    */
   CachedView(ByteView engine, RowCache cache, long version) {
     this.engine = engine;
@@ -34,10 +34,10 @@ final class CachedView implements ByteView {
 
   @Override
   public <V> @Nullable V get(byte[] key, Codec<V> codec) {
-    RowKey wanted = new RowKey(key);
-    CachedRow row = find(wanted);
+    RowKey rowKey = new RowKey(key);
+    CachedRow row = find(rowKey);
     if (row == null) {
-      row = kept(wanted, engine.get(key));
+      row = cacheRow(rowKey, engine.get(key));
     }
     return row.value(codec);
   }
@@ -47,19 +47,19 @@ final class CachedView implements ByteView {
     CachedRow[] rows = new CachedRow[keys.size()];
     List<RowKey> missing = new ArrayList<>();
     for (int i = 0; i < rows.length; i++) {
-      RowKey wanted = new RowKey(keys.get(i));
-      rows[i] = find(wanted);
+      RowKey rowKey = new RowKey(keys.get(i));
+      rows[i] = find(rowKey);
       if (rows[i] == null) {
-        missing.add(wanted);
+        missing.add(rowKey);
       }
     }
     if (!missing.isEmpty()) {
-      Iterator<RowKey> wanted = missing.iterator();
+      Iterator<RowKey> missingKeys = missing.iterator();
       Iterator<byte @Nullable []> found =
           engine.getAll(missing.stream().map(RowKey::bytes).toList()).iterator();
       for (int i = 0; i < rows.length; i++) {
         if (rows[i] == null) {
-          rows[i] = kept(wanted.next(), found.next());
+          rows[i] = cacheRow(missingKeys.next(), found.next());
         }
       }
     }
@@ -75,9 +75,9 @@ final class CachedView implements ByteView {
     return cache.find(key, version);
   }
 
-  private CachedRow kept(RowKey key, byte @Nullable [] bytes) {
+  private CachedRow cacheRow(RowKey key, byte @Nullable [] bytes) {
     CachedRow row = CachedRow.of(bytes);
-    cache.keep(key, row, version);
+    cache.put(key, row, version);
     return row;
   }
 

@@ -7,16 +7,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of the engine; the cache follows when it is committed. The engine hears of rows only when
- * it has to, for a cursor or the commit, and in the order of their keys: the commands of an entry
- * write the same counters and directories again and again.
+ * Wraps a write of the engine, and updates the cache when it commits. Changes are buffered until a
+ * cursor or the commit needs them, and are then passed to the engine in key order. That helps
+ * because the commands of an entry write the same counters and directories repeatedly.
  */
 final class CachedWrite implements ByteWrite {
   private final ByteWrite engine;
   private final RowCache cache;
   private final long version;
   private final Map<RowKey, CachedRow> written = new HashMap<>();
-  private final SortedMap<RowKey, CachedRow> held = new TreeMap<>();
+  private final SortedMap<RowKey, CachedRow> buffered = new TreeMap<>();
 
   CachedWrite(ByteWrite engine, RowCache cache) {
     this.engine = engine;
@@ -26,53 +26,53 @@ final class CachedWrite implements ByteWrite {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    CachedRow row = held.get(new RowKey(key));
+    CachedRow row = buffered.get(new RowKey(key));
     return row == null ? engine.get(key) : row.bytes();
   }
 
   @Override
   public <V> @Nullable V get(byte[] key, Codec<V> codec) {
-    RowKey wanted = new RowKey(key);
-    CachedRow row = written.get(wanted);
+    RowKey rowKey = new RowKey(key);
+    CachedRow row = written.get(rowKey);
     if (row == null) {
-      row = cache.find(wanted, version);
+      row = cache.find(rowKey, version);
     }
     if (row == null) {
       row = CachedRow.of(engine.get(key));
-      cache.keep(wanted, row, version);
+      cache.put(rowKey, row, version);
     }
     return row.value(codec);
   }
 
   @Override
   public ByteCursor cursor() {
-    handOver();
+    flush();
     return engine.cursor();
   }
 
   @Override
   public ByteCursor cursor(byte[] lower, byte[] upper) {
-    handOver();
+    flush();
     return engine.cursor(lower, upper);
   }
 
   @Override
   public void put(byte[] key, byte[] value) {
-    hold(new RowKey(key), CachedRow.of(value));
+    buffer(new RowKey(key), CachedRow.of(value));
   }
 
   @Override
   public void delete(byte[] key) {
-    hold(new RowKey(key), CachedRow.ABSENT);
+    buffer(new RowKey(key), CachedRow.ABSENT);
   }
 
-  private void hold(RowKey key, CachedRow row) {
+  private void buffer(RowKey key, CachedRow row) {
     written.put(key, row);
-    held.put(key, row);
+    buffered.put(key, row);
   }
 
-  private void handOver() {
-    held.forEach(
+  private void flush() {
+    buffered.forEach(
         (key, row) -> {
           byte[] value = row.bytes();
           if (value == null) {
@@ -81,12 +81,12 @@ final class CachedWrite implements ByteWrite {
             engine.put(key.bytes(), value);
           }
         });
-    held.clear();
+    buffered.clear();
   }
 
   @Override
   public void commit(AppliedPosition position) {
-    handOver();
+    flush();
     cache.change(written, () -> engine.commit(position));
   }
 

@@ -1,12 +1,12 @@
 package io.oncefs.master.tables;
 
 /**
- * Turns values into bytes and back.
+ * Encodes and decodes values.
  *
- * <p>{@code decode(encode(v))} equals {@code v}, and equal values have equal bytes on every
- * machine: the tables of all masters are compared byte for byte. An implementation has no state and
- * may be called from any thread. {@code decode} throws {@link IllegalArgumentException} for bytes
- * that {@code encode} cannot have produced.
+ * <p>{@code decode(encode(v))} equals {@code v}. Equal values have equal bytes on every machine,
+ * because the tables of all masters are compared byte for byte. An implementation is stateless and
+ * thread-safe. {@code decode} throws {@link IllegalArgumentException} for bytes that {@code encode}
+ * cannot have produced.
  */
 public interface Codec<T> {
   byte[] encode(T value);

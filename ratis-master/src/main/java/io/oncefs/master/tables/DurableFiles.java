@@ -14,18 +14,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** File operations that are on the disk when they return. */
+/** Provides file operations whose effects are durable when they return. */
 public final class DurableFiles {
   private DurableFiles() {}
 
-  /** Forces every file below, then every directory, the given one last. */
+  /** Syncs every file and directory of a tree, each directory after its contents. */
   public static void forceTree(Path root) throws IOException {
     for (Path path : deepestFirst(root)) {
       force(path);
     }
   }
 
-  /** Forces one file, or the names in one directory. */
+  /** Syncs one file, or the entries of one directory. */
   public static void force(Path path) throws IOException {
     StandardOpenOption mode =
         Files.isDirectory(path) ? StandardOpenOption.READ : StandardOpenOption.WRITE;
@@ -34,7 +34,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Forces the directory that holds the path: its name, that is, not its content. */
+  /** Syncs the parent directory, which makes the path's name durable but not its content. */
   public static void forceParent(Path path) throws IOException {
     Path parent = path.toAbsolutePath().getParent();
     if (parent != null) {
@@ -42,7 +42,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Gives the file this content in one step: a crash or a full disk leaves what it held. */
+  /** Replaces a file's content atomically. A crash or a full disk leaves the old content. */
   public static void write(Path file, byte[] content) throws IOException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
     Files.write(unfinished, content);
@@ -51,8 +51,9 @@ public final class DurableFiles {
   }
 
   /**
-   * Writes over a file what it holds, and forces it and its name. After a sync that failed, what is
-   * read is on no disk, and another sync alone would not bring it there.
+   * Rewrites a file in place with its own content, and syncs it and its name. After a failed sync,
+   * the cached pages count as clean although they are not on disk, so another sync alone would not
+   * write them.
    */
   public static void rewrite(Path file) throws IOException {
     Files.write(file, Files.readAllBytes(file), StandardOpenOption.WRITE);
@@ -60,38 +61,38 @@ public final class DurableFiles {
     forceParent(file);
   }
 
-  /** Puts into a directory what belongs there, and forces it. */
+  /** Writes and syncs the contents of a new directory. */
   @FunctionalInterface
-  public interface Filling {
-    void into(Path directory) throws IOException;
+  public interface Initializer {
+    void fill(Path directory) throws IOException;
   }
 
   /**
-   * Makes a directory in one step. What a crash or a full disk leaves of it is elsewhere, and goes
-   * with the next try. One that is there, such as the place of a disk, cannot be made so: it is
-   * filled where it is. Other local accounts cannot read the result.
+   * Creates a directory atomically. A crash or a full disk leaves only a temporary directory, which
+   * the next attempt deletes. An existing directory, such as a mount point, is filled in place
+   * instead. Other local accounts cannot read the result.
    */
-  public static void make(Path directory, Filling filling) throws IOException {
+  public static void make(Path directory, Initializer initializer) throws IOException {
     DataDirectory.requireNoDanglingLink(directory);
     if (Files.exists(directory)) {
-      filling.into(directory);
+      initializer.fill(directory);
       DataDirectory.closeToOthers(directory);
       return;
     }
     Path unfinished = directory.resolveSibling(directory.getFileName() + ".unfinished");
     deleteTree(unfinished);
-    filling.into(unfinished);
+    initializer.fill(unfinished);
     DataDirectory.makeTreePrivate(unfinished);
     publish(unfinished, directory);
   }
 
-  /** Gives the file or directory its final name; what it holds must have been forced before. */
-  public static void publish(Path hidden, Path name) throws IOException {
-    Files.move(hidden, name, StandardCopyOption.ATOMIC_MOVE);
+  /** Renames a file or directory durably to its final name. Its contents must already be synced. */
+  public static void publish(Path temporary, Path name) throws IOException {
+    Files.move(temporary, name, StandardCopyOption.ATOMIC_MOVE);
     forceParent(name);
   }
 
-  /** Copies a tree to where nothing is yet, and forces it. The copy is never read-only. */
+  /** Copies a tree to a path that does not exist, and syncs it. The copy is always writable. */
   public static void copyTree(Path from, Path to) throws IOException {
     try (Stream<Path> tree = Files.walk(from)) {
       for (Path each : tree.toList()) {
@@ -106,7 +107,7 @@ public final class DurableFiles {
     forceTree(to);
   }
 
-  /** Removes a tree; nothing happens if there is none. */
+  /** Deletes a tree, if it exists. */
   public static void deleteTree(Path root) throws IOException {
     for (Path path : deepestFirst(root)) {
       Files.deleteIfExists(path);

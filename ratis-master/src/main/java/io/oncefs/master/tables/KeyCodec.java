@@ -5,20 +5,18 @@ import java.nio.ByteBuffer;
 import java.util.function.Function;
 
 /**
- * A codec for keys: the order of the encoded bytes, compared as unsigned bytes, is the order of the
- * table.
+ * Encodes keys. A table is sorted by the encoded keys, compared as unsigned bytes.
  *
- * <p>Encodings delimit themselves: {@code read} consumes exactly what {@code write} produced, and
- * no encoding is a prefix of another one. So keys may be put one after the other into a composite
- * key, and the composite sorts by its first component, then by the second. {@link KeyCodecs} has
- * the ready-made ones.
+ * <p>Encodings are self-delimiting: {@code read} consumes exactly what {@code write} produced, and
+ * no encoding is a prefix of another. So keys can be concatenated into a composite key, which sorts
+ * by its first component and then by the second. {@link KeyCodecs} provides the standard codecs.
  */
 public interface KeyCodec<T> extends Codec<T> {
   void write(T key, ByteArrayOutputStream out);
 
   /**
-   * Reads one key and leaves the buffer behind it; throws {@link IllegalArgumentException} when it
-   * is malformed.
+   * Reads one key and advances the buffer past it. Throws {@link IllegalArgumentException} if the
+   * key is malformed.
    */
   T read(ByteBuffer in);
 
@@ -40,7 +38,7 @@ public interface KeyCodec<T> extends Codec<T> {
   }
 
   /**
-   * The same encoding for another type, for instance {@code unsignedLong().as(FileId::new,
+   * Adapts this encoding to another type, for example {@code unsignedLong().as(FileId::new,
    * FileId::value)}.
    */
   default <U> KeyCodec<U> as(Function<T, U> wrap, Function<U, T> unwrap) {

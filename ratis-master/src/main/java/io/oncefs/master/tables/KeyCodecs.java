@@ -8,30 +8,30 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Encodings of keys that keep their order. */
+/** Provides order-preserving key encodings. */
 public final class KeyCodecs {
   private static final KeyCodec<Long> UNSIGNED_LONG = new UnsignedLong();
   private static final KeyCodec<String> TEXT = new Text();
 
   private KeyCodecs() {}
 
-  /** Eight bytes, most significant first: sorts as {@link Long#compareUnsigned}. */
+  /** Encodes eight bytes, most significant first. Keys sort as by {@link Long#compareUnsigned}. */
   public static KeyCodec<Long> unsignedLong() {
     return UNSIGNED_LONG;
   }
 
   /**
-   * UTF-8 with each {@code 00} written as {@code 00 FF}, ended by {@code 00 00}: sorts by code
-   * point.
+   * Encodes UTF-8, with each {@code 00} escaped as {@code 00 FF} and {@code 00 00} as the
+   * terminator. Keys sort by code point.
    *
-   * <p>A string that is not valid UTF-16 (a lone surrogate) is refused: replacing it would make two
-   * names one.
+   * <p>A string with a lone surrogate is refused, because replacing it would make two names
+   * collide.
    */
   public static KeyCodec<String> text() {
     return TEXT;
   }
 
-  /** {@code first} then {@code second}: sorts by the first, then by the second. */
+  /** Concatenates two encodings. Keys sort by the first component, and then by the second. */
   public static <K, A, B> KeyCodec<K> pair(
       KeyCodec<A> first,
       KeyCodec<B> second,
@@ -85,7 +85,7 @@ public final class KeyCodecs {
       out.write(END);
     }
 
-    /** Whether each character is one byte and none is escaped, as in most names. */
+    /** Whether the key is ASCII without a NUL, as most names are, and so needs no escaping. */
     private static boolean isPlain(String key) {
       for (int i = 0; i < key.length(); i++) {
         if (key.charAt(i) == ESCAPE || key.charAt(i) >= 0x80) {

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the rows of one table lie among all keys: {@code name 00 key}. A name has no byte below
- * {@code 2D}, so tables do not interleave, and the keys that begin with {@code 00} are left to the
+ * Maps a table's keys to stored keys of the form {@code name 00 key}. A name has no byte below
+ * {@code 2D}, so tables do not interleave. Keys that begin with {@code 00} are reserved for the
  * storage engine.
  */
 final class KeySpace<K> {
@@ -37,12 +37,12 @@ final class KeySpace<K> {
     return codec.decode(Arrays.copyOfRange(stored, prefix.length, stored.length));
   }
 
-  /** The first stored key a scan from there may meet. */
+  /** Returns the inclusive lower bound of a scan. */
   byte[] lower(@Nullable K from) {
     return from == null ? prefix : stored(from);
   }
 
-  /** The stored key where a scan to there ends, exclusive. */
+  /** Returns the exclusive upper bound of a scan. */
   byte[] upper(@Nullable K toExclusive) {
     return toExclusive == null ? end : stored(toExclusive);
   }

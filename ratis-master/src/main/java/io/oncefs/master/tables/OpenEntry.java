@@ -3,7 +3,7 @@ package io.oncefs.master.tables;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The entry being applied: its write, the thread it belongs to, and the cursors it has open. */
+/** Tracks the entry that is being applied: its write, its thread and its open cursors. */
 final class OpenEntry {
   private final ByteWrite write;
   private final Thread owner = Thread.currentThread();
@@ -13,18 +13,18 @@ final class OpenEntry {
     this.write = write;
   }
 
-  boolean isMine() {
+  boolean isOwnedByCurrentThread() {
     return Thread.currentThread() == owner;
   }
 
   ByteWrite write() {
-    if (!isMine()) {
+    if (!isOwnedByCurrentThread()) {
       throw new IllegalStateException("the entry is applied by " + owner.getName());
     }
     return write;
   }
 
-  /** Follows the cursor until it is closed. */
+  /** Tracks the cursor until it is closed. */
   <K, V> Cursor<K, V> track(String table, Cursor<K, V> cursor) {
     openCursors.put(cursor, table);
     return new Cursor<>() {
@@ -53,7 +53,8 @@ final class OpenEntry {
   }
 
   /**
-   * A cursor over a table that is being written would show some engines' new rows and not others'.
+   * Forbids a write to a table with an open cursor, because engines differ in whether the cursor
+   * would see it.
    */
   void requireNoCursorOn(String table) {
     if (openCursors.containsValue(table)) {
@@ -68,7 +69,7 @@ final class OpenEntry {
     }
   }
 
-  /** Frees what a failed entry left behind. */
+  /** Closes the write, and any cursors that a failed entry left open. */
   void close() {
     openCursors.keySet().forEach(Cursor::close);
     openCursors.clear();

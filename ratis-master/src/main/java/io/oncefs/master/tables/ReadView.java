@@ -1,13 +1,13 @@
 package io.oncefs.master.tables;
 
 /**
- * The committed rows of all tables at one moment, unchanged by what is applied later.
+ * Reads the committed rows of all tables as of one point in time. Later entries do not affect it.
  *
- * <p>Any thread may use it, several at once; cursors are for one thread each. It pins storage:
- * close it soon, after its cursors.
+ * <p>It is thread-safe, but its cursors are not. It pins storage, so close it promptly, after its
+ * cursors.
  */
 public interface ReadView extends AutoCloseable {
-  /** The last entry whose writes are seen. */
+  /** Returns the position of the last entry that the view includes. */
   AppliedPosition position();
 
   <K, V> Rows<K, V> rows(TableSpec<K, V> spec);

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows as of the last entry, and the number of the version they are. A version ends before the
- * engine is changed and the next one begins when the cache has followed; in between there is none.
- * So whoever knows a version that is still the current one after it looked has seen a row of that
- * version. Thread-safe, for one writer.
+ * Caches rows as of the last entry, under a version number that works like a seqlock. A version
+ * ends before the engine is changed, and the next begins once the cache is updated. So a reader
+ * whose version is still current after a lookup has seen a row of that version. Thread-safe, with a
+ * single writer.
  */
 final class RowCache {
-  /** No version: nothing is found under it, and nothing kept. */
+  /** The absence of a version. Nothing is found or cached under it. */
   static final long NONE = -1;
 
   /** Odd while the engine is being changed. */
@@ -25,66 +25,66 @@ final class RowCache {
         Caffeine.newBuilder()
             .maximumWeight(bytes)
             .weigher((RowKey key, CachedRow row) -> key.weight() + row.weight())
-            // Whoever reads also makes room: no threads of its own. Which rows stay is partly a
-            // matter of chance, also in a simulation, but no answer depends on it.
+            // Readers run the eviction, so the cache needs no threads. Eviction is partly random,
+            // even in a simulation, but no result depends on it.
             .executor(Runnable::run)
             .build();
   }
 
-  /** The current version, or {@link #NONE}. */
+  /** Returns the current version, or {@link #NONE} during a change. */
   long version() {
     long now = state;
     return isChanging(now) ? NONE : now;
   }
 
-  boolean isStill(long version) {
+  boolean isCurrent(long version) {
     return state == version;
   }
 
-  /** The row in this version, if it is here and the version still the current one. */
+  /** Returns the row if it is cached and the version is still current; otherwise null. */
   @Nullable CachedRow find(RowKey key, long version) {
-    if (!isStill(version)) {
+    if (!isCurrent(version)) {
       return null;
     }
     CachedRow row = rows.getIfPresent(key);
-    return isStill(version) ? row : null;
+    return isCurrent(version) ? row : null;
   }
 
-  /** Keeps what the engine says about a row, unless the version has ended meanwhile. */
-  synchronized void keep(RowKey key, CachedRow row, long version) {
-    if (isStill(version)) {
+  /** Caches a row that was read from the engine, unless the version has ended in the meantime. */
+  synchronized void put(RowKey key, CachedRow row, long version) {
+    if (isCurrent(version)) {
       rows.put(key, row);
     }
   }
 
-  /** Changes the engine, and the rows that are here. */
+  /** Changes the engine, and then updates those of the written rows that are cached. */
   void change(Map<RowKey, CachedRow> written, Runnable engine) {
-    during(engine, () -> written.forEach(rows.asMap()::replace));
+    update(engine, () -> written.forEach(rows.asMap()::replace));
   }
 
-  /** Changes the engine in ways that are not known row by row. */
+  /** Changes the engine in an unknown set of rows, and then empties the cache. */
   void replaceAll(Runnable engine) {
-    during(engine, rows::invalidateAll);
+    update(engine, rows::invalidateAll);
   }
 
-  private void during(Runnable engine, Runnable follow) {
+  private void update(Runnable engine, Runnable updateCache) {
     endVersion();
     try {
       engine.run();
     } catch (RuntimeException | Error failed) {
-      // What was written is not known.
+      // It is unknown which rows were written.
       rows.invalidateAll();
       beginVersion();
       throw failed;
     }
-    follow.run();
+    updateCache.run();
     beginVersion();
   }
 
-  /** Whoever is keeping a row is waited for. */
+  /** Ends the current version. It is synchronized, so it waits for a concurrent {@link #put}. */
   private synchronized void endVersion() {
     if (isChanging(state)) {
-      // The cache could not follow the last change.
+      // The last update of the cache failed.
       rows.invalidateAll();
     } else {
       state++;

@@ -4,23 +4,23 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as it is stored, to look a row up by. Comparable, so that keys whose hashes meet, which
- * names of files can be chosen for, are still found quickly.
+ * Wraps a stored key for use in hash maps. It is comparable, so that lookups stay fast even if
+ * users choose file names whose hashes collide.
  */
 final class RowKey implements Comparable<RowKey> {
-  /** Of the hash FNV-1a. */
+  /** The prime of the FNV-1a hash. */
   private static final int PRIME = 0x01000193;
 
   private final byte[] bytes;
   private final int hash;
 
-  /** Takes over the bytes. */
+  /** Wraps the bytes without copying them. */
   RowKey(byte[] bytes) {
     this.bytes = bytes;
     this.hash = hash(bytes);
   }
 
-  /** Keys that differ in their last bytes only, as ids do, get hashes far apart. */
+  /** Computes a hash that spreads keys which differ only in their last bytes, as ids do. */
   private static int hash(byte[] bytes) {
     int hash = 0;
     for (byte each : bytes) {

@@ -3,24 +3,25 @@ package io.oncefs.master.tables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The readable side of a table: rows in the order of their encoded keys. */
+/** Reads a table, whose rows are sorted by their encoded keys. */
 public interface Rows<K, V> {
   @Nullable V get(K key);
 
   /**
-   * What {@link #get} says to each of these keys, in their order. Costs less than asking for one
-   * after the other, most of all where they lie close together.
+   * Returns the result of {@link #get} for each key, in order. It is cheaper than separate calls,
+   * especially for neighbouring keys.
    */
   List<@Nullable V> getAll(List<K> keys);
 
   /**
-   * Rows with {@code from <= key < toExclusive}, ascending; null means no bound on that side.
+   * Scans the rows with {@code from <= key < toExclusive} in ascending order. A null bound means no
+   * bound.
    *
-   * <p>Close the cursor: it holds native memory. Writing to the same table while its cursor is open
-   * is not allowed.
+   * <p>Close the cursor, because it holds native memory. The table must not be written while the
+   * cursor is open.
    */
   Cursor<K, V> scan(@Nullable K from, @Nullable K toExclusive);
 
-  /** The same rows as {@link #scan}, descending. */
+  /** Scans the same rows as {@link #scan}, in descending order. */
   Cursor<K, V> scanDown(@Nullable K from, @Nullable K toExclusive);
 }

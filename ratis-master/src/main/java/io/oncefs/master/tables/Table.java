@@ -1,11 +1,11 @@
 package io.oncefs.master.tables;
 
 /**
- * A table as the entry being applied sees it: committed rows overlaid with what the entry has
- * written so far.
+ * Reads and writes a table while an entry is applied. Reads see the entry's own writes over the
+ * committed rows.
  *
- * <p>Usable only by the thread and for the duration of {@link TableStore#apply}; any call outside
- * of it throws {@link IllegalStateException}. Readers use {@link TableStore#view}.
+ * <p>It may be used only within {@link TableStore#apply}, on that thread. Any other call throws
+ * {@link IllegalStateException}. Readers use {@link TableStore#view}.
  */
 public interface Table<K, V> extends Rows<K, V> {
   void put(K key, V value);

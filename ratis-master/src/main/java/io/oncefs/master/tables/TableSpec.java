@@ -3,14 +3,14 @@ package io.oncefs.master.tables;
 import java.util.regex.Pattern;
 
 /**
- * What a table is called and how its rows are written.
+ * Defines a table's name and encodings.
  *
- * <p>The name is part of the disk format: renaming a table loses its rows.
+ * <p>The name is part of the disk format, so renaming a table loses its rows.
  *
  * @param name lower-case letters, digits and {@code -}, at most 64 characters, unique in a store
- * @param kept whether what was read is kept in memory, to be read again
+ * @param cached whether rows are cached in memory after they are read
  */
-public record TableSpec<K, V>(String name, KeyCodec<K> keys, Codec<V> values, boolean kept) {
+public record TableSpec<K, V>(String name, KeyCodec<K> keys, Codec<V> values, boolean cached) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,63}");
 
   public TableSpec(String name, KeyCodec<K> keys, Codec<V> values) {
@@ -23,8 +23,8 @@ public record TableSpec<K, V>(String name, KeyCodec<K> keys, Codec<V> values, bo
     }
   }
 
-  /** The same table, whose rows are seldom read more than once. */
-  public TableSpec<K, V> readOnce() {
+  /** Returns this table without caching, for rows that are seldom read twice. */
+  public TableSpec<K, V> uncached() {
     return new TableSpec<>(name, keys, values, false);
   }
 }

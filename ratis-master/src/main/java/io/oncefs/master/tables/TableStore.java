@@ -3,41 +3,43 @@ package io.oncefs.master.tables;
 import java.nio.file.Path;
 
 /**
- * Ordered typed tables with one atomic write for each applied log entry.
+ * Stores ordered, typed tables, with one atomic write for each applied log entry.
  *
  * <p><b>What the caller may rely on.</b> After a crash the tables hold exactly the writes of the
- * entries up to {@link #applied}, whatever that is: never half an entry, never a gap. A suffix of
- * entries may be missing after a crash, because the replicated log holds them and hands them in
- * again; nothing that a {@link #checkpoint} held is ever missing.
+ * entries up to {@link #applied}, with no partial entry and no gap. A crash may lose a suffix of
+ * the entries, which the replicated log then applies again. It never loses an entry that a {@link
+ * #checkpoint} included.
  *
- * <p><b>What the caller must do.</b> Apply entries in the order of the log, each once, from one
- * thread at a time, and close every view and cursor before the store.
+ * <p><b>What the caller must do.</b> Apply entries in log order, each once, from one thread at a
+ * time. Close every view and cursor before the store.
  *
- * <p>Storage that fails throws {@link TableStoreException}; the process must stop then, since what
- * was written is not known.
+ * <p>A storage failure throws {@link TableStoreException}. The process must then stop, because it
+ * is unknown what was written.
  */
 public interface TableStore extends AutoCloseable {
   /**
-   * The table of that spec. Tables are created by naming them; the same name always means the same
-   * rows.
+   * Returns a table, which is created on first use. The same name always refers to the same rows.
    */
   <K, V> Table<K, V> table(TableSpec<K, V> spec);
 
   /**
-   * Runs the body; all it writes becomes visible and durable together with the position, or, if it
-   * throws, not at all (the exception is passed on and {@link #applied} stays).
+   * Runs the body, and commits its writes atomically with the position. If the body throws, nothing
+   * is written, {@link #applied} is unchanged, and the exception propagates.
    *
    * @throws IllegalStateException if the position is not ahead of {@link #applied}
    */
   void apply(AppliedPosition position, Runnable body);
 
   /**
-   * The position of the last applied entry; {@link AppliedPosition#NOTHING} in a new store. Any
-   * thread.
+   * Returns the position of the last applied entry; {@link AppliedPosition#NOTHING} in a new store.
+   * Thread-safe.
    */
   AppliedPosition applied();
 
-  /** Everything applied so far, frozen. Any thread, but not from within {@link #apply}. */
+  /**
+   * Returns a point-in-time view of all applied entries. Thread-safe, but must not be called within
+   * {@link #apply}.
+   */
   ReadView view();
 
   /**
@@ -48,15 +50,15 @@ public interface TableStore extends AutoCloseable {
   void checkpoint(Path directory);
 
   /**
-   * Reads all that is in files, which checkpoints share; by any thread.
+   * Verifies the table files, which checkpoints share. Thread-safe.
    *
-   * @throws TableStoreException if some of it is damaged
+   * @throws TableStoreException if a file is damaged
    */
   void verify();
 
   /**
-   * Replaces everything by what a checkpoint holds, at once; the checkpoint stays as it is. Called
-   * by the applying thread between entries. Views opened before keep showing what they showed.
+   * Atomically replaces all contents with those of a checkpoint, which stays unchanged. Must be
+   * called by the applying thread between entries. Existing views are not affected.
    */
   void restore(Path checkpoint);
 

@@ -3,7 +3,7 @@ package io.oncefs.master.tables;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage below the tables failed; what it holds is known again only after it has been
+ * Signals that the storage below the tables has failed. Its contents are unknown until it is
  * reopened.
  */
 public final class TableStoreException extends IllegalStateException {
@@ -13,7 +13,7 @@ public final class TableStoreException extends IllegalStateException {
     super(message, cause);
   }
 
-  /** What failed and why, in one line. */
+  /** Returns the message and its cause in one line. */
   public String explanation() {
     Throwable cause = getCause();
     return getMessage() + (cause == null ? "" : ": " + cause.getMessage());

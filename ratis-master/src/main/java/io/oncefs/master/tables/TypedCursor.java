@@ -2,7 +2,7 @@ package io.oncefs.master.tables;
 
 import java.util.Arrays;
 
-/** Walks the rows between two stored keys and decodes them. */
+/** Iterates over the rows between two stored keys, and decodes them. */
 final class TypedCursor<K, V> implements Cursor<K, V> {
   private enum State {
     BEFORE,

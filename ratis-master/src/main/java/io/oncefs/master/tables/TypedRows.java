@@ -3,24 +3,24 @@ package io.oncefs.master.tables;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Typed reading over rows of bytes. */
+/** Reads one table from raw rows, and decodes its keys and values. */
 final class TypedRows<K, V> implements Rows<K, V> {
   private final ByteReader bytes;
   private final KeySpace<K> keys;
   private final Codec<V> values;
-  private final boolean kept;
+  private final boolean cached;
 
   TypedRows(ByteReader bytes, TableSpec<K, V> spec, KeySpace<K> keys) {
     this.bytes = bytes;
     this.keys = keys;
     this.values = spec.values();
-    this.kept = spec.kept();
+    this.cached = spec.cached();
   }
 
   @Override
   public @Nullable V get(K key) {
     byte[] stored = keys.stored(key);
-    if (kept) {
+    if (cached) {
       return bytes.get(stored, values);
     }
     byte[] row = bytes.get(stored);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A table within whatever entry is being applied. */
+/** Implements a {@link Table} on the write of whichever entry is being applied. */
 final class TypedTable<K, V> implements Table<K, V> {
   private final TableSpec<K, V> spec;
   private final KeySpace<K> keys;

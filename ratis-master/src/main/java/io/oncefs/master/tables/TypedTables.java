@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed tables over one ordered space of bytes: the half of a {@link TableStore} that is the same
- * for every engine.
+ * Implements typed tables on a {@link ByteStore}. It is the part of a {@link TableStore} that all
+ * engines share.
  */
 public final class TypedTables implements TableStore {
   private final ByteStore bytes;
@@ -67,7 +67,7 @@ public final class TypedTables implements TableStore {
   @Override
   public ReadView view() {
     OpenEntry open = current;
-    if (open != null && open.isMine()) {
+    if (open != null && open.isOwnedByCurrentThread()) {
       throw new IllegalStateException("an entry reads its tables, not a view");
     }
     return new TypedView(bytes.view());

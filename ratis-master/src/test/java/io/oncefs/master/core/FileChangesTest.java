@@ -374,7 +374,7 @@ class FileChangesTest {
   @Test
   void onlyAFileChangeMakesTheTablesUnreadableForFormat1() {
     TableSpec<String, Long> countersOfFormat1 =
-        new TableSpec<>("counters", KeyCodecs.text(), Keys.NUMBER).readOnce();
+        new TableSpec<>("counters", KeyCodecs.text(), Keys.NUMBER).uncached();
     Supplier<Long> read =
         () ->
             state.look(

@@ -194,9 +194,9 @@ class NamespaceModelTest {
     }
 
     private void compareListings(FileTree tree, FileRow directory) {
-      assertEquals(tree.children(directory.id(), "a", 1), known.of(tree, directory, "a", 1));
+      assertEquals(tree.children(directory.id(), "a", 1), known.children(tree, directory, "a", 1));
       List<FileRow> children = tree.children(directory.id(), "", 9);
-      assertEquals(children, known.of(tree, directory, "", 9));
+      assertEquals(children, known.children(tree, directory, "", 9));
       children.stream().filter(FileRow::directory).forEach(each -> compareListings(tree, each));
     }
 

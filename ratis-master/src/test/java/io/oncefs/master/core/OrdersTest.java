@@ -195,14 +195,14 @@ class OrdersTest {
         state.look(
             rows ->
                 new RepairRound(2)
-                    .look(
+                    .step(
                         new RepairRound.View(
                             rows,
                             Map.of(),
                             Map.of(
-                                store(1), ServerState.GOOD,
-                                store(2), ServerState.GOOD,
-                                store(4), ServerState.AWAY),
+                                store(1), ServerState.HEALTHY,
+                                store(2), ServerState.HEALTHY,
+                                store(4), ServerState.OFFLINE),
                             Map.of(),
                             new PendingCopies(),
                             Map.of(),

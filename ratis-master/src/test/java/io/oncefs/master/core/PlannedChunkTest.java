@@ -158,8 +158,8 @@ class PlannedChunkTest {
 
   @Test
   void whatIsPlannedCanBeLookedUpByWhatItFollows() {
-    assertNull(state.look(rows -> new ChunkIndex(rows).plannedBehind(tail)));
+    assertNull(state.look(rows -> new ChunkIndex(rows).plannedSuccessor(tail)));
     ChunkId planned = plan();
-    assertEquals(planned, state.look(rows -> new ChunkIndex(rows).plannedBehind(tail)));
+    assertEquals(planned, state.look(rows -> new ChunkIndex(rows).plannedSuccessor(tail)));
   }
 }

@@ -206,7 +206,8 @@ class TransactionsTest {
     assertEquals(
         Long.valueOf(state.nowMillis()),
         state.look(
-            rows -> new ChunkIndex(rows).firstExtents(target, 1).get(0).chunk().ledMillis()));
+            rows ->
+                new ChunkIndex(rows).firstExtents(target, 1).get(0).chunk().clusterTimeMillis()));
   }
 
   @Test

@@ -125,7 +125,7 @@ class ValidByStoreTest {
   }
 
   private boolean isKnown() {
-    return state.look(rows -> new ChunkIndex(rows).isValidKnown());
+    return state.look(rows -> new ChunkIndex(rows).hasValidReplicaIndex());
   }
 
   private static List<ChunkId> walked(List<ChunkRow> all, int store) {

@@ -19,7 +19,7 @@ class ClusterTimeTest {
       new World(new MaintenanceSettings(KEPT_MILLIS, 30_000, 4, 60_000, 0.1));
 
   private long trashed() {
-    return new TableViews(world.members.get(0).tables()).look(Counts::of).trashed();
+    return new TableViews(world.members.get(0).tables()).read(Counts::of).trashed();
   }
 
   @Test

@@ -88,7 +88,7 @@ class BalancePolicyTest {
 
     @Override
     public ServerState state(StoreId store) {
-      return ServerState.GOOD;
+      return ServerState.HEALTHY;
     }
 
     @Override
@@ -107,7 +107,7 @@ class BalancePolicyTest {
     }
 
     @Override
-    public boolean isDoubted(StoreId store, ChunkId chunk) {
+    public boolean isSuspect(StoreId store, ChunkId chunk) {
       return false;
     }
 
@@ -130,7 +130,7 @@ class BalancePolicyTest {
         if (move != null) {
           List<StoreId> more = new ArrayList<>(before);
           more.add(move.to());
-          StoreId from = RepairPolicy.oneTooMany(row.id(), more, this);
+          StoreId from = RepairPolicy.chooseExcess(row.id(), more, this);
           assertEquals(move.from(), from, "what is planned is what the repair does");
           assertFalse(from.equals(move.to()), "the copy itself stays");
           more.remove(from);

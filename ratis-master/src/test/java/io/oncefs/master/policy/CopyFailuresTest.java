@@ -20,7 +20,7 @@ class CopyFailuresTest {
   }
 
   private void refuse(int chunk, long second) {
-    refusals.refused(STORE, new ChunkId(chunk), second * SECOND);
+    refusals.failed(STORE, new ChunkId(chunk), second * SECOND);
   }
 
   @Test
@@ -53,7 +53,7 @@ class CopyFailuresTest {
   @Test
   void chunksThatNobodyCouldCopySayNothingOfTheServer() {
     for (int chunk = 1; chunk <= 3; chunk++) {
-      refusals.foundNothing(STORE, new ChunkId(chunk), 0);
+      refusals.failedWithoutSource(STORE, new ChunkId(chunk), 0);
       assertFalse(mayTake(STORE, chunk, 9));
     }
     assertTrue(mayTake(STORE, 4, 0));

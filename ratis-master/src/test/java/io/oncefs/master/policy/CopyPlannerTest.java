@@ -56,7 +56,7 @@ class CopyPlannerTest {
     state.apply(
         new Command.RegisterServer(
             store(number), new Generation(1), 0, "host" + number + ":9650", "", rack, null));
-    states.put(store(number), ServerState.GOOD);
+    states.put(store(number), ServerState.HEALTHY);
     targets.put(store(number), new Target(store(number), rack, freeBytes, CAPACITY, 0));
   }
 
@@ -66,7 +66,7 @@ class CopyPlannerTest {
     state.apply(
         new Command.RegisterServer(
             store(number), new Generation(1), 0, host + ":" + number, host + ":9", "", null));
-    states.put(store(number), ServerState.GOOD);
+    states.put(store(number), ServerState.HEALTHY);
     targets.put(store(number), new Target(store(number), "", freeBytes, CAPACITY, 0));
   }
 
@@ -90,7 +90,7 @@ class CopyPlannerTest {
     }
     disk(41, CAPACITY);
     ChunkId chunk = sealed("/a", 11, 41);
-    states.put(store(41), ServerState.GONE);
+    states.put(store(41), ServerState.LOST);
     targets.remove(store(41));
     assertEquals(List.of(new CopyPlan(chunk, candidate(21, 1))), planned());
   }
@@ -115,7 +115,7 @@ class CopyPlannerTest {
 
   private List<CopyPlan> planned(int chunks) {
     reads.clear();
-    return state.look(rows -> round.look(view(counted(rows)), looked -> looked == chunks)).stream()
+    return state.look(rows -> round.step(view(counted(rows)), looked -> looked == chunks)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())
@@ -137,15 +137,15 @@ class CopyPlannerTest {
     new ServerList(new Registry(rows))
         .servers()
         .forEach(each -> registered.put(each.store(), each));
-    PendingCopies transit = new PendingCopies();
+    PendingCopies pendingCopies = new PendingCopies();
     return new RepairRound.View(
         rows,
         registered,
         states,
         targets,
-        transit,
+        pendingCopies,
         Map.of(),
-        new BalancePolicy(targets, transit, 0.1),
+        new BalancePolicy(targets, pendingCopies, 0.1),
         (store, chunk) -> paused.contains(store),
         (store, chunk) -> false,
         (row, leaving) -> true);

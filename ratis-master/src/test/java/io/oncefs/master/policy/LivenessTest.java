@@ -107,14 +107,14 @@ class LivenessTest {
 
   @Test
   void aServerIsSettledSixLeasesAfterItsStart() {
-    assertTrue(liveness.isSettled(STORE, 5), "nobody here saw it start");
+    assertTrue(liveness.isWarm(STORE, 5), "nobody here saw it start");
     liveness.started(STORE, 6);
-    assertFalse(liveness.isSettled(STORE, 6 + 60));
-    assertTrue(liveness.isSettled(STORE, 6 + 61));
+    assertFalse(liveness.isWarm(STORE, 6 + 60));
+    assertTrue(liveness.isWarm(STORE, 6 + 61));
   }
 
   private void heard(long now) {
-    liveness.heard(new HeartbeatReport(STORE, new Generation(1), 100, 50, 2, 4), now);
+    liveness.onHeartbeat(new HeartbeatReport(STORE, new Generation(1), 100, 50, 2, 4), now);
   }
 
   private void run(long from, long to) {

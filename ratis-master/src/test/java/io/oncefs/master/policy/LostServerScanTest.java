@@ -42,7 +42,7 @@ class LostServerScanTest {
   void chunks() {
     for (int i = 1; i <= SERVERS; i++) {
       state.register(i, 1);
-      states.put(store(i), ServerState.GOOD);
+      states.put(store(i), ServerState.HEALTHY);
     }
     for (int i = 0; i < OTHERS; i++) {
       sealed("/other" + i, 1, 2, 3);
@@ -91,7 +91,7 @@ class LostServerScanTest {
 
   /** In one call that looks at one chunk of the round. */
   private List<ChunkId> planned(RepairRound round) {
-    return state.look(rows -> round.look(view(rows), looked -> true)).stream()
+    return state.look(rows -> round.step(view(rows), looked -> true)).stream()
         .filter(Command.PlanCopies.class::isInstance)
         .map(Command.PlanCopies.class::cast)
         .flatMap(each -> each.plans().stream())
@@ -103,15 +103,15 @@ class LostServerScanTest {
   void eachIsFoundOnceAndAgainIfTheServerIsLostAgain() {
     LostServerScan walk = new LostServerScan();
     assertEquals(List.of(), step(walk, 4));
-    states.put(store(LOST), ServerState.GONE);
+    states.put(store(LOST), ServerState.LOST);
     assertEquals(onTheLost.subList(0, 4), step(walk, 4));
     assertEquals(onTheLost.subList(4, 8), step(walk, 4));
     assertEquals(List.of(), step(walk, 0));
     assertEquals(onTheLost.subList(8, 10), step(walk, 4));
     assertEquals(List.of(), step(walk, 4));
-    states.put(store(LOST), ServerState.GOOD);
+    states.put(store(LOST), ServerState.HEALTHY);
     assertEquals(List.of(), step(walk, 4));
-    states.put(store(LOST), ServerState.GONE);
+    states.put(store(LOST), ServerState.LOST);
     assertEquals(onTheLost.subList(0, 4), step(walk, 4));
   }
 

@@ -11,7 +11,7 @@ import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.Fixture;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.model.Command;
 import io.oncefs.master.model.CopyPlan;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
@@ -31,7 +31,7 @@ class PendingCopiesTest {
 
   private final Fixture state = new Fixture();
   private final Liveness liveness = new Liveness(LEASE, LEASE, 0);
-  private final PendingCopies transit = new PendingCopies();
+  private final PendingCopies pendingCopies = new PendingCopies();
   private ChunkId chunk;
   private long now;
 
@@ -42,15 +42,15 @@ class PendingCopiesTest {
     state.seal(chunk, AT, 1, 2, 3);
     beat();
     look();
-    transit.goes(FROM, chunk, AT.length());
-    transit.comes(TO, chunk, AT.length());
+    pendingCopies.addOutgoing(FROM, chunk, AT.length());
+    pendingCopies.addIncoming(TO, chunk, AT.length());
     state.apply(new Command.PlanCopies(List.of(new CopyPlan(chunk, candidate(4, 1)))));
   }
 
   private void beat() {
     now++;
     for (StoreId each : List.of(FROM, TO)) {
-      liveness.heard(new HeartbeatReport(each, new Generation(1), 100, 50, 1, 4), now);
+      liveness.onHeartbeat(new HeartbeatReport(each, new Generation(1), 100, 50, 1, 4), now);
     }
   }
 
@@ -58,13 +58,13 @@ class PendingCopiesTest {
     now++;
     state.look(
         rows -> {
-          transit.look(rows, liveness, now);
+          pendingCopies.refresh(rows, liveness, now);
           return null;
         });
   }
 
   private void settle(StoreId store, Kind kind) {
-    Copy copy = new Copy(store, chunk.value());
+    ReplicaKey copy = new ReplicaKey(store, chunk.value());
     var orders = kind == Kind.DROPPED ? ChunkTables.GARBAGE : ChunkTables.ARRIVING;
     long number = state.look(rows -> rows.rows(orders).get(copy));
     state.apply(
@@ -73,7 +73,8 @@ class PendingCopiesTest {
 
   private void assertMoving(long going, long coming) {
     assertEquals(
-        List.of(going, coming), List.of(transit.goingBytes(FROM, OTHER), transit.comingBytes(TO)));
+        List.of(going, coming),
+        List.of(pendingCopies.outgoingBytes(FROM, OTHER), pendingCopies.incomingBytes(TO)));
   }
 
   @Test
@@ -102,7 +103,7 @@ class PendingCopiesTest {
 
   @Test
   void whoseReplicaGoesIsAskedWithoutThatReplica() {
-    assertEquals(0, transit.goingBytes(FROM, chunk));
+    assertEquals(0, pendingCopies.outgoingBytes(FROM, chunk));
     assertMoving(20, 20);
   }
 

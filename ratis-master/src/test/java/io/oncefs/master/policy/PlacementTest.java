@@ -10,9 +10,9 @@ import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.model.Candidate;
 import io.oncefs.master.model.ServerRow;
-import io.oncefs.master.policy.Placement.Before;
+import io.oncefs.master.policy.Placement.PreviousChunk;
+import io.oncefs.master.policy.Placement.Request;
 import io.oncefs.master.policy.Placement.Site;
-import io.oncefs.master.policy.Placement.Wish;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ class PlacementTest {
     add(2, "a", 0);
     add(3, "b", 50);
     add(4, "c", 90);
-    List<Integer> chosen = choose(3, 2, (Before) null, 1);
+    List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertTrue(chosen.containsAll(List.of(3, 4)), chosen::toString);
   }
 
@@ -46,7 +46,7 @@ class PlacementTest {
     for (int i = 1; i <= 6; i++) {
       add(i, "a", i * 10);
     }
-    assertEquals(Set.of(1, 2, 3), new HashSet<>(choose(3, 2, (Before) null, 1)));
+    assertEquals(Set.of(1, 2, 3), new HashSet<>(choose(3, 2, (PreviousChunk) null, 1)));
   }
 
   @Test
@@ -56,7 +56,7 @@ class PlacementTest {
     }
     Set<Integer> primaries = new HashSet<>();
     for (long entropy = 0; entropy < 50; entropy++) {
-      primaries.add(choose(3, 2, (Before) null, entropy).get(0));
+      primaries.add(choose(3, 2, (PreviousChunk) null, entropy).get(0));
     }
     assertEquals(Set.of(1, 2, 3), primaries);
   }
@@ -80,11 +80,11 @@ class PlacementTest {
     addLeading(2, 3);
     addLeading(3, 4);
     for (long entropy = 0; entropy < 50; entropy++) {
-      assertEquals(1, choose(3, 2, new Before(store(1), false), entropy).get(0));
+      assertEquals(1, choose(3, 2, new PreviousChunk(store(1), false), entropy).get(0));
     }
     sites.set(0, leading(1, 5));
     for (long entropy = 0; entropy < 50; entropy++) {
-      assertEquals(2, choose(3, 2, new Before(store(1), false), entropy).get(0));
+      assertEquals(2, choose(3, 2, new PreviousChunk(store(1), false), entropy).get(0));
     }
   }
 
@@ -97,7 +97,7 @@ class PlacementTest {
       assertEquals(3, choose(3, 2, 2, entropy).get(0));
     }
     sites.subList(1, 3).clear();
-    assertEquals(List.of(1), choose(1, 1, (Before) null, 7));
+    assertEquals(List.of(1), choose(1, 1, (PreviousChunk) null, 7));
   }
 
   @Test
@@ -106,9 +106,9 @@ class PlacementTest {
     add(2, "a", 0);
     addUntrusted(3);
     addUntrusted(4);
-    assertEquals(Set.of(1, 2), new HashSet<>(choose(3, 2, (Before) null, 1)));
+    assertEquals(Set.of(1, 2), new HashSet<>(choose(3, 2, (PreviousChunk) null, 1)));
     sites.remove(1);
-    List<Integer> chosen = choose(3, 2, (Before) null, 1);
+    List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertEquals(2, chosen.size());
     assertEquals(1, chosen.get(0), "and is not the primary");
   }
@@ -123,7 +123,7 @@ class PlacementTest {
         add(i, "rack" + random.nextInt(racks), random.nextInt(100));
       }
       int goal = 1 + random.nextInt(5);
-      List<Integer> chosen = choose(goal, 1, (Before) null, seed);
+      List<Integer> chosen = choose(goal, 1, (PreviousChunk) null, seed);
       assertEquals(Math.min(goal, sites.size()), chosen.size());
       assertEquals(chosen.size(), new HashSet<>(chosen).size());
       Map<String, Long> taken = perRack(chosen);
@@ -150,7 +150,7 @@ class PlacementTest {
     add(1, "a", 0);
     sites.add(new Site(server(2, "a"), true, true, 4 * CHUNK - 1, 0, 0));
     sites.add(new Site(server(3, "a"), true, true, 4 * CHUNK, 0, 0));
-    assertEquals(Set.of(1, 3), new HashSet<>(choose(3, 1, (Before) null, 1)));
+    assertEquals(Set.of(1, 3), new HashSet<>(choose(3, 1, (PreviousChunk) null, 1)));
   }
 
   @Test
@@ -161,8 +161,8 @@ class PlacementTest {
     Map<List<Integer>, Integer> together = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
       company = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
-      List<Integer> chosen = choose(3, 2, (Before) null, client);
-      assertEquals(chosen, choose(3, 2, (Before) null, -client), "whatever the entropy");
+      List<Integer> chosen = choose(3, 2, (PreviousChunk) null, client);
+      assertEquals(chosen, choose(3, 2, (PreviousChunk) null, -client), "whatever the entropy");
       assertEquals(3, perRack(chosen).size());
       together.merge(chosen.subList(0, 1), 1, Integer::sum);
     }
@@ -176,31 +176,31 @@ class PlacementTest {
       add(i, "a", 0);
     }
     company = PlacementAffinity.of(new Id128(7, 7));
-    List<Integer> chosen = choose(3, 2, (Before) null, 1);
+    List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     sites.removeIf(site -> !chosen.contains((int) site.server().store().id().low()));
-    assertEquals(chosen, choose(3, 2, (Before) null, 2));
+    assertEquals(chosen, choose(3, 2, (PreviousChunk) null, 2));
   }
 
   @Test
   void whoHasFarMoreToDoThanOthersIsNoCompany() {
     company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
     for (int i = 1; i <= 6; i++) {
-      add(i, "a", i <= 3 ? Placement.AHEAD_MAX - 1 : 0);
+      add(i, "a", i <= 3 ? Placement.AFFINITY_EXCESS_MAX - 1 : 0);
     }
-    assertEquals(List.of(1, 2, 3), choose(3, 2, (Before) null, 1));
-    sites.set(1, new Site(server(2, "a"), true, true, 100 * GIB, Placement.AHEAD_MAX, 0));
-    assertFalse(choose(3, 2, (Before) null, 1).contains(2));
+    assertEquals(List.of(1, 2, 3), choose(3, 2, (PreviousChunk) null, 1));
+    sites.set(1, new Site(server(2, "a"), true, true, 100 * GIB, Placement.AFFINITY_EXCESS_MAX, 0));
+    assertFalse(choose(3, 2, (PreviousChunk) null, 1).contains(2));
   }
 
   @Test
   void whoLeadsFarMoreThanOthersDoesNotLeadForCompany() {
     company = PlacementAffinity.after(List.of(store(1), store(2), store(3)));
-    addLeading(1, Placement.AHEAD_MAX);
+    addLeading(1, Placement.AFFINITY_EXCESS_MAX);
     addLeading(2, 1);
     addLeading(3, 1);
-    assertEquals(1, choose(3, 2, (Before) null, 1).get(0));
+    assertEquals(1, choose(3, 2, (PreviousChunk) null, 1).get(0));
     sites.set(2, leading(3, 0));
-    assertEquals(2, choose(3, 2, (Before) null, 1).get(0));
+    assertEquals(2, choose(3, 2, (PreviousChunk) null, 1).get(0));
   }
 
   /** A new or a larger one among older ones takes its share of clients, not all of them. */
@@ -212,7 +212,7 @@ class PlacementTest {
     Map<Integer, Integer> led = new HashMap<>();
     for (int client = 0; client < 1_000; client++) {
       company = PlacementAffinity.of(new Id128(7, client * 0x9E3779B97F4A7C15L));
-      led.merge(choose(3, 2, (Before) null, client).get(0), 1, Integer::sum);
+      led.merge(choose(3, 2, (PreviousChunk) null, client).get(0), 1, Integer::sum);
     }
     assertTrue(Collections.max(led.values()) < 2 * 1_000 / 5, led::toString);
   }
@@ -223,7 +223,7 @@ class PlacementTest {
     for (int i = 1; i <= 5; i++) {
       sites.add(new Site(server(i, "a"), true, true, (i == 2 ? 49 : 100) * GIB, 0, 0));
     }
-    List<Integer> chosen = choose(3, 2, (Before) null, 1);
+    List<Integer> chosen = choose(3, 2, (PreviousChunk) null, 1);
     assertTrue(chosen.containsAll(List.of(1, 3)), chosen::toString);
     assertFalse(chosen.contains(2));
   }
@@ -256,7 +256,7 @@ class PlacementTest {
     }
     Set<Integer> used = new HashSet<>();
     for (long entropy = 0; entropy < 50; entropy++) {
-      List<Integer> chosen = choose(5, 2, (Before) null, entropy);
+      List<Integer> chosen = choose(5, 2, (PreviousChunk) null, entropy);
       assertEquals(List.of(0, 1, 2), chosen.stream().map(disk -> disk / 3).sorted().toList());
       used.addAll(chosen);
     }
@@ -271,16 +271,16 @@ class PlacementTest {
           new ServerRow(store(host), new Generation(1), "h" + host + ":1", "localhost:3", "", 0);
       sites.add(new Site(row, true, true, 100 * GIB, 0, 0));
     }
-    assertEquals(3, choose(3, 2, (Before) null, 0).size());
+    assertEquals(3, choose(3, 2, (PreviousChunk) null, 0).size());
   }
 
   private List<Integer> choose(int goal, int minimum, Integer notFirst, long entropy) {
     return choose(
-        goal, minimum, notFirst == null ? null : new Before(store(notFirst), true), entropy);
+        goal, minimum, notFirst == null ? null : new PreviousChunk(store(notFirst), true), entropy);
   }
 
-  private List<Integer> choose(int goal, int minimum, Before before, long entropy) {
-    return Placement.choose(sites, new Wish(goal, minimum, CHUNK, before, company), entropy)
+  private List<Integer> choose(int goal, int minimum, PreviousChunk before, long entropy) {
+    return Placement.choose(sites, new Request(goal, minimum, CHUNK, before, company), entropy)
         .stream()
         .map(Candidate::store)
         .map(store -> (int) store.id().low())

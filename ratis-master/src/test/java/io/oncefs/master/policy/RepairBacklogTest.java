@@ -17,7 +17,7 @@ class RepairBacklogTest {
   }
 
   private void remember(long number, int missing, int left) {
-    backlog.remember(chunk(number), new ReplicaNeed.Copies(missing, left));
+    backlog.update(chunk(number), new ReplicaNeed.Copies(missing, left));
   }
 
   /** What one offer comes to if none is taken. */
@@ -35,7 +35,7 @@ class RepairBacklogTest {
     remember(3, 1, 2);
     assertEquals(List.of(chunk(2), chunk(3), chunk(1)), offered());
     remember(1, 2, 1);
-    backlog.remember(chunk(2), new ReplicaNeed.None());
+    backlog.update(chunk(2), new ReplicaNeed.None());
     assertEquals(List.of(chunk(1), chunk(3)), offered());
   }
 
@@ -50,7 +50,7 @@ class RepairBacklogTest {
 
   @Test
   void howeverManyAreRememberedAnotherThatIsWorseOffFindsAPlace() {
-    int most = backlog.room();
+    int most = backlog.remainingCapacity();
     for (int i = 1; i <= most; i++) {
       remember(i, 1, 2);
     }

@@ -41,7 +41,7 @@ class RepairPolicyTest {
       new RepairPolicy.Servers() {
         @Override
         public ServerState state(StoreId store) {
-          return servers.getOrDefault(store, ServerState.GOOD);
+          return servers.getOrDefault(store, ServerState.HEALTHY);
         }
 
         @Override
@@ -65,7 +65,7 @@ class RepairPolicyTest {
         }
 
         @Override
-        public boolean isDoubted(StoreId store, ChunkId chunk) {
+        public boolean isSuspect(StoreId store, ChunkId chunk) {
           return doubted.contains(store);
         }
       };
@@ -113,44 +113,44 @@ class RepairPolicyTest {
 
   @Test
   void aServerThatIsAwayForALittleIsWaitedFor() {
-    server(3, ServerState.AWAY);
+    server(3, ServerState.OFFLINE);
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
   void withOneGoodReplicaLeftNobodyIsWaitedFor() {
-    server(2, ServerState.AWAY);
-    server(3, ServerState.AWAY);
+    server(2, ServerState.OFFLINE);
+    server(3, ServerState.OFFLINE);
     assertEquals(new ReplicaNeed.Copies(2, 1), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
   void whatWasLostIsMadeAnew() {
-    server(3, ServerState.GONE);
+    server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.Copies(1, 2), need(chunk(3, 1, 2, 3)));
-    server(2, ServerState.GONE);
+    server(2, ServerState.LOST);
     assertEquals(new ReplicaNeed.Copies(2, 1), need(chunk(3, 1, 2, 3)));
   }
 
   @Test
   void whatIsOnItsWayIsWaitedFor() {
-    server(3, ServerState.GONE);
+    server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.None(), need(chunk(4, 1, 2, 3)));
-    server(4, ServerState.GONE);
+    server(4, ServerState.LOST);
     assertEquals(new ReplicaNeed.Copies(1, 2), need(chunk(4, 1, 2, 3)));
   }
 
   @Test
   void fromNothingNothingIsCopied() {
-    server(1, ServerState.GONE);
-    server(2, ServerState.AWAY);
+    server(1, ServerState.LOST);
+    server(2, ServerState.OFFLINE);
     assertEquals(new ReplicaNeed.None(), need(chunk(2, 1, 2)));
   }
 
   @Test
   void whatIsLeftIsWhatCanBeCopiedAndMayBeWhole() {
-    server(2, ServerState.GONE);
-    server(3, ServerState.LEAVING);
+    server(2, ServerState.LOST);
+    server(3, ServerState.DECOMMISSIONING);
     assertEquals(new ReplicaNeed.Copies(2, 2), need(chunk(3, 1, 2, 3)));
     doubted.add(store(1));
     assertEquals(new ReplicaNeed.Copies(2, 1), need(chunk(3, 1, 2, 3)));
@@ -160,18 +160,18 @@ class RepairPolicyTest {
 
   @Test
   void theLostAreLetGoOfOnlyOnceThereAreEnoughGoodOnes() {
-    server(3, ServerState.GONE);
+    server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.Dismissal(store(3), GOAL), need(chunk(4, 1, 2, 3, 4)));
   }
 
   @Test
   void aServerThatIsToBeEmptiedIsASourceAndThenGoes() {
-    server(1, ServerState.LEAVING);
-    server(2, ServerState.GONE);
-    server(3, ServerState.GONE);
+    server(1, ServerState.DECOMMISSIONING);
+    server(2, ServerState.LOST);
+    server(3, ServerState.LOST);
     assertEquals(new ReplicaNeed.Copies(3, 1), need(chunk(3, 1, 2, 3)));
     servers.clear();
-    server(1, ServerState.LEAVING);
+    server(1, ServerState.DECOMMISSIONING);
     assertEquals(new ReplicaNeed.Dismissal(store(1), GOAL), need(chunk(4, 1, 2, 3, 4)));
   }
 
@@ -199,11 +199,11 @@ class RepairPolicyTest {
 
   @Test
   void aServerInMaintenanceIsWaitedForWhileTheMinimumIsElsewhere() {
-    server(3, ServerState.RESTING_SILENT);
+    server(3, ServerState.MAINTENANCE_OFFLINE);
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1, 2, 3)));
-    server(2, ServerState.GONE);
+    server(2, ServerState.LOST);
     assertEquals(new ReplicaNeed.Copies(1, 1), need(chunk(3, 1, 2, 3)));
-    server(2, ServerState.RESTING);
+    server(2, ServerState.MAINTENANCE);
     assertEquals(new ReplicaNeed.Copies(1, 2), need(chunk(3, 1, 2, 3)));
     assertEquals(new ReplicaNeed.None(), need(chunk(4, 1, 2, 3)), "one is on its way");
     assertEquals(new ReplicaNeed.None(), need(chunk(4, 1, 2, 3, 4)), "none goes meanwhile");
@@ -213,11 +213,11 @@ class RepairPolicyTest {
 
   @Test
   void whatAServerHasYetToConfirmIsNotWaitedForWhileItIsAwayInMaintenance() {
-    server(2, ServerState.RESTING);
-    server(3, ServerState.RESTING);
+    server(2, ServerState.MAINTENANCE);
+    server(3, ServerState.MAINTENANCE);
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1)), "they are about to");
-    server(2, ServerState.RESTING_SILENT);
-    server(3, ServerState.RESTING_SILENT);
+    server(2, ServerState.MAINTENANCE_OFFLINE);
+    server(3, ServerState.MAINTENANCE_OFFLINE);
     assertEquals(new ReplicaNeed.Copies(1, 1), need(chunk(3, 1)));
     assertEquals(new ReplicaNeed.None(), need(chunk(4, 1, 4)), "the minimum is elsewhere");
   }
@@ -261,8 +261,8 @@ class RepairPolicyTest {
 
   @Test
   void aServerThatCannotHaveBeenHeardOfYetIsWaitedFor() {
-    server(2, ServerState.UNHEARD);
-    server(3, ServerState.UNHEARD);
+    server(2, ServerState.UNKNOWN);
+    server(3, ServerState.UNKNOWN);
     assertEquals(new ReplicaNeed.None(), need(chunk(3, 1, 2, 3)));
     assertEquals(new ReplicaNeed.None(), need(chunk(4, 1, 2, 3, 4)), "nor is one too many");
   }

@@ -27,22 +27,22 @@ class RepairRoundTest {
   private final RepairRound round = new RepairRound(2);
 
   /** A round while the second server serves but does not count, and has this duty. */
-  private List<Command> round(AdminState duty) {
+  private List<Command> round(AdminState adminState) {
     List<Command> commands =
-        state.look(rows -> round.look(view(rows, duty), looked -> looked == 10));
+        state.look(rows -> round.step(view(rows, adminState), looked -> looked == 10));
     assertTrue(round.isComplete());
     return commands;
   }
 
-  private static RepairRound.View view(RowSource rows, AdminState duty) {
+  private static RepairRound.View view(RowSource rows, AdminState adminState) {
     return new RepairRound.View(
         rows,
         new ServerList(new Registry(rows))
             .servers().stream().collect(Collectors.toMap(ServerRow::store, each -> each)),
-        Map.of(store(1), ServerState.GOOD, store(2), ServerState.LEAVING),
+        Map.of(store(1), ServerState.HEALTHY, store(2), ServerState.DECOMMISSIONING),
         Map.of(),
         new PendingCopies(),
-        Map.of(store(1), AdminState.IN_SERVICE, store(2), duty),
+        Map.of(store(1), AdminState.IN_SERVICE, store(2), adminState),
         null,
         (store, chunk) -> false,
         (store, chunk) -> false,
@@ -53,7 +53,7 @@ class RepairRoundTest {
   void onlyAServerThatIsBeingEmptiedIsSaidToBeEmpty() {
     assertEquals(
         List.of(new Command.AssignDuty(store(2), AdminState.LEFT, 0)), round(AdminState.LEAVING));
-    assertFalse(round.isAllWell());
+    assertFalse(round.isClean());
     assertEquals(List.of(), round(AdminState.LEFT));
     assertEquals(List.of(), round(AdminState.IN_SERVICE));
   }
@@ -62,7 +62,7 @@ class RepairRoundTest {
     IntStream.rangeClosed(1, 3).forEach(each -> state.register(each, 1));
     state.openTail(state.create("/f"), null, candidate(1, 1), candidate(3, 1));
     assign(AdminState.LEAVING);
-    state.look(rows -> round.look(view(rows, AdminState.LEAVING), looked -> true));
+    state.look(rows -> round.step(view(rows, AdminState.LEAVING), looked -> true));
     assertFalse(round.isComplete());
   }
 
@@ -92,21 +92,21 @@ class RepairRoundTest {
     assign(AdminState.IN_SERVICE);
     assign(AdminState.LEAVING);
     assertEquals(List.of(), round(AdminState.LEAVING));
-    assertFalse(round.isAllWell(), "another round follows");
+    assertFalse(round.isClean(), "another round follows");
     assertEquals(
         List.of(new Command.AssignDuty(store(2), AdminState.LEFT, 0)), round(AdminState.LEAVING));
   }
 
-  private void assign(AdminState duty) {
-    state.apply(new Command.AssignDuty(store(2), duty, 0));
+  private void assign(AdminState adminState) {
+    state.apply(new Command.AssignDuty(store(2), adminState, 0));
   }
 
   @Test
   void aServerThatHasLeftAndRunsOnKeepsNoRoundGoing() {
     assertEquals(List.of(), round(AdminState.LEFT));
-    assertTrue(round.isAllWell(), "nothing can be there");
+    assertTrue(round.isClean(), "nothing can be there");
     assertEquals(List.of(), round(AdminState.FORGOTTEN));
-    assertFalse(round.isAllWell(), "nobody has seen that it was emptied");
+    assertFalse(round.isClean(), "nobody has seen that it was emptied");
   }
 
   @Test

@@ -19,21 +19,21 @@ class RepairScheduleTest {
   /** From when on it is under way again, asked each second; -1 if not within this time. */
   private long begins(long from, long within, String grounds) {
     for (long second = from + 1; second <= from + within; second++) {
-      assertTrue(pace.isToBeAsked(seconds(second)));
-      pace.begin(seconds(second), grounds);
-      if (pace.isUnderWay()) {
+      assertTrue(pace.isCheckDue(seconds(second)));
+      pace.beginIfDue(seconds(second), grounds);
+      if (pace.isRunning()) {
         return second;
       }
-      assertFalse(pace.isToBeAsked(seconds(second) + 1), "once a second is enough");
+      assertFalse(pace.isCheckDue(seconds(second) + 1), "once a second is enough");
     }
     return -1;
   }
 
   @Test
   void whatWasAmissIsLookedAtAgainSoon() {
-    assertTrue(pace.isUnderWay());
+    assertTrue(pace.isRunning());
     pace.end(seconds(100), !WELL);
-    assertFalse(pace.isToBeAsked(seconds(100)));
+    assertFalse(pace.isCheckDue(seconds(100)));
     assertEquals(101, begins(100, 9, "same"));
     pace.end(seconds(200), !WELL);
     assertEquals(201, begins(200, 9, "same"));

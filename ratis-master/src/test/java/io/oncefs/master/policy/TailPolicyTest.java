@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class TailPolicyTest {
   private final Map<StoreId, Long> generations = new HashMap<>();
   private final Set<StoreId> expired = new HashSet<>();
-  private final Map<StoreId, AdminState> duties = new HashMap<>();
+  private final Map<StoreId, AdminState> adminStates = new HashMap<>();
   private int trusted = 3;
 
   @BeforeEach
@@ -61,7 +61,7 @@ class TailPolicyTest {
   void aTailWhoseServersAreAllAwayWaitsForOneOfThem() {
     expired.addAll(List.of(store(1), store(2), store(3)));
     generations.put(store(1), 2L);
-    duties.put(store(2), AdminState.LEAVING);
+    adminStates.put(store(2), AdminState.LEAVING);
     assertEquals(List.of(), overdue(chunk(1, 2, 3)));
     expired.remove(store(2));
     assertReason(SealReason.PRIMARY_RESTARTED, chunk(1, 2, 3));
@@ -76,7 +76,7 @@ class TailPolicyTest {
 
   @Test
   void aTailOnAServerThatIsToBeEmptiedIsSealedIfThereIsRoomElsewhere() {
-    duties.put(store(2), AdminState.LEAVING);
+    adminStates.put(store(2), AdminState.LEAVING);
     assertReason(SealReason.REQUESTED, chunk(1, 2, 3));
     trusted = 2;
     assertEquals(List.of(), overdue(chunk(1, 2, 3)));
@@ -84,7 +84,7 @@ class TailPolicyTest {
 
   @Test
   void aTailOnAServerInMaintenanceIsContentWithTheMinimumElsewhere() {
-    duties.put(store(2), AdminState.MAINTENANCE);
+    adminStates.put(store(2), AdminState.MAINTENANCE);
     trusted = 2;
     assertReason(SealReason.REQUESTED, chunk(1, 2, 3));
     assertEquals(List.of(), overdue(chunk(1, 3)), "there is no third server to widen it to");
@@ -94,7 +94,7 @@ class TailPolicyTest {
 
   @Test
   void whatIsBrokenComesBeforeWhatIsToLeaveAndIsNamedOnce() {
-    duties.put(store(2), AdminState.LEAVING);
+    adminStates.put(store(2), AdminState.LEAVING);
     generations.put(store(1), 2L);
     List<ChunkRow> open = List.of(chunk(2, 3), chunk(1, 2, 3), chunk(2, 3));
     trusted = 2;
@@ -121,12 +121,12 @@ class TailPolicyTest {
 
   private TailPolicy policy() {
     FileRow file =
-        FileRow.fresh(new FileId(5), FileRow.ROOT, "f", false, new FileOptions(3, 2, 1 << 20), 0);
+        FileRow.empty(new FileId(5), FileRow.ROOT, "f", false, new FileOptions(3, 2, 1 << 20), 0);
     return new TailPolicy(
         store -> new ServerRow(store, new Generation(generations.get(store)), "h:1", "", "", 0),
         chunk -> file,
         expired::contains,
-        store -> duties.getOrDefault(store, AdminState.IN_SERVICE),
+        store -> adminStates.getOrDefault(store, AdminState.IN_SERVICE),
         chunk -> trusted);
   }
 

@@ -57,7 +57,7 @@ class FastFailoverTest {
       quorum.followers.get(1 - seed % 2).succession.suspect();
       quorum.run();
       assertEquals(List.of(), quorum.stood);
-      assertFalse(alone.succession.standing(TERM).isOrphaned(), "it would be a witness for ever");
+      assertFalse(alone.succession.peerStatus(TERM).isOrphaned(), "it would be a witness for ever");
     }
   }
 
@@ -65,7 +65,7 @@ class FastFailoverTest {
   void aLeaderThatIsSilentIsLeftToTheTimeouts() {
     Quorum quorum = new Quorum(3, 1);
     for (Follower each : quorum.followers) {
-      each.ofLeader = PeerCalls.Silence.NO_ANSWER;
+      each.ofLeader = PeerCalls.Failure.NO_ANSWER;
       each.succession.suspect();
     }
     quorum.run();
@@ -121,7 +121,7 @@ class FastFailoverTest {
     }
   }
 
-  private static final class Follower implements FastFailover.Seat, PeerCalls {
+  private static final class Follower implements FastFailover.LocalNode, PeerCalls {
     final Quorum quorum;
     final RaftPeer self;
     final FastFailover succession;
@@ -129,7 +129,7 @@ class FastFailoverTest {
     long term = TERM;
 
     /** Null while the leader answers it. */
-    @Nullable Silence ofLeader;
+    @Nullable Failure ofLeader;
 
     Follower(Quorum quorum, RaftPeer self) {
       this.quorum = quorum;
@@ -137,13 +137,13 @@ class FastFailoverTest {
       lastIndex = quorum.random.nextInt(3);
       SimHost host = new SimHost(quorum.scheduler, new FailOnFault());
       succession = new FastFailover(this, host.clock(), host.newLoop("log"), Duration.ofSeconds(1));
-      succession.use(this);
+      succession.attach(this);
     }
 
     void loseLeader() {
       quorum.soon(
           () -> {
-            ofLeader = Silence.GONE;
+            ofLeader = Failure.UNREACHABLE;
             succession.suspect();
           });
     }
@@ -157,7 +157,7 @@ class FastFailoverTest {
     }
 
     @Override
-    public void stand(Following following) {
+    public void startElection(Following following) {
       if (term == following.term()) {
         quorum.stood.add(this);
         term++;
@@ -167,20 +167,22 @@ class FastFailoverTest {
 
     @Override
     public void ask(
-        NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Silence> silence) {
+        NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Failure> silence) {
       quorum.questions++;
       int number = Integer.parseInt(node.value().substring(1));
       quorum.soon(
           () -> {
-            Silence why = number == 0 ? ofLeader : null;
+            Failure why = number == 0 ? ofLeader : null;
             PeerStatus said =
-                number == 0 ? PeerStatus.in(TERM) : quorum.followers.get(number - 1).standing();
+                number == 0
+                    ? PeerStatus.ofTerm(TERM)
+                    : quorum.followers.get(number - 1).peerStatus();
             quorum.soon(why == null ? () -> answer.accept(said) : () -> silence.accept(why));
           });
     }
 
-    PeerStatus standing() {
-      return succession.standing(term);
+    PeerStatus peerStatus() {
+      return succession.peerStatus(term);
     }
   }
 }

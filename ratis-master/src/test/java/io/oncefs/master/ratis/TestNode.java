@@ -4,7 +4,7 @@ import io.oncefs.common.Id128;
 import io.oncefs.master.log.CommandApplier;
 import io.oncefs.master.log.LogStatus;
 import io.oncefs.master.log.PeerCalls;
-import io.oncefs.master.log.PeerCalls.Silence;
+import io.oncefs.master.log.PeerCalls.Failure;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.ratis.membership.Member;
 import io.oncefs.master.ratis.storage.MasterIdentity;
@@ -155,12 +155,12 @@ public final class TestNode implements AutoCloseable {
   }
 
   /** As the node's own service would answer; nothing if it does not run. */
-  void ask(Consumer<PeerStatus> answer, Consumer<Silence> silence) {
+  void ask(Consumer<PeerStatus> answer, Consumer<Failure> silence) {
     RatisCommandLog running = log;
     if (running == null || silent) {
-      silence.accept(Silence.GONE);
+      silence.accept(Failure.UNREACHABLE);
     } else {
-      answer.accept(running.standing());
+      answer.accept(running.peerStatus());
     }
   }
 

@@ -7,7 +7,7 @@ import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.master.log.NodeId;
 import io.oncefs.master.log.PeerCalls;
-import io.oncefs.master.log.PeerCalls.Silence;
+import io.oncefs.master.log.PeerCalls.Failure;
 import io.oncefs.master.log.PeerStatus;
 import io.oncefs.master.ratis.membership.MasterQuorum;
 import io.oncefs.master.ratis.membership.RaftTiming;
@@ -38,7 +38,7 @@ public final class TestQuorum implements AutoCloseable {
 
   /** For a node that is alone. */
   public static final PeerCalls NOBODY =
-      (node, address, answer, silence) -> silence.accept(Silence.NO_ANSWER);
+      (node, address, answer, silence) -> silence.accept(Failure.NO_ANSWER);
 
   private static final RaftTiming TIMING =
       new RaftTiming(Duration.ofMillis(500), Duration.ofMillis(900), Duration.ofSeconds(2));
@@ -93,11 +93,11 @@ public final class TestQuorum implements AutoCloseable {
   }
 
   private void ask(
-      NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Silence> silence) {
+      NodeId node, String address, Consumer<PeerStatus> answer, Consumer<Failure> silence) {
     Optional<TestNode> asked =
         nodes.stream().filter(each -> each.member.id().equals(node)).findFirst();
     asked.ifPresentOrElse(
-        each -> each.ask(answer, silence), () -> silence.accept(Silence.NO_ANSWER));
+        each -> each.ask(answer, silence), () -> silence.accept(Failure.NO_ANSWER));
   }
 
   public static List<String> freeAddresses(int count) throws IOException {

@@ -33,7 +33,7 @@ class EmptiedTrashTest {
     assertInstanceOf(
         MasterReply.Failed.class,
         world.ask(1, new MasterRequest.DescribeChunk(tail.description().chunk())));
-    long garbage = new TableViews(world.members.get(0).tables()).look(Counts::of).garbageCopies();
+    long garbage = new TableViews(world.members.get(0).tables()).read(Counts::of).garbageCopies();
     assertEquals(3, garbage, "chunkservers are to drop it");
     world.ask(
         1,

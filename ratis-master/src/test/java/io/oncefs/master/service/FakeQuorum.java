@@ -83,7 +83,7 @@ public final class FakeQuorum {
     /** Begins anew as the only voter, from what it has, after the others were lost. */
     public void restore() {
       AppliedPosition position = new AppliedPosition(term, ++index);
-      tables.apply(position, () -> state.leaveOutIds(1_000));
+      tables.apply(position, () -> state.skipIdsAfterRestore(1_000));
     }
 
     /** Whoever listened is gone. */
@@ -150,14 +150,14 @@ public final class FakeQuorum {
     }
 
     @Override
-    public LeaderInfo reigning() {
+    public LeaderInfo leaderInfo() {
       List<NodeId> others = members.stream().filter(each -> each != this).map(Member::id).toList();
       return leader == this ? new LeaderInfo(term, others) : null;
     }
 
     @Override
-    public PeerStatus standing() {
-      return PeerStatus.in(term);
+    public PeerStatus peerStatus() {
+      return PeerStatus.ofTerm(term);
     }
 
     private NodeId leaderId() {

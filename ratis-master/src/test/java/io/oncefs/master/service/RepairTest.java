@@ -367,8 +367,9 @@ class RepairTest {
     assertFalse(isOpenThoughDamaged(next));
   }
 
-  private MasterReply assign(int server, AdminState duty, long millis) {
-    return world.ask(world.leader(), new MasterRequest.AssignDuty(store(server), duty, millis));
+  private MasterReply assign(int server, AdminState adminState, long millis) {
+    return world.ask(
+        world.leader(), new MasterRequest.AssignDuty(store(server), adminState, millis));
   }
 
   private ServerInfo info(int server) {
@@ -578,7 +579,7 @@ class RepairTest {
 
   private Set<Integer> toldToDrop() {
     return new TableViews(world.members.get(0).tables())
-        .look(
+        .read(
             rows ->
                 IntStream.rangeClosed(1, 4)
                     .filter(each -> new ChunkIndex(rows).hasOrders(store(each)))

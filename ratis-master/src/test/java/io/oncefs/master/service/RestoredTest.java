@@ -14,7 +14,7 @@ import io.oncefs.master.context.MaintenanceSettings;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.RowSource;
 import io.oncefs.master.log.codec.EntryCodec;
 import io.oncefs.master.model.Command;
@@ -153,7 +153,7 @@ class RestoredTest {
     var plan = new LogEntry(new Stamp(0, 0), new Command.PlanChunk(full));
     world.runUntil(world.members.get(world.leader() - 1).submit(EntryCodec.encode(plan))::isDone);
     world.pass(100);
-    ChunkId planned = look(rows -> new ChunkIndex(rows).plannedBehind(full));
+    ChunkId planned = look(rows -> new ChunkIndex(rows).plannedSuccessor(full));
     restore();
     world.servers.holdOpen(store(spare), planned, 3);
     world.servers.holdOpen(store(spare), full, 7);
@@ -224,11 +224,12 @@ class RestoredTest {
   }
 
   private boolean isGarbage(StoreId store) {
-    return look(rows -> rows.rows(ChunkTables.GARBAGE).get(new Copy(store, chunk.value())) != null);
+    return look(
+        rows -> rows.rows(ChunkTables.GARBAGE).get(new ReplicaKey(store, chunk.value())) != null);
   }
 
   private <T> T look(Function<RowSource, T> at) {
-    return new TableViews(world.members.get(world.leader() - 1).tables()).look(at);
+    return new TableViews(world.members.get(world.leader() - 1).tables()).read(at);
   }
 
   /** It may have been taken back since the backup. */

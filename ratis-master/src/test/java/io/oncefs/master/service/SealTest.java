@@ -234,9 +234,9 @@ class SealTest {
     world.pass(1_300);
     assertFalse(early.isThere(), "the seal may come any moment");
     world.pass(600);
-    Failed underWay = assertInstanceOf(Failed.class, early.get());
-    assertEquals(Code.UNAVAILABLE, underWay.code(), "which means: ask again");
-    assertTrue(underWay.message().contains(store(1).toString()), underWay.message());
+    Failed inFlight = assertInstanceOf(Failed.class, early.get());
+    assertEquals(Code.UNAVAILABLE, inFlight.code(), "which means: ask again");
+    assertTrue(inFlight.message().contains(store(1).toString()), inFlight.message());
     assertFalse(late.isThere());
     world.pass(1_000);
     assertInstanceOf(Failed.class, late.get());

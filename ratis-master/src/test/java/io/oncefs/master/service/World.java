@@ -70,18 +70,18 @@ public final class World {
           new NodeId("m3"),
           "host3:9640");
 
-  private final MaintenanceSettings upkeep;
+  private final MaintenanceSettings maintenance;
 
   public World() {
     this(UPKEEP);
   }
 
-  public World(MaintenanceSettings upkeep) {
-    this(upkeep, Map.of());
+  public World(MaintenanceSettings maintenance) {
+    this(maintenance, Map.of());
   }
 
-  World(MaintenanceSettings upkeep, Map<Integer, FeatureLevel> oldMasters) {
-    this.upkeep = upkeep;
+  World(MaintenanceSettings maintenance, Map<Integer, FeatureLevel> oldMasters) {
+    this.maintenance = maintenance;
     this.levels = new HashMap<>(oldMasters);
     for (int i = 1; i <= 3; i++) {
       members.add(quorum.join("m" + i));
@@ -97,7 +97,14 @@ public final class World {
   private MasterNode node(FakeQuorum.Member member, MetricRegistry registry) {
     return new MasterNode(
         new NodeSettings(
-            member.id(), CLUSTER, addresses::get, "0.1", DEFAULTS, LEASE_MILLIS, 1_000, upkeep),
+            member.id(),
+            CLUSTER,
+            addresses::get,
+            "0.1",
+            DEFAULTS,
+            LEASE_MILLIS,
+            1_000,
+            maintenance),
         host(),
         servers,
         this::callMaster,

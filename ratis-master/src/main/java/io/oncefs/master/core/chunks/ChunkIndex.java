@@ -5,9 +5,9 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
-import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.rows.Counters;
@@ -38,19 +38,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The chunks as their rows show them; changes nothing. */
+/** Provides read-only queries of the chunk tables. */
 public final class ChunkIndex {
   private static final int OWNERS_MAX = 16;
 
   private final RowSource source;
   private final Rows<ChunkId, ChunkRow> chunks;
-  private final Rows<Place, ChunkSpan> places;
+  private final Rows<ExtentKey, ChunkSpan> extentRows;
   private final Registry registry;
 
   public ChunkIndex(RowSource source) {
     this.source = source;
     this.chunks = source.rows(ChunkTables.CHUNKS);
-    this.places = source.rows(ChunkTables.PLACES);
+    this.extentRows = source.rows(ChunkTables.EXTENTS);
     this.registry = new Registry(source);
   }
 
@@ -58,7 +58,7 @@ public final class ChunkIndex {
     return chunks.get(chunk);
   }
 
-  /** A row that another row refers to. */
+  /** Returns a row that must exist, because another row refers to it. */
   public ChunkRow existing(ChunkId chunk) {
     ChunkRow row = row(chunk);
     if (row == null) {
@@ -74,11 +74,12 @@ public final class ChunkIndex {
     return extents(file, offset, max).stream().map(this::info).toList();
   }
 
-  /** The same as {@link #list}, as rows. */
+  /** Like {@link #list}, but returns the extents with their rows. */
   public List<FileExtent> extents(FileId file, long offset, int max) {
-    Place from = Place.first(file);
-    long behind = offset == Long.MAX_VALUE ? offset : offset + 1;
-    for (Place covering : Scans.keys(places.scanDown(from, new Place(file, behind, 0)), 1)) {
+    ExtentKey from = ExtentKey.first(file);
+    long after = offset == Long.MAX_VALUE ? offset : offset + 1;
+    for (ExtentKey covering :
+        Scans.keys(extentRows.scanDown(from, new ExtentKey(file, after, 0)), 1)) {
       from = covering;
     }
     return extentsFrom(from, max);
@@ -86,14 +87,14 @@ public final class ChunkIndex {
 
   /** Returns the first extents of a file, including trimmed ones that are not released yet. */
   public List<FileExtent> firstExtents(FileId file, int max) {
-    return extentsFrom(Place.first(file), max);
+    return extentsFrom(ExtentKey.first(file), max);
   }
 
-  List<FileExtent> extentsFrom(Place from, int max) {
+  List<FileExtent> extentsFrom(ExtentKey from, int max) {
     List<FileExtent> page = new ArrayList<>();
-    try (Cursor<Place, ChunkSpan> cursor = places.scan(from, Place.end(from.file()))) {
+    try (Cursor<ExtentKey, ChunkSpan> cursor = extentRows.scan(from, ExtentKey.end(from.file()))) {
       while (page.size() < max && cursor.next()) {
-        Place place = cursor.key();
+        ExtentKey place = cursor.key();
         page.add(new FileExtent(place, cursor.value(), existing(new ChunkId(place.chunk()))));
       }
     }
@@ -127,8 +128,8 @@ public final class ChunkIndex {
 
   /**
    * Returns the file whose options decide how a chunk is replicated. Of the files that share it,
-   * that is the one with the highest replication. A few files that are being cleared away are
-   * passed over.
+   * that is the one with the highest replication. A bounded number of permanently deleted files are
+   * skipped.
    */
   public @Nullable FileRow owner(ChunkRow chunk) {
     FileId owner = chunk.shared() ? null : chunk.file();
@@ -149,9 +150,9 @@ public final class ChunkIndex {
   }
 
   /**
-   * Undecided chunks, oldest first.
+   * Returns open chunks, oldest first.
    *
-   * @param from the first one that may be among them; null for the oldest
+   * @param from the lowest id to return; null to start with the oldest
    */
   public List<ChunkRow> open(@Nullable ChunkId from, int max) {
     return Scans.keys(source.rows(ChunkTables.OPEN).scan(from, null), max).stream()
@@ -159,12 +160,12 @@ public final class ChunkIndex {
         .toList();
   }
 
-  /** Decisions this store has not confirmed, oldest first. */
+  /** Returns the seals that this store has not confirmed, oldest first. */
   public List<SealOrder> unconfirmed(StoreId store, int max) {
     return Scans.keys(
             source
                 .rows(ChunkTables.UNCONFIRMED)
-                .scan(new Copy(store, 0), new Copy(store, Long.MAX_VALUE)),
+                .scan(new ReplicaKey(store, 0), new ReplicaKey(store, Long.MAX_VALUE)),
             max)
         .stream()
         .map(copy -> existing(new ChunkId(copy.chunk())))
@@ -173,9 +174,9 @@ public final class ChunkIndex {
   }
 
   /**
-   * Some of what a store is to drop.
+   * Holds a page of a store's delete orders.
    *
-   * @param next the first chunk that was not looked at; null if there is none
+   * @param next the chunk at which the next page starts; null if this is the last page
    */
   public record Drops(List<DropOrder> orders, @Nullable ChunkId next) {
     public Drops {
@@ -184,25 +185,30 @@ public final class ChunkIndex {
   }
 
   /**
-   * What this store is to drop and may drop now, in the order of the chunks.
+   * Returns the delete orders that this store may carry out now, sorted by chunk.
    *
-   * @param from the first chunk that is looked at
-   * @param lookedAtMax how many are
-   * @param max how many orders there may be
-   * @param mayGo whether a chunk, null if it is no more, can do without this replica now
+   * @param from the first chunk to scan
+   * @param scannedMax the most rows to scan
+   * @param max the most orders to return
+   * @param mayDelete whether a chunk, which is null if it no longer exists, can lose this replica
+   *     now
    */
   public Drops drops(
-      StoreId store, ChunkId from, int lookedAtMax, int max, Predicate<@Nullable ChunkRow> mayGo) {
+      StoreId store,
+      ChunkId from,
+      int scannedMax,
+      int max,
+      Predicate<@Nullable ChunkRow> mayDelete) {
     List<DropOrder> orders = new ArrayList<>();
-    int lookedAt = 0;
-    try (Cursor<Copy, Long> cursor = ofStore(ChunkTables.GARBAGE, store, from.value())) {
+    int scanned = 0;
+    try (Cursor<ReplicaKey, Long> cursor = ofStore(ChunkTables.GARBAGE, store, from.value())) {
       while (cursor.next()) {
         ChunkId chunk = new ChunkId(cursor.key().chunk());
-        if (lookedAt >= lookedAtMax || orders.size() >= max) {
+        if (scanned >= scannedMax || orders.size() >= max) {
           return new Drops(orders, chunk);
         }
-        lookedAt++;
-        if (mayGo.test(row(chunk))) {
+        scanned++;
+        if (mayDelete.test(row(chunk))) {
           orders.add(new DropOrder(cursor.value(), chunk));
         }
       }
@@ -210,10 +216,10 @@ public final class ChunkIndex {
     return new Drops(orders, null);
   }
 
-  /** What this store is to copy, in the order of the chunks. */
+  /** Returns this store's copy orders, sorted by chunk. */
   public List<CopyOrder> copies(StoreId store, int max) {
     List<CopyOrder> copies = new ArrayList<>();
-    try (Cursor<Copy, Long> cursor = ofStore(ChunkTables.ARRIVING, store, 0)) {
+    try (Cursor<ReplicaKey, Long> cursor = ofStore(ChunkTables.ARRIVING, store, 0)) {
       while (copies.size() < max && cursor.next()) {
         ChunkRow row = existing(new ChunkId(cursor.key().chunk()));
         copies.add(new CopyOrder(cursor.value(), info(row)));
@@ -222,26 +228,29 @@ public final class ChunkIndex {
     return copies;
   }
 
-  /** Whether the store is to drop or to copy anything. */
+  /** Whether the store has any delete or copy order. */
   public boolean hasOrders(StoreId store) {
     return !Scans.keys(ofStore(ChunkTables.GARBAGE, store, 0), 1).isEmpty()
         || !Scans.keys(ofStore(ChunkTables.ARRIVING, store, 0), 1).isEmpty();
   }
 
-  private Cursor<Copy, Long> ofStore(TableSpec<Copy, Long> orders, StoreId store, long from) {
-    return source.rows(orders).scan(new Copy(store, from), new Copy(store, Long.MAX_VALUE));
+  private Cursor<ReplicaKey, Long> ofStore(
+      TableSpec<ReplicaKey, Long> orders, StoreId store, long from) {
+    return source
+        .rows(orders)
+        .scan(new ReplicaKey(store, from), new ReplicaKey(store, Long.MAX_VALUE));
   }
 
   /**
-   * Some of the sealed chunks that are valid on this store, in their order.
+   * Returns a page of the sealed chunks that have a valid replica on this store, sorted by id.
    *
-   * @param end is not among them
+   * @param end the exclusive upper bound
    */
   public List<ChunkId> validOn(StoreId store, ChunkId from, ChunkId end, int max) {
     return Scans.keys(
             source
                 .rows(ChunkTables.VALID)
-                .scan(new Copy(store, from.value()), new Copy(store, end.value())),
+                .scan(new ReplicaKey(store, from.value()), new ReplicaKey(store, end.value())),
             max)
         .stream()
         .map(copy -> new ChunkId(copy.chunk()))
@@ -249,27 +258,28 @@ public final class ChunkIndex {
   }
 
   /**
-   * Whether {@link #validOn} can be asked: not before the first entry behind an older version's.
+   * Whether the index behind {@link #validOn} exists. Tables of an older version get it with the
+   * first new entry.
    */
-  public boolean isValidKnown() {
+  public boolean hasValidReplicaIndex() {
     return Counters.read(source, Counter.VALID_KNOWN) > 0;
   }
 
   public boolean isUnconfirmed(StoreId store, ChunkId chunk) {
-    return source.rows(ChunkTables.UNCONFIRMED).get(new Copy(store, chunk.value())) != null;
+    return source.rows(ChunkTables.UNCONFIRMED).get(new ReplicaKey(store, chunk.value())) != null;
   }
 
   /**
-   * Whether masters that are lost may have known more of this chunk than there is here: where its
-   * replicas are is then to be believed only after their servers were asked.
+   * Whether the chunk predates a metadata restore. The lost masters may have moved its replicas, so
+   * its row can be trusted only after the chunkservers have listed their replicas.
    */
   public boolean isRestored(ChunkId chunk) {
     return chunk.value() < Counters.read(source, Counter.SPARED_TO);
   }
 
   /**
-   * Whether lost masters may have sealed this replica further on than these have: it was left out
-   * of the decision, and has not followed it.
+   * Whether the lost masters may have sealed this replica at a later position. That is possible if
+   * the current seal excludes the replica, and the replica has not confirmed it.
    */
   public boolean mayBeLonger(ChunkRow row, StoreId store) {
     return isRestored(row.id())
@@ -278,7 +288,7 @@ public final class ChunkIndex {
         && isUnconfirmed(store, row.id());
   }
 
-  /** Whether this is no chunk yet, but may become one, behind one that is open. */
+  /** Whether the id is reserved for the successor of an open chunk. */
   public boolean isPlanned(ChunkId chunk) {
     try (Cursor<ChunkId, Long> cursor = source.rows(ChunkTables.PLANNED).scan(null, chunk)) {
       while (cursor.next()) {
@@ -290,13 +300,15 @@ public final class ChunkIndex {
     return false;
   }
 
-  /** The id that was taken for what may follow an open chunk; null if none was. */
-  public @Nullable ChunkId plannedBehind(ChunkId chunk) {
+  /**
+   * Returns the id that is reserved for the successor of an open chunk, or null if there is none.
+   */
+  public @Nullable ChunkId plannedSuccessor(ChunkId chunk) {
     Long id = source.rows(ChunkTables.PLANNED).get(chunk);
     return id == null ? null : new ChunkId(id);
   }
 
-  /** No chunk with a smaller id is opened any more, nor is one still without its decision. */
+  /** Returns the id below which every chunk is sealed, and no chunk will be opened. */
   public ChunkId floor() {
     for (ChunkId oldest : Scans.keys(source.rows(ChunkTables.OPEN).scan(null, null), 1)) {
       return oldest;
@@ -304,7 +316,7 @@ public final class ChunkIndex {
     return new ChunkId(Counters.read(source, Counter.NEXT_CHUNK));
   }
 
-  /** A chunk as everybody is told of it. */
+  /** Describes a chunk for clients and chunkservers. */
   public ChunkInfo info(ChunkRow row) {
     Decision decision = row.decision();
     return new ChunkInfo(
@@ -318,7 +330,7 @@ public final class ChunkIndex {
         decision == null ? null : decision.at());
   }
 
-  /** All replicas it was opened with, valid or not, and where they are found now. */
+  /** Returns the current locations of all replicas in the row, valid or not. */
   public List<ReplicaLocation> locations(ChunkRow row) {
     return row.replicas().stream().map(registry::locate).toList();
   }

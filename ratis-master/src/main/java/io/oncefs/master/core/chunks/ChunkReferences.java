@@ -2,8 +2,8 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.Checks;
 import io.oncefs.common.ChunkId;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
 import io.oncefs.master.core.chunks.ChunkTables.Reference;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.FileTree;
 import io.oncefs.master.core.rows.Scans;
 import io.oncefs.master.core.rows.TableSource;
@@ -20,14 +20,14 @@ import java.util.Objects;
 final class ChunkReferences {
   private final ChunkRows chunks;
   private final Table<Reference, Long> counts;
-  private final ReplicaCommands orders;
+  private final ReplicaCommands replicaCommands;
   private final ChunkIndex index;
   private final FileTree tree;
 
-  ChunkReferences(TableSource tables, ChunkRows chunks, ReplicaCommands orders) {
+  ChunkReferences(TableSource tables, ChunkRows chunks, ReplicaCommands replicaCommands) {
     this.chunks = chunks;
     this.counts = tables.table(ChunkTables.REFERENCES);
-    this.orders = orders;
+    this.replicaCommands = replicaCommands;
     this.index = new ChunkIndex(tables::table);
     this.tree = new FileTree(tables::table);
   }
@@ -41,19 +41,19 @@ final class ChunkReferences {
     }
     Reference reference = Reference.of(chunk, file);
     counts.put(reference, Objects.requireNonNullElse(counts.get(reference), 0L) + 1);
-    // The chunk may have another owner now, and so another replication.
-    chunks.changed();
+    // The chunk may now have another owner, and so another replication factor.
+    chunks.markReplicationChanged();
   }
 
   void release(ChunkId chunk, FileRow file) {
     ChunkRow row = index.existing(chunk);
     if (row.shared() && isUsedAfterRelease(Reference.of(chunk, file))) {
-      chunks.changed();
+      chunks.markReplicationChanged();
       return;
     }
     chunks.delete(row);
     for (Replica replica : row.replicas()) {
-      orders.drop(new Copy(replica.store(), chunk.value()));
+      replicaCommands.drop(new ReplicaKey(replica.store(), chunk.value()));
     }
   }
 

@@ -2,7 +2,7 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
@@ -14,13 +14,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way to write the rows of chunks: with each of them goes what is derived from it, where
- * the chunk is valid, by store. So what concerns one server costs what that server has, and not
- * what all of them have together.
+ * Writes chunk rows, and keeps the index of valid replicas by store in step with them. All writes
+ * of chunk rows go through this class. The index makes the cost of work on one chunkserver
+ * proportional to that chunkserver's replicas.
  */
 public final class ChunkRows {
   private final Table<ChunkId, ChunkRow> chunks;
-  private final Table<Copy, Present> valid;
+  private final Table<ReplicaKey, Present> valid;
   private final Counters counters;
 
   public ChunkRows(TableSource tables, Counters counters) {
@@ -30,64 +30,64 @@ public final class ChunkRows {
   }
 
   /** Returns the cluster time of the entry that is being applied. */
-  long ledMillis() {
-    return counters.get(Counter.LED_MILLIS);
+  long clusterTimeMillis() {
+    return counters.get(Counter.CLUSTER_TIME_MILLIS);
   }
 
   @Nullable ChunkRow get(ChunkId chunk) {
     return chunks.get(chunk);
   }
 
-  /** Writes a chunk that is open or becomes sealed, or a change of one that is. */
+  /** Inserts or updates a chunk row. */
   void put(ChunkRow row) {
-    ChunkRow was = chunks.get(row.id());
-    if (was != null && !was.isOpen()) {
-      changed();
+    ChunkRow previous = chunks.get(row.id());
+    if (previous != null && !previous.isOpen()) {
+      markReplicationChanged();
     }
-    List<StoreId> before = stores(was);
-    List<StoreId> after = stores(row);
+    List<StoreId> before = validStores(previous);
+    List<StoreId> after = validStores(row);
     chunks.put(row.id(), row);
     for (StoreId each : before) {
       if (!after.contains(each)) {
-        valid.delete(copy(each, row));
+        valid.delete(replicaKey(each, row));
       }
     }
     for (StoreId each : after) {
       if (!before.contains(each)) {
-        valid.put(copy(each, row), Present.HERE);
+        valid.put(replicaKey(each, row), Present.HERE);
       }
     }
   }
 
-  /** Whether sealed chunks are where they should be is to be looked at again. */
-  void changed() {
-    counters.take(Counter.SEALED_CHANGES);
+  /** Signals that the replication of sealed chunks must be checked again. */
+  void markReplicationChanged() {
+    counters.getAndIncrement(Counter.SEALED_CHANGES);
   }
 
   void delete(ChunkRow row) {
     chunks.delete(row.id());
-    stores(row).forEach(each -> valid.delete(copy(each, row)));
+    validStores(row).forEach(each -> valid.delete(replicaKey(each, row)));
   }
 
   /**
-   * Derives it for a state of a version that did not: in the first entry that is applied to it, and
-   * at once for all chunks, since no state of such a version is large.
+   * Builds the index if the tables come from a version that lacked it. It is built in a single
+   * entry, because no state of such a version is large.
    */
-  public void complete() {
+  public void ensureValidReplicaIndex() {
     if (counters.get(Counter.VALID_KNOWN) == 0) {
       counters.raise(Counter.VALID_KNOWN, 1);
       for (ChunkRow row : Scans.values(chunks.scan(null, null), Integer.MAX_VALUE)) {
-        stores(row).forEach(each -> valid.put(copy(each, row), Present.HERE));
+        validStores(row).forEach(each -> valid.put(replicaKey(each, row), Present.HERE));
       }
     }
   }
 
-  private static List<StoreId> stores(@Nullable ChunkRow row) {
+  private static List<StoreId> validStores(@Nullable ChunkRow row) {
     ChunkRow.Decision decision = row == null ? null : row.decision();
     return decision == null ? List.of() : decision.valid();
   }
 
-  private static Copy copy(StoreId store, ChunkRow row) {
-    return new Copy(store, row.id().value());
+  private static ReplicaKey replicaKey(StoreId store, ChunkRow row) {
+    return new ReplicaKey(store, row.id().value());
   }
 }

@@ -15,31 +15,33 @@ import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
 import io.oncefs.master.tables.TableSpec;
 
-/** The tables of the chunks. */
+/** Defines the tables of chunks, extents and replica orders. */
 public final class ChunkTables {
-  /** Every chunk by id, with the decision about it: also those that left their file. */
+  /**
+   * Every chunk by id, with its seal decision. Includes chunks that were removed from their file.
+   */
   public static final TableSpec<ChunkId, ChunkRow> CHUNKS =
       new TableSpec<>("chunks", Keys.CHUNK, RowCodecs.CHUNK);
 
-  private static final KeyCodec<Place> PLACE =
+  private static final KeyCodec<ExtentKey> EXTENT_KEY =
       KeyCodecs.pair(
           Keys.FILE,
           KeyCodecs.pair(
               KeyCodecs.unsignedLong(),
               KeyCodecs.unsignedLong(),
-              Within::new,
-              Within::start,
-              Within::chunk),
-          (file, within) -> new Place(file, within.start(), within.chunk()),
-          Place::file,
-          place -> new Within(place.start(), place.chunk()));
+              StartAndChunk::new,
+              StartAndChunk::start,
+              StartAndChunk::chunk),
+          (file, suffix) -> new ExtentKey(file, suffix.start(), suffix.chunk()),
+          ExtentKey::file,
+          key -> new StartAndChunk(key.start(), key.chunk()));
 
   /**
-   * The extents of each file, in order. Chunks without bytes share their start with the one behind
-   * them, which has a larger id.
+   * The extents of each file, in order. An empty chunk has the same start as its successor, which
+   * has a larger id.
    */
-  public static final TableSpec<Place, ChunkSpan> PLACES =
-      new TableSpec<>("file-chunks", PLACE, FileRowCodecs.SPAN);
+  public static final TableSpec<ExtentKey, ChunkSpan> EXTENTS =
+      new TableSpec<>("file-chunks", EXTENT_KEY, FileRowCodecs.SPAN);
 
   /**
    * How often each file refers to each {@linkplain ChunkRow#shared shared} chunk. The files of one
@@ -69,60 +71,69 @@ public final class ChunkTables {
   public static final TableSpec<FileId, Present> TO_RELEASE =
       new TableSpec<>("files-to-release", Keys.FILE, Keys.PRESENT);
 
-  /** Chunks that were sealed at 0 and so are no part of the file that they were opened for. */
+  /**
+   * Chunks that were sealed at LSN 0, and so are not part of the file that they were opened for.
+   */
   public static final TableSpec<Removed, Present> REMOVED =
       new TableSpec<>(
           "removed-chunks",
           KeyCodecs.pair(Keys.FILE, Keys.CHUNK, Removed::new, Removed::file, Removed::chunk),
           Keys.PRESENT);
 
-  /** Chunks without a decision. */
+  /** Chunks that are not sealed. */
   public static final TableSpec<ChunkId, Present> OPEN =
       new TableSpec<>("open-chunks", Keys.CHUNK, Keys.PRESENT);
 
-  /** The ids of chunks that may be opened behind open ones, by the id of the one before. */
+  /** The ids that are reserved for the successors of open chunks, by the id of the open chunk. */
   public static final TableSpec<ChunkId, Long> PLANNED =
       new TableSpec<>("planned-chunks", Keys.CHUNK, Keys.NUMBER);
 
-  private static final KeyCodec<Copy> COPY =
-      KeyCodecs.pair(Keys.STORE, KeyCodecs.unsignedLong(), Copy::new, Copy::store, Copy::chunk);
+  private static final KeyCodec<ReplicaKey> REPLICA_KEY =
+      KeyCodecs.pair(
+          Keys.STORE,
+          KeyCodecs.unsignedLong(),
+          ReplicaKey::new,
+          ReplicaKey::store,
+          ReplicaKey::chunk);
 
   /**
-   * Where sealed chunks are valid, by store: derived from {@link #CHUNKS}, and written by {@link
-   * ChunkRows} alone.
+   * The valid replicas of sealed chunks, by store. It is derived from {@link #CHUNKS}, and only
+   * {@link ChunkRows} writes it.
    */
-  public static final TableSpec<Copy, Present> VALID =
-      new TableSpec<>("valid-replicas", COPY, Keys.PRESENT);
+  public static final TableSpec<ReplicaKey, Present> VALID =
+      new TableSpec<>("valid-replicas", REPLICA_KEY, Keys.PRESENT);
 
-  /** Replicas that have not confirmed that they carried out the decision. */
-  public static final TableSpec<Copy, Present> UNCONFIRMED =
-      new TableSpec<>("unconfirmed-seals", COPY, Keys.PRESENT);
+  /** Replicas that have not confirmed the seal of their chunk. */
+  public static final TableSpec<ReplicaKey, Present> UNCONFIRMED =
+      new TableSpec<>("unconfirmed-seals", REPLICA_KEY, Keys.PRESENT);
 
   /**
-   * Copies that nothing refers to any more, of deleted files or invalid ones: their stores are
-   * ordered to drop them, each under a number of its own.
+   * Replicas that their stores are ordered to delete, with the order number. They are invalid, or
+   * their chunk was freed.
    */
-  public static final TableSpec<Copy, Long> GARBAGE =
-      new TableSpec<>("garbage", COPY, Keys.NUMBER_OR_NONE);
+  public static final TableSpec<ReplicaKey, Long> GARBAGE =
+      new TableSpec<>("garbage", REPLICA_KEY, Keys.NUMBER_OR_NONE);
 
-  /** Copies that stores are ordered to make, each under a number of its own. */
-  public static final TableSpec<Copy, Long> ARRIVING =
-      new TableSpec<>("arriving", COPY, Keys.NUMBER);
+  /** Replicas that their stores are ordered to copy, with the order number. */
+  public static final TableSpec<ReplicaKey, Long> ARRIVING =
+      new TableSpec<>("arriving", REPLICA_KEY, Keys.NUMBER);
 
   private ChunkTables() {}
 
-  /** Where a chunk lies in its file; {@code chunk} is its id, or 0 for a bound. */
-  public record Place(FileId file, long start, long chunk) {
-    static Place of(ChunkRow row) {
-      return new Place(row.file(), row.start(), row.id().value());
+  /**
+   * Locates an extent in its file. {@code chunk} is the chunk's id, or 0 in the bound of a scan.
+   */
+  public record ExtentKey(FileId file, long start, long chunk) {
+    static ExtentKey of(ChunkRow row) {
+      return new ExtentKey(row.file(), row.start(), row.id().value());
     }
 
-    static Place first(FileId file) {
-      return new Place(file, 0, 0);
+    static ExtentKey first(FileId file) {
+      return new ExtentKey(file, 0, 0);
     }
 
-    static Place end(FileId file) {
-      return new Place(new FileId(file.value() + 1), 0, 0);
+    static ExtentKey end(FileId file) {
+      return new ExtentKey(new FileId(file.value() + 1), 0, 0);
     }
   }
 
@@ -143,13 +154,16 @@ public final class ChunkTables {
     }
   }
 
-  private record Within(long start, long chunk) {}
+  private record StartAndChunk(long start, long chunk) {}
 
-  /** A chunk that left its file. */
+  /** Identifies a chunk that was removed from its file. */
   public record Removed(FileId file, ChunkId chunk) {
     static final ChunkId FIRST = new ChunkId(1);
   }
 
-  /** A store's copy of a chunk; {@code chunk} is its id, or 0 for a bound. */
-  public record Copy(StoreId store, long chunk) {}
+  /**
+   * Identifies a store's replica of a chunk. {@code chunk} is the chunk's id, or 0 in the bound of
+   * a scan.
+   */
+  public record ReplicaKey(StoreId store, long chunk) {}
 }

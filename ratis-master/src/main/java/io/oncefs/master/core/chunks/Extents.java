@@ -2,7 +2,7 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.FileId;
-import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.rows.Keys.Present;
 import io.oncefs.master.core.rows.Scans;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each public method stores the file's new row.
  */
 public final class Extents {
-  private final Table<Place, ChunkSpan> places;
+  private final Table<ExtentKey, ChunkSpan> places;
   private final Table<ChunkId, FileId> awaited;
   private final Table<FileId, Present> toRelease;
   private final ChunkRows chunks;
@@ -38,7 +38,7 @@ public final class Extents {
 
   public Extents(
       TableSource tables, ChunkRows chunks, Namespace namespace, ReplicaCommands orders) {
-    this.places = tables.table(ChunkTables.PLACES);
+    this.places = tables.table(ChunkTables.EXTENTS);
     this.awaited = tables.table(ChunkTables.AWAITED);
     this.toRelease = tables.table(ChunkTables.TO_RELEASE);
     this.chunks = chunks;
@@ -49,14 +49,16 @@ public final class Extents {
 
   /** Counts the extents that start at or after an offset, up to {@code max}. */
   public int countFrom(FileRow file, long offset, int max) {
-    return Scans.keys(places.scan(new Place(file.id(), offset, 0), Place.end(file.id())), max)
+    return Scans.keys(
+            places.scan(new ExtentKey(file.id(), offset, 0), ExtentKey.end(file.id())), max)
         .size();
   }
 
   /** Shortens a file without an open tail to a length between its first offset and its end. */
   public FileRow truncate(FileRow file, long length) {
     FileRow next = file;
-    for (FileExtent each : index.extentsFrom(new Place(file.id(), length, 0), Integer.MAX_VALUE)) {
+    for (FileExtent each :
+        index.extentsFrom(new ExtentKey(file.id(), length, 0), Integer.MAX_VALUE)) {
       next = drop(next, each);
     }
     for (FileExtent last : index.extents(file.id(), length, 1)) {
@@ -88,7 +90,8 @@ public final class Extents {
     if (sources.stream().anyMatch(source -> source.sealedLength() > source.edits().firstOffset())) {
       // An empty chunk at the end could sort after the extent that starts at the same offset.
       for (FileExtent empty :
-          index.extentsFrom(new Place(target.id(), target.sealedLength(), 0), Integer.MAX_VALUE)) {
+          index.extentsFrom(
+              new ExtentKey(target.id(), target.sealedLength(), 0), Integer.MAX_VALUE)) {
         next = drop(next, empty);
       }
     }
@@ -123,7 +126,7 @@ public final class Extents {
   /** Restarts the age of a file's sealed chunks, by which retention drops them. */
   public void resetAge(FileRow file) {
     for (FileExtent each : index.firstExtents(file.id(), Integer.MAX_VALUE)) {
-      chunks.put(each.chunk().stamped(chunks.ledMillis()));
+      chunks.put(each.chunk().stamped(chunks.clusterTimeMillis()));
     }
   }
 
@@ -139,7 +142,7 @@ public final class Extents {
     if (pinned != null) {
       references.move(pinned, file, next);
     }
-    chunks.changed();
+    chunks.markReplicationChanged();
     return store(next);
   }
 
@@ -148,7 +151,8 @@ public final class Extents {
       return file;
     }
     places.put(
-        new Place(file.id(), file.sealedLength(), chunk.value()), new ChunkSpan(offset, length));
+        new ExtentKey(file.id(), file.sealedLength(), chunk.value()),
+        new ChunkSpan(offset, length));
     references.add(chunk, file);
     return file.withExtents(file.sealedLength() + length, file.chunks() + 1)
         .with(file.edits().borrowing());
@@ -227,7 +231,7 @@ public final class Extents {
       // steps deleted.
       for (ChunkId last = file.lastChunk(); last != null && rows < max; rows++) {
         ChunkRow row = index.existing(last);
-        places.delete(Place.of(row));
+        places.delete(ExtentKey.of(row));
         references.release(last, file);
         last = row.predecessor();
         next = next.withoutTail(last);

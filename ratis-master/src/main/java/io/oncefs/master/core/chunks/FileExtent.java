@@ -1,11 +1,11 @@
 package io.oncefs.master.core.chunks;
 
-import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.model.ChunkRow;
 import io.oncefs.master.model.ChunkSpan;
 
 /** One entry in a file's list of extents, together with its chunk. */
-public record FileExtent(Place place, ChunkSpan span, ChunkRow chunk) {
+public record FileExtent(ExtentKey place, ChunkSpan span, ChunkRow chunk) {
   public long start() {
     return place.start();
   }

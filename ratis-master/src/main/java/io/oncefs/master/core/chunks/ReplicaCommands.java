@@ -2,7 +2,7 @@ package io.oncefs.master.core.chunks;
 
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.Keys.Present;
@@ -33,15 +33,15 @@ import java.util.List;
  *        +--------------- GARBAGE <-----------+
  * </pre>
  *
- * <p>A store's copy of a chunk is in one of these states at a time. Order numbers are never reused,
- * so a late report settles only the order that it refers to. No copy is planned on a store that
- * still has to delete that chunk, so a late delete order can never remove the new copy.
+ * <p>A replica is in one of these states at a time. Order numbers are never reused, so a late
+ * report settles only the order that it refers to. No copy is planned on a store that still has to
+ * delete that chunk, so a late delete order can never remove the new copy.
  */
 public final class ReplicaCommands {
   private final ChunkRows chunks;
-  private final Table<Copy, Long> garbage;
-  private final Table<Copy, Long> arriving;
-  private final Table<Copy, Present> unconfirmed;
+  private final Table<ReplicaKey, Long> garbage;
+  private final Table<ReplicaKey, Long> arriving;
+  private final Table<ReplicaKey, Present> unconfirmed;
   private final Counters counters;
   private final Registry registry;
   private final ChunkIndex index;
@@ -56,58 +56,58 @@ public final class ReplicaCommands {
     this.index = new ChunkIndex(tables::table);
   }
 
-  /** Nothing refers to this copy any more: the store is to drop it. */
-  void drop(Copy copy) {
-    arriving.delete(copy);
-    unconfirmed.delete(copy);
-    if (garbage.get(copy) == null) {
-      garbage.put(copy, counters.take(Counter.NEXT_ORDER));
+  /** Orders the store to delete a replica that no chunk lists. */
+  void drop(ReplicaKey key) {
+    arriving.delete(key);
+    unconfirmed.delete(key);
+    if (garbage.get(key) == null) {
+      garbage.put(key, counters.getAndIncrement(Counter.NEXT_ORDER));
     }
   }
 
-  /** Takes a replica out of a sealed chunk and orders it away. */
+  /** Removes a replica from a sealed chunk, and orders its deletion. */
   void dismiss(ChunkRow row, StoreId store) {
     chunks.put(row.without(store));
-    drop(new Copy(store, row.id().value()));
+    drop(new ReplicaKey(store, row.id().value()));
   }
 
-  /** Orders copies; passes over what is no (more) possible. */
+  /** Records copy orders, and skips those that are no longer possible. */
   public Result plan(Command.PlanCopies command) {
     int planned = 0;
     for (CopyPlan each : command.plans()) {
       StoreId store = each.to().store();
-      Copy copy = new Copy(store, each.chunk().value());
+      ReplicaKey key = new ReplicaKey(store, each.chunk().value());
       ChunkRow row = chunks.get(each.chunk());
       ServerRow server = registry.row(store);
       if (row != null
           && !row.isOpen()
           && !row.isRemoved()
           && !row.isReplica(store)
-          && garbage.get(copy) == null
+          && garbage.get(key) == null
           && server != null
           && server.generation().equals(each.to().generation())
-          && !registry.isGoing(store)) {
+          && !registry.isRetiring(store)) {
         chunks.put(row.with(new Replica(store, each.to().generation())));
-        arriving.put(copy, counters.take(Counter.NEXT_ORDER));
+        arriving.put(key, counters.getAndIncrement(Counter.NEXT_ORDER));
         planned++;
       }
     }
     return new Result.Cleared(planned);
   }
 
-  /** What a store has done. */
+  /** Records the orders that a store has completed. */
   public Result settle(Command.SettleOrders command) {
     int rows = 0;
     for (SettledOrder each : command.settled()) {
-      Copy copy = new Copy(command.store(), each.chunk().value());
+      ReplicaKey key = new ReplicaKey(command.store(), each.chunk().value());
       boolean dropped = each.kind() == SettledOrder.Kind.DROPPED;
-      Long number = dropped ? garbage.get(copy) : arriving.get(copy);
+      Long number = dropped ? garbage.get(key) : arriving.get(key);
       if (number != null && number == each.number()) {
         rows++;
         if (dropped) {
-          garbage.delete(copy);
+          garbage.delete(key);
         } else {
-          arrived(copy, each);
+          finishCopy(key, each);
         }
       }
     }
@@ -115,25 +115,26 @@ public final class ReplicaCommands {
   }
 
   /**
-   * A copy is valid if it is sealed at exactly what was decided; otherwise it goes, unless it may
-   * be another replica that has what a lost majority acknowledged.
+   * Ends a copy order. The copy becomes valid if it is sealed at exactly the decided position.
+   * Otherwise it is deleted, unless it may hold data that was acknowledged before a metadata
+   * restore.
    */
-  private void arrived(Copy copy, SettledOrder settled) {
-    arriving.delete(copy);
+  private void finishCopy(ReplicaKey key, SettledOrder settled) {
+    arriving.delete(key);
     ChunkRow row = chunks.get(settled.chunk());
     ChunkRow.Decision decision = row == null ? null : row.decision();
     if (row == null || decision == null) {
-      drop(copy);
+      drop(key);
     } else if (settled.kind() == SettledOrder.Kind.COPIED && settled.at().equals(decision.at())) {
-      chunks.put(row.validAt(copy.store()));
+      chunks.put(row.withValid(key.store()));
     } else if (index.isRestored(row.id()) && !settled.at().equals(decision.at())) {
-      chunks.put(row.without(copy.store()));
+      chunks.put(row.without(key.store()));
     } else {
-      dismiss(row, copy.store());
+      dismiss(row, key.store());
     }
   }
 
-  /** A replica that is not wanted (any more), unless too few valid ones would be left. */
+  /** Removes an unwanted replica, unless too few valid ones would remain. */
   public Result dismiss(Command.DismissReplica command) {
     ChunkRow row = chunks.get(command.chunk());
     ChunkRow.Decision decision = row == null ? null : row.decision();
@@ -145,10 +146,10 @@ public final class ReplicaCommands {
             && decision.valid().size() - 1 < Math.max(1, command.keep()))) {
       return new Result.Cleared(0);
     }
-    Copy copy = new Copy(command.store(), row.id().value());
-    if (arriving.get(copy) != null && index.isRestored(row.id())) {
-      // Nobody has looked yet what is there.
-      arriving.delete(copy);
+    ReplicaKey key = new ReplicaKey(command.store(), row.id().value());
+    if (arriving.get(key) != null && index.isRestored(row.id())) {
+      // The store may hold a replica from before the restore, so do not order a deletion.
+      arriving.delete(key);
       chunks.put(row.without(command.store()));
     } else {
       dismiss(row, command.store());
@@ -156,50 +157,53 @@ public final class ReplicaCommands {
     return new Result.Cleared(1);
   }
 
-  /** Nothing happens to one that has carried the seal out meanwhile, or that the seal counts. */
+  /**
+   * Removes a replica from its chunk without deleting it. Does nothing if the replica is valid, or
+   * has confirmed the seal in the meantime.
+   */
   public Result setAside(Command.SetAside command) {
     ChunkRow row = chunks.get(command.chunk());
     if (row == null || !index.mayBeLonger(row, command.store())) {
       return new Result.Cleared(0);
     }
-    unconfirmed.delete(new Copy(command.store(), row.id().value()));
+    unconfirmed.delete(new ReplicaKey(command.store(), row.id().value()));
     chunks.put(row.without(command.store()));
     return new Result.Cleared(1);
   }
 
   /**
-   * Takes back the orders to drop copies of chunks that exist. They came from a state that masters
-   * which are lost went on from: a copy that was to be dropped then may have been made anew since,
-   * and be the only one now. Whole ones are adopted again when a census finds them.
+   * Cancels the orders to delete replicas of existing chunks after a restore. The lost masters may
+   * have copied such a replica again, and it may now be the only one. Intact replicas are adopted
+   * when their chunkservers list them.
    */
-  public void takeBackDrops() {
-    List<Copy> back = new ArrayList<>();
-    try (Cursor<Copy, Long> all = garbage.scan(null, null)) {
-      while (all.next()) {
-        Copy copy = all.key();
-        if (chunks.get(new ChunkId(copy.chunk())) != null) {
-          back.add(copy);
+  public void cancelDrops() {
+    List<ReplicaKey> cancelled = new ArrayList<>();
+    try (Cursor<ReplicaKey, Long> cursor = garbage.scan(null, null)) {
+      while (cursor.next()) {
+        ReplicaKey key = cursor.key();
+        if (chunks.get(new ChunkId(key.chunk())) != null) {
+          cancelled.add(key);
         }
       }
     }
-    back.forEach(garbage::delete);
+    cancelled.forEach(garbage::delete);
   }
 
-  /** Copies that no chunk knows of. */
+  /** Orders the deletion of replicas that no chunk lists. */
   public Result dropOrphans(Command.DropOrphans command) {
     int rows = 0;
     for (ChunkId each : command.chunks()) {
       ChunkRow row = chunks.get(each);
-      boolean neverGiven = each.value() >= counters.get(Counter.NEXT_CHUNK);
-      // Of a chunk that a lost majority knew more of, this may be the only copy there is by now.
+      boolean neverAllocated = each.value() >= counters.get(Counter.NEXT_CHUNK);
+      // The lost masters may have made this replica, and it may now be the only one.
       boolean spared =
           (row != null || each.value() >= counters.get(Counter.SPARED_FROM))
               && each.value() < counters.get(Counter.SPARED_TO);
-      if (!neverGiven
+      if (!neverAllocated
           && !spared
           && !index.isPlanned(each)
           && (row == null || (!row.isOpen() && !row.isReplica(command.store())))) {
-        drop(new Copy(command.store(), each.value()));
+        drop(new ReplicaKey(command.store(), each.value()));
         rows++;
       }
     }

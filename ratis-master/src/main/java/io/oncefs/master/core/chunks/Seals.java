@@ -5,9 +5,9 @@ import io.oncefs.common.FileId;
 import io.oncefs.common.InvariantBroken;
 import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
-import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.chunks.ChunkTables.Removed;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Keys.Present;
@@ -32,14 +32,16 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The decision how a chunk ends, and what follows from it. */
+/**
+ * Applies seal decisions, which fix where a chunk ends, and updates the chunk's file and replicas.
+ */
 public final class Seals {
   private final ChunkRows chunks;
-  private final Table<Place, ChunkSpan> places;
+  private final Table<ExtentKey, ChunkSpan> extentRows;
   private final Table<Removed, Present> removed;
   private final Table<ChunkId, Present> open;
-  private final Table<Copy, Present> unconfirmed;
-  private final ReplicaCommands orders;
+  private final Table<ReplicaKey, Present> unconfirmed;
+  private final ReplicaCommands replicaCommands;
   private final Namespace namespace;
   private final Tails tails;
   private final Extents extents;
@@ -53,13 +55,13 @@ public final class Seals {
       Namespace namespace,
       Tails tails,
       Extents extents,
-      ReplicaCommands orders) {
+      ReplicaCommands replicaCommands) {
     this.chunks = chunks;
-    this.places = tables.table(ChunkTables.PLACES);
+    this.extentRows = tables.table(ChunkTables.EXTENTS);
     this.removed = tables.table(ChunkTables.REMOVED);
     this.open = tables.table(ChunkTables.OPEN);
     this.unconfirmed = tables.table(ChunkTables.UNCONFIRMED);
-    this.orders = orders;
+    this.replicaCommands = replicaCommands;
     this.counters = new Counters(tables);
     this.namespace = namespace;
     this.tails = tails;
@@ -68,7 +70,10 @@ public final class Seals {
     this.registry = new Registry(tables::table);
   }
 
-  /** The first proposal for a chunk decides; every later one changes nothing and hears it. */
+  /**
+   * Applies a seal. The first proposal for a chunk decides. A later one does not change the
+   * decision, and returns it.
+   */
   public Result seal(Command.Seal command, long nowMillis) {
     ChunkRow row = chunks.get(command.chunk());
     if (row == null) {
@@ -79,7 +84,7 @@ public final class Seals {
     boolean first = row.isOpen();
     PlannedChunk planned = null;
     if (first) {
-      row = withFound(row, command.valid());
+      row = withFoundReplicas(row, command.valid());
       Refused refusal = refusal(row, command);
       if (refusal != null) {
         return refusal;
@@ -90,23 +95,31 @@ public final class Seals {
     return new Result.Decided(index.info(row), first, nextTail(row, command.nextTail(), planned));
   }
 
-  /** Lost masters may have had the chunk sealed and moved to where a restored row names nobody. */
-  private ChunkRow withFound(ChunkRow row, List<StoreId> valid) {
-    ChunkRow named = row;
+  /**
+   * Adds the valid replicas that a restored row lacks. The lost masters may have sealed the chunk
+   * and moved it.
+   */
+  private ChunkRow withFoundReplicas(ChunkRow row, List<StoreId> valid) {
+    ChunkRow updated = row;
     for (StoreId each : valid) {
       ServerRow server = registry.row(each);
-      if (server != null && !named.isReplica(each) && index.isRestored(row.id())) {
-        named = named.with(new Replica(each, server.generation()));
+      if (server != null && !updated.isReplica(each) && index.isRestored(row.id())) {
+        updated = updated.with(new Replica(each, server.generation()));
       }
     }
-    return named;
+    return updated;
   }
 
-  /** What was prepared behind the chunk, if whoever proposes the seal is who has prepared it. */
+  /**
+   * Returns the planned successor if the seal names the reserved id and keeps the chunk; otherwise
+   * null.
+   */
   private @Nullable PlannedChunk planned(ChunkRow row, Command.Seal command) {
-    ChunkId taken = tails.takePlan(row.id());
+    ChunkId reserved = tails.takePlan(row.id());
     PlannedChunk planned = command.planned();
-    return planned != null && planned.id().equals(taken) && command.at().lsn() > 0 ? planned : null;
+    return planned != null && planned.id().equals(reserved) && command.at().lsn() > 0
+        ? planned
+        : null;
   }
 
   private static @Nullable Refused refusal(ChunkRow row, Command.Seal command) {
@@ -139,21 +152,22 @@ public final class Seals {
                 .map(Replica::store)
                 .filter(command.valid()::contains)
                 .toList();
-    ChunkRow sealed = row.decided(new ChunkRow.Decision(at, valid)).stamped(chunks.ledMillis());
+    ChunkRow sealed =
+        row.decided(new ChunkRow.Decision(at, valid)).stamped(chunks.clusterTimeMillis());
     chunks.put(sealed);
     open.delete(sealed.id());
     for (Replica replica : sealed.replicas()) {
-      unconfirmed.put(new Copy(replica.store(), sealed.id().value()), Present.HERE);
+      unconfirmed.put(new ReplicaKey(replica.store(), sealed.id().value()), Present.HERE);
     }
     if (sealed.isRemoved()) {
-      places.delete(Place.of(sealed));
+      extentRows.delete(ExtentKey.of(sealed));
       removed.put(new Removed(sealed.file(), sealed.id()), Present.HERE);
       namespace.put(file.withoutTail(sealed.predecessor()));
     } else {
       namespace.put(
           file.sealed(sealed.start() + at.length(), modifiedAfter(command, file, nowMillis)));
       if (valid.size() < file.options().replication()) {
-        chunks.changed();
+        chunks.markReplicationChanged();
       }
     }
     extents.sealed(
@@ -198,31 +212,31 @@ public final class Seals {
   }
 
   /**
-   * Replicas that need not be told again. One that was left out of the decision and has carried it
-   * out all the same has checked the digest: it joins the valid ones. A copy that could not be kept
-   * is garbage.
+   * Records that replicas have processed their seals. A replica that the decision excluded but that
+   * applied it has verified the digest, so it becomes valid. One that could not apply it is
+   * deleted.
    */
   public Result confirm(Command.ConfirmSeals command) {
     int rows = 0;
     for (SealConfirmation each : command.confirmations()) {
-      Copy copy = new Copy(each.store(), each.chunk().value());
-      if (unconfirmed.get(copy) != null) {
-        unconfirmed.delete(copy);
-        confirm(index.existing(each.chunk()), copy, each.kept());
+      ReplicaKey key = new ReplicaKey(each.store(), each.chunk().value());
+      if (unconfirmed.get(key) != null) {
+        unconfirmed.delete(key);
+        confirm(index.existing(each.chunk()), key, each.matches());
         rows++;
       }
     }
     return new Result.Cleared(rows);
   }
 
-  private void confirm(ChunkRow row, Copy copy, boolean kept) {
-    if (row.isOpen() || row.isRemoved() || row.isValid(copy.store())) {
+  private void confirm(ChunkRow row, ReplicaKey key, boolean matches) {
+    if (row.isOpen() || row.isRemoved() || row.isValid(key.store())) {
       return;
     }
-    if (kept) {
-      chunks.put(row.validAt(copy.store()));
+    if (matches) {
+      chunks.put(row.withValid(key.store()));
     } else {
-      orders.dismiss(row, copy.store());
+      replicaCommands.dismiss(row, key.store());
     }
   }
 

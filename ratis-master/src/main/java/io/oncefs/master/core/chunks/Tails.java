@@ -3,7 +3,7 @@ package io.oncefs.master.core.chunks;
 import io.oncefs.common.ChunkId;
 import io.oncefs.common.Limits;
 import io.oncefs.common.StoreId;
-import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
 import io.oncefs.master.core.namespace.Namespace;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
@@ -31,10 +31,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the chunk a file goes on in. */
+/** Opens the next chunk of a file. */
 public final class Tails {
   private final ChunkRows chunks;
-  private final Table<Place, ChunkSpan> places;
+  private final Table<ExtentKey, ChunkSpan> extentRows;
   private final Table<ChunkId, Present> open;
   private final Table<ChunkId, Long> planned;
   private final Namespace namespace;
@@ -44,7 +44,7 @@ public final class Tails {
 
   public Tails(TableSource tables, ChunkRows chunks, Namespace namespace, Counters counters) {
     this.chunks = chunks;
-    this.places = tables.table(ChunkTables.PLACES);
+    this.extentRows = tables.table(ChunkTables.EXTENTS);
     this.open = tables.table(ChunkTables.OPEN);
     this.planned = tables.table(ChunkTables.PLANNED);
     this.namespace = namespace;
@@ -53,7 +53,10 @@ public final class Tails {
     this.index = new ChunkIndex(tables::table);
   }
 
-  /** Compare-and-set: only if the file's last chunk is the one the command names. */
+  /**
+   * Opens a tail if the file's last chunk is still the one that the command names
+   * (compare-and-set).
+   */
   public Result openTail(Command.OpenTail command) {
     FileRow file = namespace.tree().row(command.file());
     if (file == null || !namespace.tree().isLive(file.id())) {
@@ -80,18 +83,18 @@ public final class Tails {
     return open(file, command.candidates());
   }
 
-  /** Opens a tail behind the last chunk, which is sealed, on the first candidates that qualify. */
+  /** Opens a tail after the file's sealed last chunk, on the first candidates that qualify. */
   Result open(FileRow file, List<Candidate> candidates) {
     Refused refusal = refusal(file);
     if (refusal != null) {
       return refusal;
     }
     FileOptions options = file.options();
-    List<Replica> replicas = place(candidates, options.replication());
+    List<Replica> replicas = chooseReplicas(candidates, options.replication());
     if (replicas.size() < options.minimumReplicas()) {
-      return tooFew(file, replicas.size(), "");
+      return tooFewServers(file, replicas.size(), "");
     }
-    return open(file, new ChunkId(counters.take(Counter.NEXT_CHUNK)), replicas);
+    return open(file, new ChunkId(counters.getAndIncrement(Counter.NEXT_CHUNK)), replicas);
   }
 
   /** Says why the file may not grow by another chunk; null if it may. */
@@ -128,39 +131,44 @@ public final class Tails {
             Code.FINISHED, path + " is finished, so it cannot be appended to or truncated");
   }
 
-  /** Takes an id for what may follow an open chunk: the same one, however often it is asked. */
-  public Result plan(ChunkId behind) {
-    ChunkRow row = chunks.get(behind);
+  /** Reserves an id for the successor of an open chunk. A repeated call returns the same id. */
+  public Result plan(ChunkId predecessor) {
+    ChunkRow row = chunks.get(predecessor);
     if (row == null || !row.isOpen()) {
-      return new Refused(Code.STALE, behind + " is not open, so no chunk can be planned after it");
+      return new Refused(
+          Code.STALE, predecessor + " is not open, so no chunk can be planned after it");
     }
-    Long id = planned.get(behind);
+    Long id = planned.get(predecessor);
     if (id == null) {
-      id = counters.take(Counter.NEXT_CHUNK);
-      planned.put(behind, id);
+      id = counters.getAndIncrement(Counter.NEXT_CHUNK);
+      planned.put(predecessor, id);
     }
     return new Result.Planned(new ChunkId(id));
   }
 
-  /** The smallest id that is planned; the other one if none is. */
+  /**
+   * Returns the smallest reserved id, or {@code otherwise} if that is smaller or none is reserved.
+   */
   public long firstPlanned(long otherwise) {
     return Scans.values(planned.scan(null, null), Integer.MAX_VALUE).stream()
         .reduce(otherwise, Math::min);
   }
 
-  /** The chunk is sealed: what was planned behind it is opened now, or never. */
-  @Nullable ChunkId takePlan(ChunkId behind) {
-    Long id = planned.get(behind);
+  /**
+   * Removes and returns the id that is reserved for the successor of a chunk that is being sealed.
+   */
+  @Nullable ChunkId takePlan(ChunkId predecessor) {
+    Long id = planned.get(predecessor);
     if (id == null) {
       return null;
     }
-    planned.delete(behind);
+    planned.delete(predecessor);
     return new ChunkId(id);
   }
 
   /**
-   * Opens the tail that was prepared, behind the last chunk, which is sealed; null if one of its
-   * servers would not be chosen any more.
+   * Opens the planned chunk as the file's tail. Returns null if the file cannot grow, or one of the
+   * planned chunkservers no longer qualifies.
    */
   Result.@Nullable Tail openPlanned(FileRow file, PlannedChunk planned) {
     int count = planned.replicas().size();
@@ -168,7 +176,7 @@ public final class Tails {
         count >= file.options().minimumReplicas()
             && count <= file.options().replication()
             && refusal(file) == null;
-    List<Replica> replicas = usable ? place(planned.replicas(), count) : List.of();
+    List<Replica> replicas = usable ? chooseReplicas(planned.replicas(), count) : List.of();
     return usable && replicas.size() == count ? open(file, planned.id(), replicas) : null;
   }
 
@@ -182,21 +190,21 @@ public final class Tails {
             replicas,
             file.lastChunk(),
             null,
-            chunks.ledMillis(),
+            chunks.clusterTimeMillis(),
             false);
     chunks.put(row);
-    places.put(Place.of(row), ChunkSpan.WHOLE);
+    extentRows.put(ExtentKey.of(row), ChunkSpan.WHOLE);
     open.put(row.id(), Present.HERE);
     namespace.put(file.extended(row.id()));
     return new Result.Tail(index.info(row), true);
   }
 
   /**
-   * What to say when fewer servers are there than the file needs.
+   * Returns the refusal for a file that needs more chunkservers than are available.
    *
-   * @param others why there are not more, behind a comma; empty if that is not known
+   * @param detail why there are not more, starting with a comma; empty if that is unknown
    */
-  public static Refused tooFew(FileRow file, int available, String others) {
+  public static Refused tooFewServers(FileRow file, int available, String detail) {
     return new Refused(
         Code.UNAVAILABLE,
         "too few chunkservers: "
@@ -208,18 +216,18 @@ public final class Tails {
             + "), "
             + available
             + " can take a replica now"
-            + others
+            + detail
             + "; see `oncefs cluster status`");
   }
 
-  private List<Replica> place(List<Candidate> candidates, int goal) {
+  private List<Replica> chooseReplicas(List<Candidate> candidates, int goal) {
     Map<StoreId, Replica> chosen = new LinkedHashMap<>();
     for (Candidate candidate : candidates) {
       ServerRow server = registry.row(candidate.store());
       if (chosen.size() < goal
           && server != null
           && server.generation().equals(candidate.generation())
-          && !registry.isGoing(candidate.store())) {
+          && !registry.isRetiring(candidate.store())) {
         chosen.putIfAbsent(
             candidate.store(), new Replica(candidate.store(), candidate.generation()));
       }

@@ -18,7 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The namespace as its rows show it; changes nothing. */
+/** Provides read-only queries of the namespace tables. */
 public final class FileTree {
   private final Rows<FileId, FileRow> files;
   private final Rows<ChildKey, FileId> children;
@@ -30,68 +30,68 @@ public final class FileTree {
     this.source = source;
   }
 
-  /** The row of an id, also of what was deleted and is not yet cleared away. */
+  /** Returns the row of an id, including one that is deleted but not yet reclaimed. */
   public @Nullable FileRow row(FileId id) {
     FileRow row = files.get(id);
     return row == null && id.equals(FileRow.ROOT)
-        ? FileRow.fresh(FileRow.ROOT, null, "", true, FileOptions.DEFAULT, 0)
+        ? FileRow.empty(FileRow.ROOT, null, "", true, FileOptions.DEFAULT, 0)
         : row;
   }
 
-  /** A row that another row refers to. */
+  /** Returns a row that must exist, because another row refers to it. */
   public FileRow existing(FileId id) {
-    return referredTo(id, row(id));
+    return requireRow(id, row(id));
   }
 
-  private static FileRow referredTo(FileId id, @Nullable FileRow row) {
+  private static FileRow requireRow(FileId id, @Nullable FileRow row) {
     if (row == null) {
       throw new InvariantBroken("no row for " + id + ", which another row refers to");
     }
     return row;
   }
 
-  /** Follows a path from the root as far as it leads. Only directories have children. */
+  /** Resolves as much of a path as exists. */
   public PathWalk walk(FilePath path) {
-    FileId at = FileRow.ROOT;
+    FileId current = FileRow.ROOT;
     int depth = 0;
     for (String name : path.names()) {
-      FileId child = children.get(new ChildKey(at, name));
+      FileId child = children.get(new ChildKey(current, name));
       if (child == null) {
         break;
       }
-      at = child;
+      current = child;
       depth++;
     }
-    return new PathWalk(path, depth, existing(at));
+    return new PathWalk(path, depth, existing(current));
   }
 
-  /** The path of an id now; null if it does not exist or was deleted, alone or with a tree. */
+  /** Returns the current path of an id, or null if it does not exist or lies in a deleted tree. */
   public @Nullable String pathOf(FileId id) {
-    FileRow at = row(id);
-    if (at != null && at.id().equals(FileRow.ROOT)) {
+    FileRow current = row(id);
+    if (current != null && current.id().equals(FileRow.ROOT)) {
       return "/";
     }
     Deque<String> names = new ArrayDeque<>();
-    while (at != null && !at.id().equals(FileRow.ROOT)) {
-      names.addFirst(at.name());
-      FileId parent = at.parent();
-      at = parent == null ? null : row(parent);
+    while (current != null && !current.id().equals(FileRow.ROOT)) {
+      names.addFirst(current.name());
+      FileId parent = current.parent();
+      current = parent == null ? null : row(parent);
     }
-    return at == null ? null : "/" + String.join("/", names);
+    return current == null ? null : "/" + String.join("/", names);
   }
 
   /**
-   * Where the tree begins that an id lies in: the root directory, or what was deleted, alone or
-   * with it. Null if the id does not exist.
+   * Returns the top of the tree that contains an id: the root directory, or the top of a deleted
+   * tree. Returns null if the id does not exist.
    */
   public @Nullable FileId topOf(FileId id) {
-    FileRow at = row(id);
-    FileId parent = at == null ? null : at.parent();
-    while (at != null && parent != null) {
-      at = row(parent);
-      parent = at == null ? null : at.parent();
+    FileRow current = row(id);
+    FileId parent = current == null ? null : current.parent();
+    while (current != null && parent != null) {
+      current = row(parent);
+      parent = current == null ? null : current.parent();
     }
-    return at == null ? null : at.id();
+    return current == null ? null : current.id();
   }
 
   /** Returns whether a file holds a part of an undecided transaction. */
@@ -104,7 +104,7 @@ public final class FileTree {
     return pathOf(id) != null || isStaged(id);
   }
 
-  /** Returns the row and then the directories above it, up to the root or to what was deleted. */
+  /** Returns the row and then its ancestors, up to the root or the top of a deleted tree. */
   public List<FileRow> lineage(FileRow row) {
     List<FileRow> lineage = new ArrayList<>();
     lineage.add(row);
@@ -127,12 +127,12 @@ public final class FileTree {
     }
   }
 
-  /** At most {@code max} children of a directory, by ascending name. */
+  /** Returns at most {@code max} children of a directory, sorted by name. */
   public List<FileRow> children(FileId directory, String startAfter, int max) {
     return allExisting(childIds(directory, startAfter, max));
   }
 
-  /** The same as ids. */
+  /** Like {@link #children}, but returns only the ids. */
   public List<FileId> childIds(FileId directory, String startAfter, int max) {
     ChildKey from =
         startAfter.isEmpty()
@@ -141,12 +141,12 @@ public final class FileTree {
     return Scans.values(scan(from), max);
   }
 
-  /** Rows that others refer to, in this order. */
+  /** Returns the rows of ids that must exist, in the given order. */
   public List<FileRow> allExisting(List<FileId> ids) {
     List<FileRow> page = new ArrayList<>(ids.size());
     Iterator<@Nullable FileRow> rows = files.getAll(ids).iterator();
     for (FileId id : ids) {
-      page.add(referredTo(id, rows.next()));
+      page.add(requireRow(id, rows.next()));
     }
     return page;
   }
@@ -155,7 +155,7 @@ public final class FileTree {
     return children.scan(from, ChildKey.end(from.parent()));
   }
 
-  /** A row under the path that leads to it. */
+  /** Builds the status of the row at this path. */
   public static FileStatus status(String path, FileRow row) {
     return new FileStatus(
         path,

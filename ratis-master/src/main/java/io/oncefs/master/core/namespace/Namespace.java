@@ -27,11 +27,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables of the namespace, and the steps that each operation builds on. Every path in it stays
- * within the limits; see {@link PathLimits} for trees that are moved.
+ * Changes the namespace tables, and provides the steps that operations are built from. Every path
+ * stays within the limits; see {@link PathLimits} for trees that are moved.
  */
 public final class Namespace {
-  private static final int CLEARED_MAX = 1_024;
+  private static final int RESUME_POINTS_MAX = 1_024;
 
   private final Table<FileId, FileRow> files;
   private final Table<ChildKey, FileId> children;
@@ -39,17 +39,17 @@ public final class Namespace {
   private final Counters counters;
   private final Trash trash;
   private final FileTree tree;
-  private final PathLimits reaches;
+  private final PathLimits pathLimits;
   private final TableSource tables;
   private final UsageCounter usage;
   private final PropertyIndex properties;
 
   /**
-   * The last name that was cleared of detached directories. Where scans begin, since one from the
-   * first name goes over all that were cleared and not compacted yet. Nothing comes into a detached
-   * directory any more, so it only saves work: what goes is the same without it.
+   * The last reclaimed name in each detached directory. Scans resume there, which skips the
+   * tombstones of the reclaimed entries. A detached directory gains no entries, so this does not
+   * affect the result.
    */
-  private final Map<FileId, String> cleared = new HashMap<>();
+  private final Map<FileId, String> resumePoints = new HashMap<>();
 
   public Namespace(TableSource tables, Counters counters) {
     this.files = tables.table(NamespaceTables.FILES);
@@ -58,7 +58,7 @@ public final class Namespace {
     this.counters = counters;
     this.trash = new Trash(tables, counters);
     this.tree = new FileTree(tables::table);
-    this.reaches = new PathLimits(files, tree);
+    this.pathLimits = new PathLimits(files, tree);
     this.tables = tables;
     this.usage = new UsageCounter(tables, tree);
     this.properties = new PropertyIndex(tables::table);
@@ -72,8 +72,8 @@ public final class Namespace {
     return trash;
   }
 
-  public PathLimits reaches() {
-    return reaches;
+  public PathLimits pathLimits() {
+    return pathLimits;
   }
 
   public UsageCounter usage() {
@@ -163,8 +163,8 @@ public final class Namespace {
 
   /** Adds an empty file without a path, to hold a part of a transaction. */
   public FileId stage(long transaction, FileOptions options, long nowMillis) {
-    FileId id = new FileId(counters.take(Counter.NEXT_FILE));
-    put(FileRow.fresh(id, null, "", false, options, nowMillis));
+    FileId id = new FileId(counters.getAndIncrement(Counter.NEXT_FILE));
+    put(FileRow.empty(id, null, "", false, options, nowMillis));
     set(NamespaceTables.STAGED, id, transaction);
     return id;
   }
@@ -177,46 +177,49 @@ public final class Namespace {
     detach(row, nowMillis);
   }
 
-  /** Adds what the walk did not find, with the directories above it if they may be made. */
+  /**
+   * Creates the missing last component of a path, and also its missing ancestors if {@code parents}
+   * is set.
+   */
   public Result add(
       PathWalk walk, boolean parents, boolean directory, FileOptions options, long nowMillis) {
     if (walk.isBlocked() || !(parents || walk.reachesParent())) {
       return walk.refusal();
     }
     List<String> names = walk.path().names();
-    FileRow at = walk.deepest();
-    Refused overQuota = quotaRefusal(at, new Usage(names.size() - walk.depth(), 0), List.of());
+    FileRow current = walk.deepest();
+    Refused overQuota = quotaRefusal(current, new Usage(names.size() - walk.depth(), 0), List.of());
     if (overQuota != null) {
       return overQuota;
     }
     for (String name : names.subList(walk.depth(), names.size() - 1)) {
-      at = addChild(at, name, true, FileOptions.DEFAULT, nowMillis);
+      current = addChild(current, name, true, FileOptions.DEFAULT, nowMillis);
     }
     return entry(
-        walk.path(), addChild(at, names.get(names.size() - 1), directory, options, nowMillis));
+        walk.path(), addChild(current, names.get(names.size() - 1), directory, options, nowMillis));
   }
 
   /** Adds an empty file or directory, without checking quotas. */
   public FileRow addChild(
       FileRow parent, String name, boolean directory, FileOptions options, long nowMillis) {
-    FileId id = new FileId(counters.take(Counter.NEXT_FILE));
-    FileRow row = FileRow.fresh(id, parent.id(), name, directory, options, nowMillis);
-    settle(row, parent, nowMillis);
+    FileId id = new FileId(counters.getAndIncrement(Counter.NEXT_FILE));
+    FileRow row = FileRow.empty(id, parent.id(), name, directory, options, nowMillis);
+    link(row, parent, nowMillis);
     return row;
   }
 
-  /** Puts a row, new or moved here, under its name into its directory. */
-  public void settle(FileRow row, FileRow directory, long nowMillis) {
+  /** Links a new or moved row into its directory. */
+  public void link(FileRow row, FileRow directory, long nowMillis) {
     put(row);
     children.put(new ChildKey(directory.id(), row.name()), row.id());
     FileRow modified = directory.modified(nowMillis);
     put(modified);
-    reaches.raise(modified, row.name(), row.below());
+    pathLimits.raise(modified, row.name(), row.below());
     usage.added(directory.id(), row);
   }
 
-  /** Takes a row's name out of its directory. */
-  public void cutOff(FileRow row, long nowMillis) {
+  /** Unlinks a row from its directory. */
+  public void unlink(FileRow row, long nowMillis) {
     FileId parent = parentOf(row);
     usage.removed(parent, row);
     children.delete(new ChildKey(parent, row.name()));
@@ -231,32 +234,35 @@ public final class Namespace {
     return parent;
   }
 
-  public void discard(FileRow row, FilePath path, Stamp now) {
+  public void moveToTrash(FileRow row, FilePath path, Stamp now) {
     if (counters.supports(FeatureLevel.V3)) {
       set(NamespaceTables.DELETED_FROM, row.id(), parentOf(row));
     }
-    cutOff(row, now.wallMillis());
+    unlink(row, now.wallMillis());
     put(row.moved(null, row.name()));
-    trash.add(new TrashRow(row.id(), path.text(), now.wallMillis(), now.ledMillis()));
+    trash.add(new TrashRow(row.id(), path.text(), now.wallMillis(), now.clusterTimeMillis()));
   }
 
-  /** Lets go of what has been in the trash for long enough; it is cleared away from then on. */
-  public Result emptyTrash(Command.EmptyTrash command, long ledMillis) {
-    return letGo(trash.takeOlder(command.keptMillis(), ledMillis, command.rows()));
+  /** Deletes the expired entries of the trash permanently. Their rows are reclaimed later. */
+  public Result emptyTrash(Command.EmptyTrash command, long clusterTimeMillis) {
+    return deletePermanently(
+        trash.takeExpired(command.keptMillis(), clusterTimeMillis, command.rows()));
   }
 
-  public Result letGo(List<TrashRow> taken) {
+  public Result deletePermanently(List<TrashRow> taken) {
     taken.forEach(row -> detached.put(row.file(), row.deletedMillis()));
     return new Result.Cleared(taken.size());
   }
 
   /** Removes a file or tree permanently, without the trash. */
   public void destroy(FileRow row, long nowMillis) {
-    cutOff(row, nowMillis);
+    unlink(row, nowMillis);
     detach(row, nowMillis);
   }
 
-  /** Takes a deletion out of the trash. Its old directory no longer guards what was deleted. */
+  /**
+   * Takes a deletion out of the trash. The permissions of its old directory no longer apply to it.
+   */
   public void restore(Trash.Deletion deletion) {
     trash.remove(deletion);
     if (counters.supports(FeatureLevel.V3)) {
@@ -274,36 +280,39 @@ public final class Namespace {
   }
 
   /**
-   * Clears a detached directory away, at most {@code max} children at a time: each becomes the root
-   * of a detached tree of its own. Says how many rows went.
+   * Reclaims at most {@code max} children of a detached directory, each of which becomes a detached
+   * tree of its own. Returns the number of rows that were removed.
    */
   public int reclaimDirectory(FileRow directory, int max, long nowMillis) {
     List<FileRow> page =
-        tree.children(directory.id(), cleared.getOrDefault(directory.id(), ""), max);
+        tree.children(directory.id(), resumePoints.getOrDefault(directory.id(), ""), max);
     for (FileRow child : page) {
       children.delete(new ChildKey(directory.id(), child.name()));
       detach(child, nowMillis);
     }
     if (page.size() < max) {
-      cleared.remove(directory.id());
-      return page.size() + forget(directory);
+      resumePoints.remove(directory.id());
+      return page.size() + deleteRows(directory);
     }
     if (max > 0) {
-      clearedTo(directory.id(), page.get(max - 1).name());
+      setResumePoint(directory.id(), page.get(max - 1).name());
     }
     return page.size();
   }
 
-  /** One that a snapshot no longer has is never taken out: now and then all are forgotten. */
-  private void clearedTo(FileId directory, String name) {
-    if (cleared.size() >= CLEARED_MAX) {
-      cleared.clear();
+  /**
+   * Records where the next scan resumes. Installing a Raft snapshot can leave stale entries, so the
+   * map is cleared when it is full.
+   */
+  private void setResumePoint(FileId directory, String name) {
+    if (resumePoints.size() >= RESUME_POINTS_MAX) {
+      resumePoints.clear();
     }
-    cleared.put(directory, name);
+    resumePoints.put(directory, name);
   }
 
-  /** Drops the row of a detached file or directory that nothing refers to any more. */
-  public int forget(FileRow row) {
+  /** Deletes the rows of a detached file or directory that nothing refers to. */
+  public int deleteRows(FileRow row) {
     files.delete(row.id());
     detached.delete(row.id());
     if (counters.supports(FeatureLevel.V2)) {

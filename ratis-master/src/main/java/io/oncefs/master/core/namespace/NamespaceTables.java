@@ -21,13 +21,13 @@ import io.oncefs.protocol.security.Permission;
 import io.oncefs.protocol.security.User;
 import java.util.List;
 
-/** The tables of the namespace. */
+/** Defines the tables of the namespace. */
 public final class NamespaceTables {
-  /** Every file and directory by id. The root has a row only once it was changed. */
+  /** Every file and directory by id. The root has a row only after its first change. */
   public static final TableSpec<FileId, FileRow> FILES =
       new TableSpec<>("files", Keys.FILE, RowCodecs.FILE);
 
-  /** A file id as a value. */
+  /** Encodes a file id as a value. */
   public static final Codec<FileId> FILE_VALUE =
       new Codec<>() {
         @Override
@@ -41,7 +41,7 @@ public final class NamespaceTables {
         }
       };
 
-  /** Who lies under which name in which directory: renaming a directory moves one row. */
+  /** Directory entries, by parent id and name. Renaming a directory therefore moves one row. */
   public static final TableSpec<ChildKey, FileId> CHILDREN =
       new TableSpec<>(
           "children",
@@ -49,11 +49,11 @@ public final class NamespaceTables {
               Keys.FILE, KeyCodecs.text(), ChildKey::new, ChildKey::parent, ChildKey::name),
           FILE_VALUE);
 
-  /** What was deleted and can be taken back, by a number that counts deletions. */
+  /** Deletions that can be undone, by their sequence number. */
   public static final TableSpec<Long, TrashRow> TRASH =
       new TableSpec<>("trash", KeyCodecs.unsignedLong(), RowCodecs.TRASH);
 
-  /** The same by the path it had. */
+  /** An index of {@link #TRASH} by the original path. */
   public static final TableSpec<TrashKey, Present> TRASH_BY_PATH =
       new TableSpec<>(
           "trash-by-path",
@@ -66,7 +66,8 @@ public final class NamespaceTables {
           Keys.PRESENT);
 
   /**
-   * Roots of trees that were deleted and wait to be cleared away; the value is when (wall clock).
+   * The roots of permanently deleted trees that wait to be reclaimed, with the wall-clock time of
+   * the deletion.
    */
   public static final TableSpec<FileId, Long> DETACHED =
       new TableSpec<>("detached", Keys.FILE, Keys.NUMBER);
@@ -112,28 +113,31 @@ public final class NamespaceTables {
   public static final TableSpec<FileId, FileId> DELETED_FROM =
       new TableSpec<>("deleted-from", Keys.FILE, FILE_VALUE);
 
-  /** Who set a retention, unless an administrator did. It covers only what that user may write. */
+  /**
+   * The user who set a retention, unless an administrator did. It covers only what that user may
+   * write.
+   */
   public static final TableSpec<FileId, User> RETENTION_USERS =
       new TableSpec<>("retention-users", Keys.FILE, SecurityRowCodecs.USER);
 
   private NamespaceTables() {}
 
-  /** The path of something deleted, and which deletion it was. */
+  /** Identifies a deletion by its original path and its sequence number. */
   public record TrashKey(String path, long number) {}
 
-  /** A name in a directory. */
+  /** Identifies a directory entry. */
   public record ChildKey(FileId parent, String name) {
-    /** Before all names of the directory. */
+    /** Returns a key that sorts before all entries of the directory. */
     public static ChildKey first(FileId parent) {
       return new ChildKey(parent, "");
     }
 
-    /** Behind all names of the directory. */
+    /** Returns a key that sorts after all entries of the directory. */
     public static ChildKey end(FileId parent) {
       return new ChildKey(new FileId(parent.value() + 1), "");
     }
 
-    /** Right behind this name: no name has a NUL in it. */
+    /** Returns the key immediately after this one. No name contains a NUL character. */
     public ChildKey next() {
       return new ChildKey(parent, name + '\0');
     }

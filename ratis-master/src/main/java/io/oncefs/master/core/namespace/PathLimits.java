@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * on its bound alone, which can happen only if it was once nearly as deep as the limit.
  */
 public final class PathLimits {
-  /** Rows that are looked at before a move is refused. */
+  /** The most rows that are measured before a move is refused. */
   static final int COUNTED_ROWS_MAX = 10_000;
 
   private final Table<FileId, FileRow> files;
@@ -37,29 +37,31 @@ public final class PathLimits {
     this.tree = tree;
   }
 
-  /** Notes that a directory has a child of this name now, below which it goes on so far. */
+  /**
+   * Raises the bounds of a directory and its ancestors for a new child with this name and bound.
+   */
   void raise(FileRow directory, String name, MaxSubtreePath below) {
-    FileRow at = directory;
-    MaxSubtreePath reach = at.below().or(MaxSubtreePath.through(name, below));
-    while (!reach.equals(at.below())) {
-      FileRow raised = at.reaching(reach);
+    FileRow current = directory;
+    MaxSubtreePath bound = current.below().union(MaxSubtreePath.ofChild(name, below));
+    while (!bound.equals(current.below())) {
+      FileRow raised = current.withSubtreeBound(bound);
       files.put(raised.id(), raised);
       FileId parent = raised.parent();
       if (parent == null) {
         return;
       }
-      at = tree.existing(parent);
-      reach = at.below().or(MaxSubtreePath.through(raised.name(), reach));
+      current = tree.existing(parent);
+      bound = current.below().union(MaxSubtreePath.ofChild(raised.name(), bound));
     }
   }
 
-  /** Why what is called {@code from} may not come to lie at {@code to}; null if it may. */
+  /** Says why {@code from} cannot be moved to {@code to}; null if it can. */
   public @Nullable Refused refusal(FileRow moving, FilePath from, FilePath to) {
     if (moving.below().fitsBelow(to)) {
       return null;
     }
-    MaxSubtreePath counted = new Count().of(moving, 0);
-    if (counted != null && counted.fitsBelow(to)) {
+    MaxSubtreePath measured = new Measurement().measure(moving, 0);
+    if (measured != null && measured.fitsBelow(to)) {
       return null;
     }
     return new Refused(
@@ -68,7 +70,7 @@ public final class PathLimits {
             + from
             + " to "
             + to
-            + (counted == null ? " could" : " would")
+            + (measured == null ? " could" : " would")
             + " create paths of more than "
             + Limits.PATH_DEPTH_MAX
             + " components or "
@@ -76,29 +78,32 @@ public final class PathLimits {
             + " bytes; choose a shorter path, or move the deepest entries first");
   }
 
-  /** One count, until it has seen too much. */
-  private final class Count {
+  /** Measures one subtree, up to the row limit. */
+  private final class Measurement {
     private int rowsLeft = COUNTED_ROWS_MAX;
 
-    /** How far it goes on below a directory, which is noted; null if that is not found out. */
-    @Nullable MaxSubtreePath of(FileRow directory, int depth) {
+    /**
+     * Computes and stores the exact bound of a directory. Returns null if the subtree is too large
+     * to measure.
+     */
+    @Nullable MaxSubtreePath measure(FileRow directory, int depth) {
       List<FileRow> page = tree.children(directory.id(), "", rowsLeft + 1);
       rowsLeft -= page.size();
       if (rowsLeft < 0 || depth > Limits.PATH_DEPTH_MAX) {
         return null;
       }
-      MaxSubtreePath reach = MaxSubtreePath.NONE;
+      MaxSubtreePath bound = MaxSubtreePath.NONE;
       for (FileRow child : page) {
-        MaxSubtreePath below = child.directory() ? of(child, depth + 1) : MaxSubtreePath.NONE;
+        MaxSubtreePath below = child.directory() ? measure(child, depth + 1) : MaxSubtreePath.NONE;
         if (below == null) {
           return null;
         }
-        reach = reach.or(MaxSubtreePath.through(child.name(), below));
+        bound = bound.union(MaxSubtreePath.ofChild(child.name(), below));
       }
-      if (!reach.equals(directory.below())) {
-        files.put(directory.id(), directory.reaching(reach));
+      if (!bound.equals(directory.below())) {
+        files.put(directory.id(), directory.withSubtreeBound(bound));
       }
-      return reach;
+      return bound;
     }
   }
 }

@@ -13,22 +13,22 @@ import org.jspecify.annotations.Nullable;
  * @param deepest the row of the last existing component, or the root if there is none
  */
 public record PathWalk(FilePath path, int depth, FileRow deepest) {
-  /** What the path names, if it is there. */
+  /** Returns the row at the path, or null if it does not exist. */
   public @Nullable FileRow found() {
     return depth == path.names().size() ? deepest : null;
   }
 
-  /** Whether all but the last name exist. */
+  /** Whether all components before the last one exist. */
   public boolean reachesParent() {
     return depth >= path.names().size() - 1;
   }
 
-  /** Whether a file stands where a directory would have to be. */
+  /** Whether a component that must be a directory is a file. */
   public boolean isBlocked() {
     return found() == null && !deepest.directory();
   }
 
-  /** Why the path leads nowhere. */
+  /** Returns the refusal that explains why the path does not exist. */
   public Refused refusal() {
     if (isBlocked()) {
       return new Refused(Code.NOT_A_DIRECTORY, path.prefix(depth) + " is a file, not a directory");

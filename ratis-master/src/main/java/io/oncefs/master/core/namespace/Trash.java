@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What was deleted and can be taken back: a tree is one entry, whatever lies below it. */
+/** Holds the deletions that can be undone. A deleted tree is one entry, whatever its size. */
 public final class Trash {
   private final Table<Long, TrashRow> rows;
   private final Table<TrashKey, Present> byPath;
@@ -29,19 +29,21 @@ public final class Trash {
     this.counters = counters;
   }
 
-  /** The led time at which it has been here for so long; a restore begins that anew. */
-  public static long dueMillis(RowSource source, TrashRow row, long keptMillis) {
-    return Math.max(row.ledMillis(), Counters.read(source, Counter.RESTORED_LED_MILLIS))
+  /**
+   * Returns the cluster time at which a deletion expires. A metadata restore restarts the period.
+   */
+  public static long expiryMillis(RowSource source, TrashRow row, long keptMillis) {
+    return Math.max(row.clusterTimeMillis(), Counters.read(source, Counter.RESTORE_TIME_MILLIS))
         + keptMillis;
   }
 
   void add(TrashRow row) {
-    long number = counters.take(Counter.NEXT_DELETION);
+    long number = counters.getAndIncrement(Counter.NEXT_DELETION);
     rows.put(number, row);
     byPath.put(new TrashKey(row.path(), number), Present.HERE);
   }
 
-  /** What was deleted last under this path; null if nothing is there. */
+  /** Returns the latest deletion of this path, or null if there is none. */
   public @Nullable Deletion latest(String path) {
     for (TrashKey latest :
         Scans.keys(byPath.scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)), 1)) {
@@ -51,7 +53,7 @@ public final class Trash {
     return null;
   }
 
-  /** At most so many deletions of this path, the latest first. */
+  /** Returns at most {@code max} deletions of this path, latest first. */
   public List<Deletion> latest(String path, int max) {
     return Scans.keys(
             byPath.scanDown(new TrashKey(path, 0), new TrashKey(path, Long.MAX_VALUE)), max)
@@ -60,17 +62,16 @@ public final class Trash {
         .toList();
   }
 
-  /** Takes one out. */
   public void remove(Deletion deletion) {
     remove(deletion.key());
   }
 
-  /** Takes out at most {@code max} that have been here for so long, oldest first. */
-  List<TrashRow> takeOlder(long keptMillis, long ledMillis, int max) {
+  /** Removes and returns at most {@code max} expired deletions, oldest first. */
+  List<TrashRow> takeExpired(long keptMillis, long clusterTimeMillis, int max) {
     List<TrashRow> taken = new ArrayList<>();
     for (long number : oldest.find(source, max)) {
       TrashRow row = rows.get(number);
-      if (row == null || dueMillis(source, row, keptMillis) > ledMillis) {
+      if (row == null || expiryMillis(source, row, keptMillis) > clusterTimeMillis) {
         break;
       }
       remove(new TrashKey(row.path(), number));
@@ -79,7 +80,7 @@ public final class Trash {
     return taken;
   }
 
-  /** Takes out those of these that are here. */
+  /** Removes and returns the deletions with these numbers, and ignores unknown numbers. */
   public List<TrashRow> take(List<Long> numbers) {
     List<TrashRow> taken = new ArrayList<>();
     for (long number : numbers) {

@@ -47,7 +47,7 @@ final class CreateSnapshotOperation implements NamespaceOperation<CreateSnapshot
               "another snapshot is still being created; see `oncefs snapshot ls`");
     }
     refusal =
-        refusal != null ? refusal : namespace.reaches().refusal(source, from.path(), to.path());
+        refusal != null ? refusal : namespace.pathLimits().refusal(source, from.path(), to.path());
     refusal =
         refusal != null
             ? refusal

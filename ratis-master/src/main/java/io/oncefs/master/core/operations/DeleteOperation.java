@@ -38,7 +38,7 @@ final class DeleteOperation implements NamespaceOperation<Delete> {
           Code.DIRECTORY_NOT_EMPTY,
           path + " is a directory that is not empty; delete it recursively");
     }
-    namespace.discard(found, path, now);
+    namespace.moveToTrash(found, path, now);
     return new Result.Deleted();
   }
 }

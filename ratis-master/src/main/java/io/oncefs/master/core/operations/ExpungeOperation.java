@@ -16,6 +16,6 @@ final class ExpungeOperation implements NamespaceOperation<Expunge> {
   @Override
   public Result apply(Expunge change, OperationContext context, Stamp now) {
     Namespace namespace = context.namespace();
-    return namespace.letGo(namespace.trash().take(change.deletions()));
+    return namespace.deletePermanently(namespace.trash().take(change.deletions()));
   }
 }

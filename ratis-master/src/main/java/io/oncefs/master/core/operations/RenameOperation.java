@@ -32,10 +32,10 @@ final class RenameOperation implements NamespaceOperation<Rename> {
       return source.refusal();
     }
     PathWalk target = namespace.tree().walk(to);
-    FileRow there = target.found();
-    if (there != null) {
+    FileRow existing = target.found();
+    if (existing != null) {
       return change.replace()
-          ? replace(namespace, moving, from, there, to, now)
+          ? replace(namespace, moving, from, existing, to, now)
           : new Refused(Code.ALREADY_EXISTS, to + " already exists");
     }
     if (to.isWithin(from)) {
@@ -46,7 +46,7 @@ final class RenameOperation implements NamespaceOperation<Rename> {
     if (target.isBlocked() || !target.reachesParent()) {
       return target.refusal();
     }
-    Refused tooDeep = namespace.reaches().refusal(moving, from, to);
+    Refused tooDeep = namespace.pathLimits().refusal(moving, from, to);
     Result refusal =
         tooDeep != null
             ? tooDeep
@@ -64,34 +64,39 @@ final class RenameOperation implements NamespaceOperation<Rename> {
   }
 
   private static Result replace(
-      Namespace namespace, FileRow moving, FilePath from, FileRow there, FilePath to, Stamp now) {
-    if (there.id().equals(moving.id())) {
+      Namespace namespace,
+      FileRow moving,
+      FilePath from,
+      FileRow existing,
+      FilePath to,
+      Stamp now) {
+    if (existing.id().equals(moving.id())) {
       return Namespace.entry(to, moving);
     }
-    if (there.directory() || moving.directory()) {
-      FilePath directory = there.directory() ? to : from;
+    if (existing.directory() || moving.directory()) {
+      FilePath directory = existing.directory() ? to : from;
       return new Refused(
           Code.IS_A_DIRECTORY, directory + " is a directory; a file can only replace a file");
     }
     Result overQuota =
         namespace.admit(
             moving,
-            namespace.tree().existing(Namespace.parentOf(there)),
+            namespace.tree().existing(Namespace.parentOf(existing)),
             to.name(),
-            List.of(moving, there));
+            List.of(moving, existing));
     if (overQuota != null) {
       return overQuota;
     }
-    namespace.discard(there, to, now);
-    FileRow parent = namespace.tree().existing(Namespace.parentOf(there));
+    namespace.moveToTrash(existing, to, now);
+    FileRow parent = namespace.tree().existing(Namespace.parentOf(existing));
     return Namespace.entry(to, move(namespace, moving, parent, to, now.wallMillis()));
   }
 
   private static FileRow move(
       Namespace namespace, FileRow moving, FileRow newParent, FilePath to, long nowMillis) {
-    namespace.cutOff(moving, nowMillis);
+    namespace.unlink(moving, nowMillis);
     FileRow moved = moving.moved(newParent.id(), to.name());
-    namespace.settle(moved, namespace.tree().existing(newParent.id()), nowMillis);
+    namespace.link(moved, namespace.tree().existing(newParent.id()), nowMillis);
     return moved;
   }
 }

@@ -31,7 +31,7 @@ final class SetRetentionOperation implements PathOperation<SetRetention> {
         .set(
             NamespaceTables.RETENTION,
             found.id(),
-            retention == null ? null : new RetentionRow(retention, now.ledMillis()));
+            retention == null ? null : new RetentionRow(retention, now.clusterTimeMillis()));
     if (context.counters().supports(FeatureLevel.V3)) {
       User user = context.user();
       boolean limited = retention != null && user != null && !user.superuser();

@@ -50,7 +50,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
           Code.NOT_FOUND, path + " is not in the trash; see `oncefs undelete --list`");
     }
     FileId file = deletion.row().file();
-    Refused tooDeep = namespace.reaches().refusal(namespace.tree().existing(file), path, to);
+    Refused tooDeep = namespace.pathLimits().refusal(namespace.tree().existing(file), path, to);
     if (tooDeep != null) {
       return tooDeep;
     }
@@ -61,7 +61,7 @@ final class UndeleteOperation implements NamespaceOperation<Undelete> {
     }
     namespace.restore(deletion);
     FileRow back = namespace.tree().existing(file).moved(target.deepest().id(), to.name());
-    namespace.settle(back, namespace.tree().existing(target.deepest().id()), now.wallMillis());
+    namespace.link(back, namespace.tree().existing(target.deepest().id()), now.wallMillis());
     return Namespace.entry(to, back);
   }
 

@@ -19,10 +19,10 @@ import io.oncefs.protocol.RequestId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of recent changes by request id. A result is kept for {@link
- * Limits#REQUEST_RETENTION_MILLIS} of led time, unless more than the given number of later changes
- * push it out. A retry that comes later than that is carried out as a new request: clients give up
- * long before, after {@link Limits#REQUEST_TIMEOUT_MILLIS_MAX} at the latest.
+ * Remembers the results of recent changes by request id. A result is kept for {@link
+ * Limits#REQUEST_RETENTION_MILLIS} of cluster time, unless the row limit evicts it earlier. A later
+ * retry is applied as a new request. Clients give up long before that, after at most {@link
+ * Limits#REQUEST_TIMEOUT_MILLIS_MAX}.
  */
 public final class Requests {
   private static final KeyCodec<RequestId> REQUEST =
@@ -30,32 +30,36 @@ public final class Requests {
           Keys.ID, KeyCodecs.unsignedLong(), RequestId::new, RequestId::client, RequestId::number);
 
   static final TableSpec<RequestId, RequestRow> BY_ID =
-      new TableSpec<>("requests", REQUEST, RowCodecs.REQUEST).readOnce();
+      new TableSpec<>("requests", REQUEST, RowCodecs.REQUEST).uncached();
 
-  static final TableSpec<Aged, Present> BY_AGE =
+  static final TableSpec<AgeKey, Present> BY_AGE =
       new TableSpec<>(
           "requests-by-age",
           KeyCodecs.pair(
-              KeyCodecs.unsignedLong(), REQUEST, Aged::new, Aged::ledMillis, Aged::request),
+              KeyCodecs.unsignedLong(),
+              REQUEST,
+              AgeKey::new,
+              AgeKey::clusterTimeMillis,
+              AgeKey::request),
           Keys.PRESENT);
 
   private static final RequestId FIRST = new RequestId(new Id128(0, 0), 0);
 
-  /** Old rows that go at once: more than come meanwhile, so that few changes look for them. */
-  static final int PURGED_AT_ONCE = 16;
+  /** The number of old rows that one purge removes, so that most changes need no purge. */
+  static final int PURGE_BATCH = 16;
 
-  /** They go when the oldest of them is older than it need be by so much. */
+  /** A purge starts once the oldest row has been expired for this long. */
   static final long MARGIN_MILLIS = 1_000;
 
   private final Table<RequestId, RequestRow> byId;
-  private final Table<Aged, Present> byAge;
+  private final Table<AgeKey, Present> byAge;
   private final Counters counters;
   private final long rowsMax;
 
   /**
-   * No row is older: led time never falls, and what was older is dropped. Where scans begin, since
-   * one from the first key goes over all that were ever dropped and not compacted yet; and there is
-   * none while no row can be due. Only saves work: what goes is the same.
+   * A lower bound on the time of the oldest row. Scans start there to skip the tombstones of purged
+   * rows, and no scan runs while no row can have expired. This does not affect which rows are
+   * purged.
    */
   private long oldestMillis;
 
@@ -66,37 +70,40 @@ public final class Requests {
     this.rowsMax = rowsMax;
   }
 
-  /** What the request came to when it was carried out; null if it is not known to have been. */
+  /** Returns the result of a request, or null if it is not known to have been applied. */
   public @Nullable Result find(RequestId request) {
     RequestRow row = byId.get(request);
     return row == null ? null : row.result();
   }
 
-  /** Remembers a result and drops some that are too old. */
-  public void remember(RequestId request, Result result, long ledMillis) {
+  /** Remembers a result, and purges some expired ones. */
+  public void remember(RequestId request, Result result, long clusterTimeMillis) {
     long count = counters.get(Counter.REQUESTS) + 1;
-    long purged = isDue(count, ledMillis) ? purge(count, ledMillis) : 0;
-    byId.put(request, new RequestRow(result, ledMillis));
-    byAge.put(new Aged(ledMillis, request), Present.HERE);
+    long purged = isPurgeDue(count, clusterTimeMillis) ? purge(count, clusterTimeMillis) : 0;
+    byId.put(request, new RequestRow(result, clusterTimeMillis));
+    byAge.put(new AgeKey(clusterTimeMillis, request), Present.HERE);
     counters.add(Counter.REQUESTS, 1 - purged);
   }
 
-  /** Whether some are to go, if there is a row as old as the oldest may be. */
-  private boolean isDue(long count, long ledMillis) {
-    return isOlder(oldestMillis + MARGIN_MILLIS, ledMillis) || count >= rowsMax + PURGED_AT_ONCE;
+  /** Whether a purge is due, assuming that a row as old as {@link #oldestMillis} exists. */
+  private boolean isPurgeDue(long count, long clusterTimeMillis) {
+    return isExpired(oldestMillis + MARGIN_MILLIS, clusterTimeMillis)
+        || count >= rowsMax + PURGE_BATCH;
   }
 
-  private static boolean isOlder(long millis, long ledMillis) {
-    return millis + Limits.REQUEST_RETENTION_MILLIS < ledMillis;
+  private static boolean isExpired(long millis, long clusterTimeMillis) {
+    return millis + Limits.REQUEST_RETENTION_MILLIS < clusterTimeMillis;
   }
 
-  private long purge(long count, long ledMillis) {
+  private long purge(long count, long clusterTimeMillis) {
     long purged = 0;
-    Aged from = new Aged(oldestMillis, FIRST);
-    for (Aged oldest : Scans.keys(byAge.scan(from, null), PURGED_AT_ONCE)) {
-      oldestMillis = oldest.ledMillis();
-      boolean none = purged == 0 && !isDue(count, ledMillis);
-      if (none || (!isOlder(oldest.ledMillis(), ledMillis) && count - purged <= rowsMax)) {
+    AgeKey from = new AgeKey(oldestMillis, FIRST);
+    for (AgeKey oldest : Scans.keys(byAge.scan(from, null), PURGE_BATCH)) {
+      oldestMillis = oldest.clusterTimeMillis();
+      boolean notDue = purged == 0 && !isPurgeDue(count, clusterTimeMillis);
+      if (notDue
+          || (!isExpired(oldest.clusterTimeMillis(), clusterTimeMillis)
+              && count - purged <= rowsMax)) {
         break;
       }
       byAge.delete(oldest);
@@ -106,5 +113,5 @@ public final class Requests {
     return purged;
   }
 
-  record Aged(long ledMillis, RequestId request) {}
+  record AgeKey(long clusterTimeMillis, RequestId request) {}
 }

@@ -7,7 +7,7 @@ import io.oncefs.master.tables.Table;
 import io.oncefs.master.tables.TableSpec;
 import io.oncefs.protocol.FeatureLevel;
 
-/** Numbers that live in the state, so that every master gives the same ids. */
+/** Stores counters in the replicated state, so that all masters allocate the same ids. */
 public final class Counters {
   /**
    * From feature level 2 on, {@link Counter#VALID_KNOWN} is this number plus the level, and is
@@ -42,33 +42,37 @@ public final class Counters {
     this.counters = tables.table(TABLE);
   }
 
-  /** What a counter is called, and where it begins. */
+  /** Lists the counters, each with its stored key and its initial value. */
   public enum Counter {
     /** The next id of a file or a transaction; 1 is the root. */
     NEXT_FILE("next-file", 2),
     NEXT_CHUNK("next-chunk", 1),
-    /** Names an order to a store, to copy or to drop. */
+    /** The next number of a copy or delete order. */
     NEXT_ORDER("next-order", 1),
     NEXT_DELETION("next-deletion", 1),
     /**
-     * Chunks from here to {@link #SPARED_TO} may have been given by masters that are lost: nobody
-     * knows what they hold, so copies of them are never dropped.
+     * The lost masters may have allocated the chunk ids from this one up to {@link #SPARED_TO}. The
+     * contents of those chunks are unknown, so their replicas are never deleted.
      */
     SPARED_FROM("spared-from", 0),
     SPARED_TO("spared-to", 0),
-    /** Led time at the last restore: what was in the trash then ages from there. */
-    RESTORED_LED_MILLIS("restored-led-millis", 0),
-    /** 1 if replicas are not to be moved from full servers to empty ones. */
+    /**
+     * The cluster time of the last metadata restore. Trash that existed then ages from that time.
+     */
+    RESTORE_TIME_MILLIS("restored-led-millis", 0),
+    /** 1 if the balancer is disabled. */
     BALANCING_OFF("balancing-off", 0),
     /** The top directory of the snapshot that is being built; 0 if there is none. */
     BUILDING_SNAPSHOT("building-snapshot", 0),
-    /** Above 0 if it is known by store where sealed chunks are valid. It also marks the format. */
+    /**
+     * Positive if the index of valid replicas by store exists. It also stores the feature level.
+     */
     VALID_KNOWN("valid-known", 0),
     /**
-     * Moves on when a sealed chunk changes, or one is sealed with fewer valid replicas than asked.
+     * Incremented when a sealed chunk changes, or a chunk is sealed with too few valid replicas.
      */
     SEALED_CHANGES("sealed-changes", 0),
-    /** Moves on with each change of a row of a chunkserver, or of its duty. */
+    /** Incremented when the row or the admin state of a chunkserver changes. */
     SERVER_CHANGES("server-changes", 0),
     /** Registered chunkservers. */
     SERVERS("servers", 0),
@@ -82,39 +86,39 @@ public final class Counters {
     STAGED_BYTES("staged-bytes", 0),
     /** Remembered requests. */
     REQUESTS("requests", 0),
-    /** See {@link io.oncefs.master.model.Stamp#ledMillis}. */
-    LED_MILLIS("led-millis", 0);
+    /** See {@link io.oncefs.master.model.Stamp#clusterTimeMillis}. */
+    CLUSTER_TIME_MILLIS("led-millis", 0);
 
     private final String key;
-    private final long first;
+    private final long initial;
 
-    Counter(String key, long first) {
+    Counter(String key, long initial) {
       this.key = key;
-      this.first = first;
+      this.initial = initial;
     }
   }
 
-  /** What the counter stands at. */
+  /** Returns the counter's value. */
   public static long read(RowSource source, Counter counter) {
     return valueIn(source.rows(TABLE), counter);
   }
 
-  /** Whether the counter still has its first value. */
+  /** Whether the counter still has its initial value. */
   public static boolean isUnused(RowSource source, Counter counter) {
-    return read(source, counter) == counter.first;
+    return read(source, counter) == counter.initial;
   }
 
   private static long valueIn(Rows<String, Long> rows, Counter counter) {
     Long value = rows.get(counter.key);
-    return value == null ? counter.first : value;
+    return value == null ? counter.initial : value;
   }
 
   public long get(Counter counter) {
     return valueIn(counters, counter);
   }
 
-  /** What the counter stands at; it moves on by one. */
-  public long take(Counter counter) {
+  /** Returns the counter's value, and then increments it. */
+  public long getAndIncrement(Counter counter) {
     long value = get(counter);
     counters.put(counter.key, value + 1);
     return value;
@@ -141,14 +145,14 @@ public final class Counters {
     }
   }
 
-  /** Moves the counter by a difference. */
+  /** Adds a difference, which may be negative, to the counter. */
   public void add(Counter counter, long difference) {
     if (difference != 0) {
       counters.put(counter.key, get(counter) + difference);
     }
   }
 
-  /** Raises the counter to at least this value and says where it stands then. */
+  /** Raises the counter to at least this value, and returns its new value. */
   public long raise(Counter counter, long value) {
     long current = get(counter);
     if (value > current) {

@@ -9,7 +9,7 @@ import io.oncefs.master.tables.KeyCodec;
 import io.oncefs.master.tables.KeyCodecs;
 import java.nio.ByteBuffer;
 
-/** Encodings several tables use. */
+/** Holds the key and value codecs that several tables share. */
 public final class Keys {
   public static final KeyCodec<FileId> FILE =
       KeyCodecs.unsignedLong().as(FileId::new, FileId::value);
@@ -20,7 +20,7 @@ public final class Keys {
           KeyCodecs.unsignedLong(), KeyCodecs.unsignedLong(), Id128::new, Id128::high, Id128::low);
   public static final KeyCodec<StoreId> STORE = ID.as(StoreId::new, StoreId::id);
 
-  /** A number as a value. */
+  /** Encodes a number as a value. */
   public static final Codec<Long> NUMBER =
       new Codec<>() {
         @Override
@@ -38,7 +38,7 @@ public final class Keys {
         }
       };
 
-  /** A number as a value, 0 where an older version wrote none. */
+  /** Like {@link #NUMBER}, but decodes the empty value that an older version wrote as 0. */
   public static final Codec<Long> NUMBER_OR_NONE =
       new Codec<>() {
         @Override
@@ -52,7 +52,7 @@ public final class Keys {
         }
       };
 
-  /** The value of a table that is a set of keys. */
+  /** Encodes the value of a table that is a set of keys. */
   public static final Codec<Present> PRESENT =
       new Codec<>() {
         @Override
@@ -68,7 +68,7 @@ public final class Keys {
 
   private Keys() {}
 
-  /** The one value of a set's rows. */
+  /** The only value of a table that is a set of keys. */
   public enum Present {
     HERE
   }

@@ -4,8 +4,8 @@ import io.oncefs.master.tables.Rows;
 import io.oncefs.master.tables.TableSpec;
 
 /**
- * Where rows are read: {@code view::rows} for committed ones, {@code store::table} for what the
- * entry being applied sees. What is computed from rows is written once and works on both.
+ * Supplies readable tables: {@code view::rows} for committed rows, or {@code store::table} for the
+ * rows that the entry being applied sees. Queries are written once and work on both.
  */
 @FunctionalInterface
 public interface RowSource {

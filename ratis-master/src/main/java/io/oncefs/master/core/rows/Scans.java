@@ -4,11 +4,14 @@ import io.oncefs.master.tables.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Short walks over rows, bounded by a count. */
+/** Runs short scans with a row limit. */
 public final class Scans {
   private Scans() {}
 
-  /** The keys of at most {@code max} rows; closes the cursor, so that the table may be written. */
+  /**
+   * Returns the keys of at most {@code max} rows. Closes the cursor, so that the table can be
+   * written.
+   */
   public static <K> List<K> keys(Cursor<K, ?> cursor, int max) {
     List<K> keys = new ArrayList<>();
     try (cursor) {
@@ -19,7 +22,7 @@ public final class Scans {
     return keys;
   }
 
-  /** The values of at most {@code max} rows. */
+  /** Returns the values of at most {@code max} rows, and closes the cursor. */
   public static <V> List<V> values(Cursor<?, V> cursor, int max) {
     List<V> values = new ArrayList<>();
     try (cursor) {

@@ -15,30 +15,31 @@ import io.oncefs.protocol.MasterReply.Failed.Code;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers the starts of chunkservers. A store's generation never goes back, and no store knows of
- * a chunk that the masters do not: it would answer for another one of that id.
+ * Registers each start of a chunkserver, and applies changes of its admin state. A store's
+ * generation never decreases. A store that knows a chunk id which the masters have not allocated is
+ * refused, because it would answer for a different chunk with that id.
  */
 public final class Registration {
   private final Table<StoreId, ServerRow> servers;
 
-  private final Table<StoreId, AdminStateRow> duties;
+  private final Table<StoreId, AdminStateRow> adminStates;
   private final Counters counters;
 
   public Registration(TableSource tables, Counters counters) {
     this.servers = tables.table(Registry.SERVERS);
-    this.duties = tables.table(Registry.DUTIES);
+    this.adminStates = tables.table(Registry.ADMIN_STATES);
     this.counters = counters;
   }
 
   public Result register(Command.RegisterServer command, long nowMillis) {
-    ServerRow known = servers.get(command.store());
-    if (known != null && command.generation().compareTo(known.generation()) < 0) {
+    ServerRow registered = servers.get(command.store());
+    if (registered != null && command.generation().compareTo(registered.generation()) < 0) {
       return new Refused(
           Code.STALE_GENERATION,
           "store "
               + command.store()
               + " is registered with generation "
-              + known.generation()
+              + registered.generation()
               + " but reports "
               + command.generation()
               + ": its directory was restored from an older copy; format an empty one with `oncefs"
@@ -49,7 +50,7 @@ public final class Registration {
     }
     long next = counters.get(Counter.NEXT_CHUNK);
     if (command.highestChunk() >= next) {
-      return new Refused(Code.WRONG_CLUSTER, forgotten(command, next));
+      return new Refused(Code.WRONG_CLUSTER, unknownChunks(command, next));
     }
     ServerRow row =
         new ServerRow(
@@ -60,12 +61,12 @@ public final class Registration {
             command.rack(),
             nowMillis,
             command.startId());
-    if (known != null && known.generation().equals(row.generation())) {
-      return isSameStart(known, row)
-          ? new Result.Registered(known.generation())
-          : twice(known, row);
+    if (registered != null && registered.generation().equals(row.generation())) {
+      return isSameStart(registered, row)
+          ? new Result.Registered(registered.generation())
+          : duplicateStart(registered, row);
     }
-    if (known == null && counters.take(Counter.SERVERS) >= Registry.SERVERS_MAX) {
+    if (registered == null && counters.getAndIncrement(Counter.SERVERS) >= Registry.SERVERS_MAX) {
       counters.add(Counter.SERVERS, -1);
       return new Refused(
           Code.LIMIT,
@@ -73,24 +74,27 @@ public final class Registration {
               + Registry.SERVERS_MAX
               + " chunkservers in its lifetime");
     }
-    counters.take(Counter.SERVER_CHANGES);
+    counters.getAndIncrement(Counter.SERVER_CHANGES);
     servers.put(row.store(), row);
     return new Result.Registered(row.generation());
   }
 
   /**
-   * Whether one is the repetition of the other. On its way through masters of an earlier version a
-   * registration loses the id of its start.
+   * Whether a registration repeats the stored one. Masters of an older version drop the start id,
+   * so a missing id matches any.
    */
-  private static boolean isSameStart(ServerRow known, ServerRow row) {
-    return known.address().equals(row.address())
-        && (known.startId() == null
+  private static boolean isSameStart(ServerRow registered, ServerRow row) {
+    return registered.address().equals(row.address())
+        && (registered.startId() == null
             || row.startId() == null
-            || known.startId().equals(row.startId()));
+            || registered.startId().equals(row.startId()));
   }
 
-  /** Ids they gave out again would name the chunks that this store already has. */
-  private String forgotten(Command.RegisterServer command, long next) {
+  /**
+   * Explains the refusal of a store that knows unallocated chunk ids, which these masters would
+   * reuse.
+   */
+  private String unknownChunks(Command.RegisterServer command, long next) {
     boolean restored = counters.get(Counter.SPARED_TO) > 0;
     return "store "
         + command.store()
@@ -111,24 +115,26 @@ public final class Registration {
                 + " chunkserver`");
   }
 
-  /** What a server is to do; a maintenance ends by itself. */
-  public Result assign(Command.AssignDuty command, long ledMillis) {
+  /** Sets a chunkserver's admin state. Maintenance expires without a further command. */
+  public Result setAdminState(Command.AssignDuty command, long clusterTimeMillis) {
     StoreId store = command.store();
     if (servers.get(store) == null) {
       return new Refused(Code.NOT_FOUND, "no such server: " + store + "; see `oncefs server ls`");
     }
     if (isForgotten(store)) {
-      // A request to forget is repeated if its answer is late or lost.
-      return command.duty() == AdminState.FORGOTTEN ? new Result.Cleared(0) : forgotten(store);
+      // A request to forget is retried if its reply is late or lost.
+      return command.adminState() == AdminState.FORGOTTEN
+          ? new Result.Cleared(0)
+          : forgotten(store);
     }
-    AdminStateRow row = duties.get(store);
-    AdminState now = row == null ? AdminState.IN_SERVICE : row.at(ledMillis);
-    boolean leaves = now == AdminState.LEAVING || now == AdminState.LEFT;
-    counters.take(Counter.SERVER_CHANGES);
-    switch (command.duty()) {
-      case IN_SERVICE -> duties.delete(store);
+    AdminStateRow row = adminStates.get(store);
+    AdminState current = row == null ? AdminState.IN_SERVICE : row.at(clusterTimeMillis);
+    boolean decommissioning = current == AdminState.LEAVING || current == AdminState.LEFT;
+    counters.getAndIncrement(Counter.SERVER_CHANGES);
+    switch (command.adminState()) {
+      case IN_SERVICE -> adminStates.delete(store);
       case MAINTENANCE -> {
-        if (leaves) {
+        if (decommissioning) {
           return new Refused(
               Code.INVALID,
               store
@@ -136,31 +142,35 @@ public final class Registration {
                   + store
                   + "` first");
         }
-        duties.put(
-            store, new AdminStateRow(AdminState.MAINTENANCE, ledMillis + command.forMillis()));
+        adminStates.put(
+            store,
+            new AdminStateRow(AdminState.MAINTENANCE, clusterTimeMillis + command.forMillis()));
       }
       case LEAVING -> {
-        if (!leaves) {
-          duties.put(store, new AdminStateRow(AdminState.LEAVING, 0));
+        if (!decommissioning) {
+          adminStates.put(store, new AdminStateRow(AdminState.LEAVING, 0));
         }
       }
       case LEFT -> {
-        if (!leaves) {
+        if (!decommissioning) {
           return new Result.Cleared(0);
         }
-        duties.put(store, new AdminStateRow(AdminState.LEFT, 0));
+        adminStates.put(store, new AdminStateRow(AdminState.LEFT, 0));
       }
-      case FORGOTTEN -> duties.put(store, new AdminStateRow(AdminState.FORGOTTEN, 0));
+      case FORGOTTEN -> adminStates.put(store, new AdminStateRow(AdminState.FORGOTTEN, 0));
     }
     return new Result.Cleared(1);
   }
 
   private boolean isForgotten(StoreId store) {
-    @Nullable AdminStateRow row = duties.get(store);
-    return row != null && row.duty() == AdminState.FORGOTTEN;
+    @Nullable AdminStateRow row = adminStates.get(store);
+    return row != null && row.state() == AdminState.FORGOTTEN;
   }
 
-  /** Not as a copy is: masters that came back with a backup may want what it has. */
+  /**
+   * Uses another code than for a copied directory, because masters restored from a backup may need
+   * this store's data.
+   */
   private static Refused forgotten(StoreId store) {
     return new Refused(
         Code.INVALID,
@@ -170,7 +180,7 @@ public final class Registration {
             + " an empty directory with `oncefs format chunkserver --cluster ID --dir DIR`");
   }
 
-  private static Refused twice(ServerRow known, ServerRow row) {
+  private static Refused duplicateStart(ServerRow registered, ServerRow row) {
     return new Refused(
         Code.STALE_GENERATION,
         "store "
@@ -178,7 +188,7 @@ public final class Registration {
             + " is registered with generation "
             + row.generation()
             + " at "
-            + known.address()
+            + registered.address()
             + ", and another process at "
             + row.address()
             + " reports the same generation: its directory was copied, or restored from an older"

@@ -15,60 +15,68 @@ import io.oncefs.protocol.ReplicaLocation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The registered chunkservers as the rows show them; changes nothing. */
+/** Provides read-only queries of the registered chunkservers. */
 public final class Registry {
-  /** Chunkservers that may ever register; a store that lost its disk counts again. */
+  /** The most stores that can ever register. A reformatted store counts as a new one. */
   public static final int SERVERS_MAX = 10_000;
 
   static final TableSpec<StoreId, ServerRow> SERVERS =
       new TableSpec<>("servers", Keys.STORE, RowCodecs.SERVER);
 
-  /** Those that are not simply in service; called after the first duty there was. */
-  static final TableSpec<StoreId, AdminStateRow> DUTIES =
-      new TableSpec<>("draining-servers", Keys.STORE, RowCodecs.DUTY);
+  /**
+   * The admin states of stores that are not in service. The table's name is from when draining was
+   * the only such state.
+   */
+  static final TableSpec<StoreId, AdminStateRow> ADMIN_STATES =
+      new TableSpec<>("draining-servers", Keys.STORE, RowCodecs.ADMIN_STATE);
 
   private final Rows<StoreId, ServerRow> servers;
-  private final Rows<StoreId, AdminStateRow> duties;
+  private final Rows<StoreId, AdminStateRow> adminStates;
 
   public Registry(RowSource source) {
     this.servers = source.rows(SERVERS);
-    this.duties = source.rows(DUTIES);
+    this.adminStates = source.rows(ADMIN_STATES);
   }
 
   public @Nullable ServerRow row(StoreId store) {
     return servers.get(store);
   }
 
-  /** What an operator wants of it. */
-  public AdminStateRow duty(StoreId store) {
-    AdminStateRow row = duties.get(store);
+  /** Returns the admin state that an operator has set for a store. */
+  public AdminStateRow adminState(StoreId store) {
+    AdminStateRow row = adminStates.get(store);
     return row == null ? AdminStateRow.IN_SERVICE : row;
   }
 
   /**
-   * Whether it is to end, or has. No replica is placed there any more, whatever a leader that has
-   * not heard of it proposes: so what is still there becomes less and less.
+   * Whether a store is being decommissioned, is decommissioned or is forgotten. No replica is
+   * placed on it, even if an outdated proposal names it, so its set of replicas only shrinks.
    */
-  public boolean isGoing(StoreId store) {
-    AdminState duty = duty(store).duty();
-    return duty == AdminState.LEAVING || duty == AdminState.LEFT || duty == AdminState.FORGOTTEN;
+  public boolean isRetiring(StoreId store) {
+    AdminState adminState = adminState(store).state();
+    return adminState == AdminState.LEAVING
+        || adminState == AdminState.LEFT
+        || adminState == AdminState.FORGOTTEN;
   }
 
-  /** All but those that are forgotten. */
+  /** Returns all registered stores except the forgotten ones. */
   public List<ServerRow> all() {
     return Scans.values(servers.scan(null, null), SERVERS_MAX).stream()
-        .filter(each -> duty(each.store()).duty() != AdminState.FORGOTTEN)
+        .filter(each -> adminState(each.store()).state() != AdminState.FORGOTTEN)
         .toList();
   }
 
-  /** Those that never come back. */
+  /** Returns the forgotten stores, which can never register again. */
   public List<StoreId> forgotten() {
-    return Scans.keys(duties.scan(null, null), SERVERS_MAX).stream()
-        .filter(each -> duty(each).duty() == AdminState.FORGOTTEN)
+    return Scans.keys(adminStates.scan(null, null), SERVERS_MAX).stream()
+        .filter(each -> adminState(each).state() == AdminState.FORGOTTEN)
         .toList();
   }
 
-  /** Where a replica is found now: a server may have come back at another address. */
+  /**
+   * Returns the current location of a replica. Its chunkserver may have restarted at another
+   * address.
+   */
   public ReplicaLocation locate(Replica replica) {
     ServerRow server = row(replica.store());
     return new ReplicaLocation(

@@ -10,22 +10,22 @@ import java.util.Map;
 /** Holds a decoded, point-in-time list of the registered chunkservers, except forgotten ones. */
 public final class ServerList {
   private final List<ServerRow> servers;
-  private final Map<StoreId, AdminStateRow> duties = new HashMap<>();
+  private final Map<StoreId, AdminStateRow> adminStates = new HashMap<>();
 
   public ServerList(Registry registry) {
     this.servers = registry.all();
     for (ServerRow each : servers) {
-      duties.put(each.store(), registry.duty(each.store()));
+      adminStates.put(each.store(), registry.adminState(each.store()));
     }
   }
 
-  /** In the order of their stores. */
+  /** Returns the chunkservers, sorted by store id. */
   public List<ServerRow> servers() {
     return servers;
   }
 
-  /** What an operator wants of one of them. */
-  public AdminStateRow duty(StoreId store) {
-    return duties.getOrDefault(store, AdminStateRow.IN_SERVICE);
+  /** Returns the admin state that an operator has set for a store. */
+  public AdminStateRow adminState(StoreId store) {
+    return adminStates.getOrDefault(store, AdminStateRow.IN_SERVICE);
   }
 }

@@ -159,17 +159,17 @@ public final class SnapshotBuilder {
 
   private FileRow copy(FileRow source, FileRow parent, String name, long parentModifiedMillis) {
     FileRow copy =
-        FileRow.fresh(
-                new FileId(counters.take(Counter.NEXT_FILE)),
+        FileRow.empty(
+                new FileId(counters.getAndIncrement(Counter.NEXT_FILE)),
                 parent.id(),
                 name,
                 source.directory(),
                 source.options(),
                 source.createdMillis())
             .modified(source.modifiedMillis())
-            .reaching(source.below())
+            .withSubtreeBound(source.below())
             .with(FileEdits.NONE.with(Access.SNAPSHOT));
-    namespace.settle(copy, parent, parentModifiedMillis);
+    namespace.link(copy, parent, parentModifiedMillis);
     namespace.setAttributes(copy.id(), namespace.properties().attributes(source.id()));
     Permission permission = namespace.tables().table(NamespaceTables.PERMISSIONS).get(source.id());
     if (permission != null) {

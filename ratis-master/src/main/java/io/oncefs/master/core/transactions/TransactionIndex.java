@@ -73,14 +73,14 @@ public final class TransactionIndex {
   }
 
   /** Returns transactions that are to be aborted or forgotten at this cluster time. */
-  public List<TransactionRow> due(long ledMillis, int max) {
-    return upTo(TransactionTables.DUE, ledMillis, max).stream()
+  public List<TransactionRow> due(long clusterTimeMillis, int max) {
+    return upTo(TransactionTables.DUE, clusterTimeMillis, max).stream()
         .map(each -> existing(each.transaction()))
         .toList();
   }
 
-  private List<Timed> upTo(TableSpec<Timed, Present> index, long ledMillis, int max) {
-    return Scans.keys(rows.rows(index).scan(null, new Timed(ledMillis + 1, 0)), max);
+  private List<Timed> upTo(TableSpec<Timed, Present> index, long clusterTimeMillis, int max) {
+    return Scans.keys(rows.rows(index).scan(null, new Timed(clusterTimeMillis + 1, 0)), max);
   }
 
   /** Returns a transaction with the current paths of its files. */
@@ -114,14 +114,15 @@ public final class TransactionIndex {
   }
 
   /** Counts the transactions at the given cluster time and wall-clock time. */
-  public TransactionSummary summary(long ledMillis, long wallMillis) {
+  public TransactionSummary summary(long clusterTimeMillis, long wallMillis) {
     long undecided = Counters.read(rows, Counter.TRANSACTIONS_UNDECIDED);
     long oldestAgeMillis = 0;
     List<Timed> stuck = List.of();
     if (undecided > 0) {
       long createdMillis = existing(undecidedIds(0, 1).get(0)).status().createdMillis();
       oldestAgeMillis = Math.max(0, wallMillis - createdMillis);
-      stuck = upTo(TransactionTables.PREPARED, ledMillis, Limits.TRANSACTIONS_UNDECIDED_MAX);
+      stuck =
+          upTo(TransactionTables.PREPARED, clusterTimeMillis, Limits.TRANSACTIONS_UNDECIDED_MAX);
     }
     Map<State, Long> outcomes = new EnumMap<>(State.class);
     TransactionTables.OUTCOMES.forEach(

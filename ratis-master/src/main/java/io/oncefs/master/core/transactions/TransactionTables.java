@@ -23,7 +23,7 @@ final class TransactionTables {
           KeyCodecs.unsignedLong(),
           KeyCodecs.unsignedLong(),
           Timed::new,
-          Timed::ledMillis,
+          Timed::clusterTimeMillis,
           Timed::transaction);
 
   /** Undecided transactions and recent decisions, by id. */
@@ -69,7 +69,7 @@ final class TransactionTables {
           State.FENCED, Counter.TRANSACTIONS_FENCED,
           State.EXPIRED, Counter.TRANSACTIONS_EXPIRED);
 
-  record Timed(long ledMillis, long transaction) {}
+  record Timed(long clusterTimeMillis, long transaction) {}
 
   record Numbered(String name, long sequence) {}
 

@@ -165,7 +165,7 @@ public final class Transactions {
   }
 
   private TransactionRow expireIfDue(TransactionRow row, Stamp now) {
-    return !row.state().isDecided() && row.dueLedMillis() <= now.ledMillis()
+    return !row.state().isDecided() && row.dueLedMillis() <= now.clusterTimeMillis()
         ? abort(row, State.EXPIRED, now)
         : row;
   }
@@ -185,14 +185,14 @@ public final class Transactions {
     }
     TransactionStatus status =
         new TransactionStatus(
-            counters.take(Counter.NEXT_FILE),
+            counters.getAndIncrement(Counter.NEXT_FILE),
             begin.name(),
             begin.sequence(),
             State.OPEN,
             now.wallMillis(),
             now.wallMillis() + begin.timeoutMillis(),
             List.of());
-    return store(new TransactionRow(status, now.ledMillis() + begin.timeoutMillis(), 0));
+    return store(new TransactionRow(status, now.clusterTimeMillis() + begin.timeoutMillis(), 0));
   }
 
   /**
@@ -262,8 +262,8 @@ public final class Transactions {
     return store(
         new TransactionRow(
             row.status().with(State.PREPARED, written).until(now.wallMillis() + timeout),
-            now.ledMillis() + timeout,
-            now.ledMillis() + Math.min(STUCK_AFTER_MILLIS_MAX, (timeout + 1) / 2)));
+            now.clusterTimeMillis() + timeout,
+            now.clusterTimeMillis() + Math.min(STUCK_AFTER_MILLIS_MAX, (timeout + 1) / 2)));
   }
 
   private Result commit(TransactionRow row, @Nullable List<Long> lengths, Stamp now) {
@@ -289,7 +289,8 @@ public final class Transactions {
       return objection;
     }
     for (TransactionRow each : earlier) {
-      abort(each, each.dueLedMillis() <= now.ledMillis() ? State.EXPIRED : State.FENCED, now);
+      abort(
+          each, each.dueLedMillis() <= now.clusterTimeMillis() ? State.EXPIRED : State.FENCED, now);
     }
     List<Part> linked = written.stream().map(each -> parts.link(each, now.wallMillis())).toList();
     return answer(decide(row, State.COMMITTED, linked, now), true);
@@ -298,7 +299,7 @@ public final class Transactions {
   /** A commit must not overtake a prepared sequence, which could then never commit. */
   private static @Nullable Refused unlessInOrder(List<TransactionRow> earlier, Stamp now) {
     for (TransactionRow each : earlier) {
-      if (each.state() == State.PREPARED && each.dueLedMillis() > now.ledMillis()) {
+      if (each.state() == State.PREPARED && each.dueLedMillis() > now.clusterTimeMillis()) {
         return new Refused(
             Code.PRECONDITION_FAILED,
             "sequence "
@@ -344,7 +345,9 @@ public final class Transactions {
         row.state() == State.PREPARED ? PREPARED_RETENTION_MILLIS : Limits.REQUEST_RETENTION_MILLIS;
     TransactionRow decided =
         new TransactionRow(
-            row.status().with(outcome, ended), now.ledMillis() + keptMillis, row.stuckLedMillis());
+            row.status().with(outcome, ended),
+            now.clusterTimeMillis() + keptMillis,
+            row.stuckLedMillis());
     tables.put(decided);
     onDecision.accept(LoggedDecision.of(decided.status(), now.wallMillis()));
     return decided;
@@ -353,7 +356,7 @@ public final class Transactions {
   /** Aborts the transactions whose deadline has passed, and forgets old decisions. */
   public Result expire(int rows, Stamp now) {
     int done = 0;
-    for (TransactionRow each : index.due(now.ledMillis(), rows)) {
+    for (TransactionRow each : index.due(now.clusterTimeMillis(), rows)) {
       if (done < rows) {
         done += each.state().isDecided() ? 1 : 1 + each.status().parts().size();
         if (each.state().isDecided()) {

@@ -45,14 +45,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChunkAllocator {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkAllocator.class);
-  private static final long TELL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long NOTIFY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** Files that are appended to faster are to be spread over the servers as they go on. */
+  /**
+   * A file that is appended to faster than this gets its next tail on the least loaded
+   * chunkservers.
+   */
   private static final long QUIET_BYTES_PER_SECOND_MAX = 1 << 20;
 
   private final Proposer proposer;
   private final TableViews views;
-  private final ServerLoad sites;
+  private final ServerLoad serverLoad;
   private final ChunkCalls calls;
   private final Clock clock;
   private final MasterMetrics metrics;
@@ -64,13 +67,13 @@ public final class ChunkAllocator {
   public ChunkAllocator(
       Proposer proposer,
       TableViews views,
-      ServerLoad sites,
+      ServerLoad serverLoad,
       ChunkCalls calls,
       Clock clock,
       MasterMetrics metrics) {
     this.proposer = proposer;
     this.views = views;
-    this.sites = sites;
+    this.serverLoad = serverLoad;
     this.calls = calls;
     this.clock = clock;
     this.metrics = metrics;
@@ -78,20 +81,20 @@ public final class ChunkAllocator {
 
   /** Opens the file's next tail if its last chunk is the one named. */
   public void open(OpenTail request, Consumer<ProposalResult> answer) {
-    Id128 beside = request.beside();
-    PlacementAffinity company =
-        beside == null ? PlacementAffinity.none() : PlacementAffinity.of(beside);
-    open(request.file(), request.predecessor(), company, answer);
+    Id128 client = request.beside();
+    PlacementAffinity affinity =
+        client == null ? PlacementAffinity.none() : PlacementAffinity.of(client);
+    open(request.file(), request.predecessor(), affinity, answer);
   }
 
   private void open(
       FileId id,
       @Nullable ChunkId predecessor,
-      PlacementAffinity company,
+      PlacementAffinity affinity,
       Consumer<ProposalResult> answer) {
     FileRow file = file(id);
     List<Candidate> candidates =
-        file == null ? List.of() : candidates(file, List.of(), null, company);
+        file == null ? List.of() : candidates(file, List.of(), null, affinity);
     if (file != null
         && !file.openTail()
         && !file.directory()
@@ -114,11 +117,14 @@ public final class ChunkAllocator {
         });
   }
 
-  /** Opens or finds the tail behind whatever the last chunk is; null if there is none to be had. */
-  public void openAny(FileId id, Consumer<@Nullable ChunkInfo> then) {
+  /**
+   * Returns the file's tail to the callback, opening one if necessary. The result is null if none
+   * can be opened.
+   */
+  public void openAny(FileId id, Consumer<@Nullable ChunkInfo> callback) {
     FileRow file = file(id);
     ChunkId last = file == null ? null : file.lastChunk();
-    ChunkRow row = last == null ? null : views.look(rows -> new ChunkIndex(rows).row(last));
+    ChunkRow row = last == null ? null : views.read(rows -> new ChunkIndex(rows).row(last));
     open(
         id,
         last,
@@ -126,7 +132,7 @@ public final class ChunkAllocator {
             ? PlacementAffinity.none()
             : PlacementAffinity.after(stores(row)),
         answer ->
-            then.accept(
+            callback.accept(
                 answer instanceof ProposalResult.Applied done
                         && done.result() instanceof Result.Tail tail
                     ? tail.chunk()
@@ -137,7 +143,7 @@ public final class ChunkAllocator {
     return chunk.replicas().stream().map(Replica::store).toList();
   }
 
-  /** What speaks against logging anything, as far as this node can tell; asking again may help. */
+  /** Says why no tail should be proposed now; null if one can be. A retry may succeed. */
   private Result.@Nullable Refused refusal(FileRow file, int candidates) {
     if (held.containsKey(file.id())) {
       return new Result.Refused(Code.UNAVAILABLE, "another operation is changing " + file.id());
@@ -153,12 +159,13 @@ public final class ChunkAllocator {
               + " ms; see `oncefs cluster status`");
     }
     return candidates < file.options().minimumReplicas()
-        ? Tails.tooFew(file, candidates, withoutRoom(file.options().chunkBytes()))
+        ? Tails.tooFewServers(file, candidates, describeFullServers(file.options().chunkBytes()))
         : null;
   }
 
-  private String withoutRoom(long chunkBytes) {
-    long full = views.look(sites::live).stream().filter(each -> !each.hasRoom(chunkBytes)).count();
+  private String describeFullServers(long chunkBytes) {
+    long full =
+        views.read(serverLoad::live).stream().filter(each -> !each.hasRoom(chunkBytes)).count();
     return full == 0
         ? ""
         : ", "
@@ -169,55 +176,59 @@ public final class ChunkAllocator {
   }
 
   private @Nullable FileRow file(FileId id) {
-    return views.look(rows -> new FileTree(rows).row(id));
+    return views.read(rows -> new FileTree(rows).row(id));
   }
 
   private List<Candidate> candidates(
       FileRow file,
       List<StoreId> from,
-      Placement.@Nullable Before before,
-      PlacementAffinity company) {
+      Placement.@Nullable PreviousChunk previous,
+      PlacementAffinity affinity) {
     var options = file.options();
-    var wish =
-        new Placement.Wish(
+    var request =
+        new Placement.Request(
             options.replication(),
             options.minimumReplicas(),
             options.chunkBytes(),
-            before,
-            company);
-    return views.look(rows -> sites.choose(rows, file.id(), from, wish));
+            previous,
+            affinity);
+    return views.read(rows -> serverLoad.choose(rows, file.id(), from, request));
   }
 
   /**
-   * Chooses servers for a tail that is opened together with a seal; null if it should wait. After
-   * trouble, and for a quiet file, the tail stays on the same servers as far as possible.
+   * Chooses chunkservers for a tail that is opened together with a seal, or returns null if the
+   * tail should wait. After a failure, and for a quiet file, the tail stays on the same
+   * chunkservers as far as possible.
    *
    * @param bytesPerSecond how fast the chunk was filled; 0 if unknown
    */
   public @Nullable List<Candidate> nextTail(
-      ChunkRow chunk, boolean misfired, SealReason reason, long bytesPerSecond) {
+      ChunkRow chunk, boolean neverStarted, SealReason reason, long bytesPerSecond) {
     FileRow file = file(chunk.file());
     if (file == null
         || held.containsKey(file.id())
-        || (misfired && backoff.hasFailed(chunk.file()))) {
+        || (neverStarted && backoff.hasFailed(chunk.file()))) {
       return null;
     }
-    boolean trouble = reason != SealReason.CHUNK_FULL;
+    boolean afterFailure = reason != SealReason.CHUNK_FULL;
     boolean quiet = bytesPerSecond > 0 && bytesPerSecond <= QUIET_BYTES_PER_SECOND_MAX;
     List<StoreId> from = stores(chunk);
-    var before = new Placement.Before(from.get(0), trouble);
+    var previous = new Placement.PreviousChunk(from.get(0), afterFailure);
     return candidates(
         file,
         from,
-        before,
-        trouble || quiet ? PlacementAffinity.after(from) : PlacementAffinity.none());
+        previous,
+        afterFailure || quiet ? PlacementAffinity.after(from) : PlacementAffinity.none());
   }
 
-  /** A chunk was sealed: whether it held anything says how soon the next may follow. */
+  /**
+   * Updates the load after a seal. If the chunk never started, the file's next tail is subject to
+   * backoff.
+   */
   public void sealed(ChunkInfo chunk) {
     var at = chunk.sealedAt();
     FileId file = chunk.description().file();
-    sites.sealed(
+    serverLoad.sealed(
         chunk.description().chunk(),
         chunk.description().replicas().stream().map(ReplicaLocation::store).toList());
     if (at != null && at.lsn() == 0) {
@@ -227,10 +238,13 @@ public final class ChunkAllocator {
     }
   }
 
-  /** Tells the primary of its chunk. If that fails it asks itself, when the first client comes. */
+  /**
+   * Notifies the primary of its new chunk. If that fails, the primary asks a master when the first
+   * client arrives.
+   */
   public void opened(ChunkInfo tail) {
     ChunkDescription chunk = tail.description();
-    sites.opened(
+    serverLoad.opened(
         chunk.file(),
         chunk.chunk(),
         chunk.replicas().stream().map(ReplicaLocation::store).toList());
@@ -239,7 +253,7 @@ public final class ChunkAllocator {
     calls.call(
         chunk.primary().destination(),
         new ChunkRequest.OpenChunk(chunk),
-        TELL_TIMEOUT_NANOS,
+        NOTIFY_TIMEOUT_NANOS,
         CallListener.of(
             reply -> LOG.debug("notified {} of {}: {}", chunk.primary(), chunk.chunk(), reply),
             (failure, detail) ->

@@ -13,7 +13,10 @@ final class OpenChunkCounts {
   private final Map<StoreId, Integer> replicas = new HashMap<>();
   private final Map<StoreId, Integer> primaries = new HashMap<>();
 
-  /** One more chunk, on these stores, the primary first; on none if it never began. */
+  /**
+   * Counts an open chunk on these stores, the primary first. The list is empty if the chunk never
+   * started.
+   */
   void add(List<StoreId> stores) {
     change(stores, 1);
   }
@@ -22,9 +25,9 @@ final class OpenChunkCounts {
     change(stores, -1);
   }
 
-  private void change(List<StoreId> stores, int by) {
-    stores.forEach(store -> replicas.merge(store, by, Integer::sum));
-    stores.stream().limit(1).forEach(primary -> primaries.merge(primary, by, Integer::sum));
+  private void change(List<StoreId> stores, int delta) {
+    stores.forEach(store -> replicas.merge(store, delta, Integer::sum));
+    stores.stream().limit(1).forEach(primary -> primaries.merge(primary, delta, Integer::sum));
   }
 
   int replicas(StoreId store) {

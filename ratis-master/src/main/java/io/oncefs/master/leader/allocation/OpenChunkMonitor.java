@@ -26,70 +26,74 @@ import org.jspecify.annotations.Nullable;
  * be sealed, and has {@link ServerLoad} count the load of each chunkserver.
  */
 public final class OpenChunkMonitor {
-  /** Five looks a second have to end more than clients can begin: else open chunks pile up. */
-  private static final int OVERDUE_PER_LOOK = 250;
+  /**
+   * At five steps a second, the scan must seal more chunks than clients can open, or open chunks
+   * would pile up.
+   */
+  private static final int OVERDUE_PER_STEP = 250;
 
-  /** From one round to the next. */
+  /** The pause between two passes over all open chunks. */
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Proposer proposer;
   private final Liveness liveness;
-  private final ServerLoad sites;
+  private final ServerLoad serverLoad;
   private final Clock clock;
   private final Predicate<ChunkId> sealing;
   private long dueNanos;
 
-  /** Where the next look begins; null for the oldest chunk. */
+  /** The chunk at which the next step starts; null for the oldest. */
   private @Nullable ChunkId next;
 
-  private Tally counting = Tally.NONE;
+  private Tally partialTally = Tally.NONE;
 
-  /** Null before the end of the first round. */
+  /** The result of the last complete pass; null before the first one ends. */
   private @Nullable Tally tally;
 
   /**
-   * What the open chunks of a round lack.
+   * Counts the problems that one pass found.
    *
-   * @param shortOnes with fewer replicas than they could have
-   * @param unavailable of files that are there, with no replica on a server that may be alive
+   * @param underReplicated open chunks with fewer replicas than they could have
+   * @param unavailable open chunks of existing files whose replicas are all on chunkservers with
+   *     expired leases
    */
-  public record Tally(long shortOnes, long unavailable) {
+  public record Tally(long underReplicated, long unavailable) {
     public static final Tally NONE = new Tally(0, 0);
 
     Tally plus(Tally more) {
-      return new Tally(shortOnes + more.shortOnes, unavailable + more.unavailable);
+      return new Tally(underReplicated + more.underReplicated, unavailable + more.unavailable);
     }
   }
 
   /**
-   * @param sealing whether a chunk is being sealed already
+   * @param sealing whether a chunk is already being sealed
    */
   public OpenChunkMonitor(
       Proposer proposer,
       Liveness liveness,
-      ServerLoad sites,
+      ServerLoad serverLoad,
       Clock clock,
       Predicate<ChunkId> sealing) {
     this.proposer = proposer;
     this.liveness = liveness;
-    this.sites = sites;
+    this.serverLoad = serverLoad;
     this.clock = clock;
     this.sealing = sealing;
   }
 
-  /** Begins with the oldest chunk, at once. */
+  /** Restarts the scan immediately at the oldest chunk. */
   public void begin() {
     next = null;
     tally = null;
-    hasten();
+    scanSoon();
   }
 
-  /** Something has changed: the next look is due now. */
-  public void hasten() {
+  /** Makes the next step due immediately. */
+  public void scanSoon() {
     dueNanos = clock.nanos();
   }
 
-  /** What they lacked when all were looked at last; null before that. */
+  /** Returns the result of the last complete pass, or null before the first one ends. */
   public @Nullable Tally tally() {
     return tally;
   }
@@ -99,58 +103,64 @@ public final class OpenChunkMonitor {
   }
 
   /**
-   * Looks at some chunks; the next look goes on behind them.
+   * Scans the next open chunks, and returns those that must be sealed.
    *
-   * @param chunksMax how many
-   * @param max how many that have to end there is room for, at least one
+   * @param chunksMax the most chunks to scan
+   * @param max the most chunks to return; at least 1
    */
-  public List<OverdueChunk> look(RowSource rows, int chunksMax, int max) {
-    int wanted = Math.min(max, OVERDUE_PER_LOOK);
+  public List<OverdueChunk> scan(RowSource rows, int chunksMax, int max) {
+    int wanted = Math.min(max, OVERDUE_PER_STEP);
     List<ChunkRow> open = new ChunkIndex(rows).open(next, chunksMax);
     List<ChunkRow> idle = open.stream().filter(row -> !sealing.test(row.id())).toList();
     TailPolicy policy = policy(rows);
     List<OverdueChunk> overdue = policy.overdue(idle, wanted);
     ChunkId last = open.size() < chunksMax ? null : open.get(open.size() - 1).id();
     if (overdue.size() == wanted) {
-      ChunkRow named = new ChunkIndex(rows).existing(overdue.get(wanted - 1).chunk());
-      // What is behind it may be as urgent. What only has to leave can wait for the next round.
-      last = policy.isUrgent(named) ? named.id() : last;
+      ChunkRow lastOverdue = new ChunkIndex(rows).existing(overdue.get(wanted - 1).chunk());
+      // Later chunks may be just as urgent. Those that only have to move can wait for the next
+      // pass.
+      last = policy.isUrgent(lastOverdue) ? lastOverdue.id() : last;
     }
     ChunkId end = last == null ? null : new ChunkId(last.value() + 1);
-    sites.count(next, open, end);
-    List<ChunkRow> seen =
+    serverLoad.count(next, open, end);
+    List<ChunkRow> scanned =
         open.stream().filter(row -> end == null || row.id().compareTo(end) < 0).toList();
-    counting = (next == null ? Tally.NONE : counting).plus(tally(seen, overdue, policy));
+    partialTally = (next == null ? Tally.NONE : partialTally).plus(tally(scanned, overdue, policy));
     if (end == null) {
-      tally = counting;
+      tally = partialTally;
     }
     next = end;
     dueNanos = clock.nanos() + (end == null ? PAUSE_NANOS : 0);
     return overdue;
   }
 
-  private Tally tally(List<ChunkRow> seen, List<OverdueChunk> overdue, TailPolicy policy) {
-    long toEnd = overdue.stream().filter(each -> TailPolicy.isShortNow(each.reason())).count();
-    long ending =
-        seen.stream().filter(row -> sealing.test(row.id()) && policy.isShortNow(row)).count();
-    return new Tally(toEnd + ending, seen.stream().filter(policy::isUnavailable).count());
+  private Tally tally(List<ChunkRow> scanned, List<OverdueChunk> overdue, TailPolicy policy) {
+    long toSeal =
+        overdue.stream().filter(each -> TailPolicy.isUnderReplicated(each.reason())).count();
+    long beingSealed =
+        scanned.stream()
+            .filter(row -> sealing.test(row.id()) && policy.isUnderReplicated(row))
+            .count();
+    return new Tally(toSeal + beingSealed, scanned.stream().filter(policy::isUnavailable).count());
   }
 
   private TailPolicy policy(RowSource rows) {
     FileTree tree = new FileTree(rows);
     Registry registry = new Registry(rows);
     long now = clock.nanos();
-    List<Site> trusted = sites.live(rows).stream().filter(Site::trusted).toList();
-    Map<Long, Integer> rooms = new HashMap<>();
+    List<Site> trusted = serverLoad.live(rows).stream().filter(Site::trusted).toList();
+    Map<Long, Integer> serversByCapacity = new HashMap<>();
     return new TailPolicy(
         registry::row,
         chunk -> tree.isLive(chunk.file()) ? tree.row(chunk.file()) : null,
         (StoreId store) -> liveness.isExpired(store, now),
-        store -> registry.duty(store).at(proposer.ledMillis()),
-        chunk -> rooms.computeIfAbsent(chunk.capacity(), bytes -> room(trusted, bytes)));
+        store -> registry.adminState(store).at(proposer.clusterTimeMillis()),
+        chunk ->
+            serversByCapacity.computeIfAbsent(
+                chunk.capacity(), bytes -> countServersWithSpace(trusted, bytes)));
   }
 
-  private static int room(List<Site> sites, long capacityBytes) {
-    return Placement.chunkservers(sites.stream().filter(site -> site.hasRoom(capacityBytes)));
+  private static int countServersWithSpace(List<Site> servers, long capacityBytes) {
+    return Placement.chunkservers(servers.stream().filter(site -> site.hasRoom(capacityBytes)));
   }
 }

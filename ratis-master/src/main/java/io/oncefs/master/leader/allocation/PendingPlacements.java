@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * to the few chunkservers that were least loaded before.
  */
 final class PendingPlacements {
-  /** What has not come of it by then will not. */
+  /** A placement that has not been logged after this time is assumed to have failed. */
   private static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private record Choice(List<StoreId> to, List<StoreId> from, long untilNanos) {}
@@ -23,10 +23,10 @@ final class PendingPlacements {
   private final OpenChunkCounts load = new OpenChunkCounts();
 
   /**
-   * A tail may be opened.
+   * Records a proposed placement.
    *
-   * @param to the primary first
-   * @param from where the chunk is that ends with it; empty if there is none
+   * @param to the chosen stores, the primary first
+   * @param from the stores of the chunk that is sealed by the same command; empty if there is none
    */
   void add(FileId file, List<StoreId> to, List<StoreId> from, long nowNanos) {
     drop(file);
@@ -35,20 +35,20 @@ final class PendingPlacements {
     load.remove(from);
   }
 
-  /** It was opened, or another choice is made. */
+  /** Removes the file's placement, because its tail was opened or is being placed again. */
   void drop(FileId file) {
     Choice done = chosen.remove(file);
     if (done != null) {
-      takeBack(done);
+      undo(done);
     }
   }
 
-  private void takeBack(Choice choice) {
+  private void undo(Choice choice) {
     load.remove(choice.to);
     load.add(choice.from);
   }
 
-  /** By how much it changes what each server has to do. */
+  /** Returns how the pending placements change the load of each chunkserver. */
   OpenChunkCounts load(long nowNanos) {
     Iterator<Choice> oldest = chosen.values().iterator();
     while (oldest.hasNext()) {
@@ -57,7 +57,7 @@ final class PendingPlacements {
         break;
       }
       oldest.remove();
-      takeBack(choice);
+      undo(choice);
     }
     return load;
   }

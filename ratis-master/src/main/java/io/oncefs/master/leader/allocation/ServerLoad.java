@@ -30,13 +30,13 @@ public final class ServerLoad {
   private final Liveness liveness;
   private final Clock clock;
   private final Entropy entropy;
-  private final PendingPlacements choices = new PendingPlacements();
+  private final PendingPlacements pendingPlacements = new PendingPlacements();
   private OpenChunkCounts load = new OpenChunkCounts();
 
-  /** What will be known once all chunks are counted: so far those before {@link #countedTo}. */
-  private OpenChunkCounts counting = new OpenChunkCounts();
+  /** The recount in progress, which covers the chunks before {@link #countedTo}. */
+  private OpenChunkCounts recount = new OpenChunkCounts();
 
-  /** Null while no count is under way. */
+  /** The position of the recount; null if none is in progress. */
   private @Nullable ChunkId countedTo;
 
   public ServerLoad(
@@ -49,93 +49,106 @@ public final class ServerLoad {
   }
 
   /**
-   * Counts anew, some chunks at each call; what was counted before holds until all are.
+   * Continues the recount with one page of open chunks. The previous counts apply until it is
+   * complete.
    *
-   * @param from where these begin, which is where the last ones ended; null for the oldest chunk
-   * @param open open chunks in their order
-   * @param end those from this one on are left for the next call; null if there are no more
+   * @param from the start of this page, which is the end of the previous one; null to start a
+   *     recount
+   * @param open open chunks, sorted by id
+   * @param end the first id that is left for the next call; null if this is the last page
    */
   void count(@Nullable ChunkId from, List<ChunkRow> open, @Nullable ChunkId end) {
     if (from == null) {
-      counting = new OpenChunkCounts();
+      recount = new OpenChunkCounts();
     }
     open.stream()
         .filter(row -> end == null || row.id().compareTo(end) < 0)
-        .forEach(row -> counting.add(row.replicas().stream().map(Replica::store).toList()));
+        .forEach(row -> recount.add(row.replicas().stream().map(Replica::store).toList()));
     countedTo = end;
     if (end == null) {
-      load = counting;
+      load = recount;
     }
   }
 
-  /** One more open chunk, on these stores, the primary first. */
+  /** Counts a new open chunk on these stores, the primary first. */
   void opened(FileId file, ChunkId chunk, List<StoreId> stores) {
-    choices.drop(file);
+    pendingPlacements.drop(file);
     load.add(stores);
     if (isCounted(chunk)) {
-      counting.add(stores);
+      recount.add(stores);
     }
   }
 
-  /** One open chunk less, on these stores, the primary first; on none if it never began. */
+  /**
+   * Stops counting a chunk on these stores, the primary first. The list is empty if the chunk never
+   * started.
+   */
   void sealed(ChunkId chunk, List<StoreId> stores) {
     load.remove(stores);
     if (isCounted(chunk)) {
-      counting.remove(stores);
+      recount.remove(stores);
     }
   }
 
-  /** Whether the count that is under way has passed it. */
+  /** Whether the recount in progress has passed this chunk. */
   private boolean isCounted(ChunkId chunk) {
     return countedTo != null && chunk.compareTo(countedTo) < 0;
   }
 
   /**
-   * Places for the next tail of a file. If there are too few, those that are in maintenance and
-   * still run will do: such a tail may lose a replica soon, but without it nobody could append.
+   * Chooses chunkservers for the next tail of a file. If too few qualify, running chunkservers in
+   * maintenance are used too. Such a tail may soon lose a replica, but without it nobody could
+   * append.
    *
-   * @param from where its last chunk is, if that is open until then
+   * @param from the stores of the file's last chunk, if that is still open
    */
-  List<Candidate> choose(RowSource rows, FileId file, List<StoreId> from, Placement.Wish wish) {
-    choices.drop(file);
+  List<Candidate> choose(
+      RowSource rows, FileId file, List<StoreId> from, Placement.Request request) {
+    pendingPlacements.drop(file);
     List<Site> live = live(rows);
-    if (Placement.chunkservers(live.stream().filter(each -> isGood(each, wish))) < wish.minimum()) {
-      live = live(rows, duty -> duty.acceptsNewReplicas() || duty == AdminState.MAINTENANCE);
+    if (Placement.chunkservers(live.stream().filter(each -> isEligible(each, request)))
+        < request.minimum()) {
+      live =
+          live(
+              rows,
+              adminState ->
+                  adminState.acceptsNewReplicas() || adminState == AdminState.MAINTENANCE);
     }
-    List<Candidate> chosen = Placement.choose(live, wish, entropy.nextLong());
-    choices.add(file, chosen.stream().map(Candidate::store).toList(), from, clock.nanos());
+    List<Candidate> chosen = Placement.choose(live, request, entropy.nextLong());
+    pendingPlacements.add(
+        file, chosen.stream().map(Candidate::store).toList(), from, clock.nanos());
     return chosen;
   }
 
-  private static boolean isGood(Site site, Placement.Wish wish) {
-    return site.trusted() && site.hasRoom(wish.capacityBytes());
+  private static boolean isEligible(Site site, Placement.Request request) {
+    return site.trusted() && site.hasRoom(request.capacityBytes());
   }
 
-  /** The servers that take new replicas and whose leases run. */
+  /** Returns the chunkservers that accept new replicas and hold a lease. */
   List<Site> live(RowSource rows) {
     return live(rows, AdminState::acceptsNewReplicas);
   }
 
-  private List<Site> live(RowSource rows, Predicate<AdminState> duties) {
-    List<Site> sites = new ArrayList<>();
+  private List<Site> live(RowSource rows, Predicate<AdminState> accepted) {
+    List<Site> servers = new ArrayList<>();
     long now = clock.nanos();
-    OpenChunkCounts chosen = choices.load(now);
-    ServerList roster = views.roster(rows);
-    for (ServerRow server : roster.servers()) {
-      HeartbeatReport beat = liveness.lastBeat(server.store());
-      if (beat != null
-          && duties.test(roster.duty(server.store()).at(proposer.ledMillis()))
+    OpenChunkCounts chosen = pendingPlacements.load(now);
+    ServerList serverList = views.serverList(rows);
+    for (ServerRow server : serverList.servers()) {
+      HeartbeatReport heartbeat = liveness.lastHeartbeat(server.store());
+      if (heartbeat != null
+          && accepted.test(serverList.adminState(server.store()).at(proposer.clusterTimeMillis()))
           && liveness.isLive(server.store(), now)) {
-        sites.add(
+        servers.add(
             new Site(
                 server,
                 liveness.isTrusted(server, now),
-                liveness.isSettled(server.store(), now),
-                beat.freeBytes(),
+                liveness.isWarm(server.store(), now),
+                heartbeat.freeBytes(),
                 Math.max(0, load.replicas(server.store()) + chosen.replicas(server.store())),
                 Math.max(0, load.primaries(server.store()) + chosen.primaries(server.store()))));
       }
     }
-    return sites;
+    return servers;
   }
 }

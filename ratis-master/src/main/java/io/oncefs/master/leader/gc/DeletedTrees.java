@@ -12,41 +12,41 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Says which deleted trees are cleared together: those that were begun, to their end, and the next
- * ones in turn. So a large directory is gone through while its entries, each of which becomes a
- * tree of its own, are cleared behind it, and nobody looks again and again through what has gone.
+ * Chooses the deleted trees that are reclaimed together. Trees in progress stay until they are
+ * finished, and the others are taken in rotation. So a large directory is emptied while its former
+ * entries, now trees of their own, are reclaimed, and no scan repeatedly passes over tombstones.
  */
 final class DeletedTrees {
   private final int max;
-  private Set<FileId> begun = Set.of();
+  private Set<FileId> inProgress = Set.of();
   private FileId from = FileRow.ROOT;
 
   /**
-   * @param max so many together
+   * @param max the most trees that are reclaimed together
    */
   DeletedTrees(int max) {
     this.max = max;
   }
 
-  /** The roots of the next ones. */
+  /** Returns the roots of the trees to reclaim next. */
   List<FileRow> next(RowSource rows) {
     Rows<FileId, Long> detached = rows.rows(NamespaceTables.DETACHED);
     Set<FileId> roots = new LinkedHashSet<>();
-    begun.stream().filter(each -> detached.get(each) != null).forEach(roots::add);
-    int room = max - roots.size();
-    List<FileId> others = Scans.keys(detached.scan(from, null), room);
-    if (others.size() < room) {
+    inProgress.stream().filter(each -> detached.get(each) != null).forEach(roots::add);
+    int freeSlots = max - roots.size();
+    List<FileId> others = Scans.keys(detached.scan(from, null), freeSlots);
+    if (others.size() < freeSlots) {
       from = FileRow.ROOT;
-    } else if (room > 0) {
-      from = new FileId(others.get(room - 1).value() + 1);
+    } else if (freeSlots > 0) {
+      from = new FileId(others.get(freeSlots - 1).value() + 1);
     }
     roots.addAll(others);
     FileTree tree = new FileTree(rows);
     return roots.stream().map(tree::existing).toList();
   }
 
-  /** These are being cleared. */
+  /** Records that these trees are being reclaimed. */
   void begin(List<FileRow> roots) {
-    begun = new LinkedHashSet<>(roots.stream().map(FileRow::id).toList());
+    inProgress = new LinkedHashSet<>(roots.stream().map(FileRow::id).toList());
   }
 }

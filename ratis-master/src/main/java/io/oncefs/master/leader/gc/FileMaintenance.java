@@ -37,7 +37,7 @@ public final class FileMaintenance {
   private final RetentionScan retention = new RetentionScan();
   private FileId nextToRelease = FileRow.ROOT;
   private boolean buildingSnapshot;
-  private int underWay;
+  private int inFlight;
 
   /**
    * @param seal starts the seal of a chunk, unless it is sealed or being sealed
@@ -56,17 +56,17 @@ public final class FileMaintenance {
    * second.
    */
   public void buildSnapshot() {
-    if (buildingSnapshot || views.look(rows -> new SnapshotProgress(rows).building()) == null) {
+    if (buildingSnapshot || views.read(rows -> new SnapshotProgress(rows).building()) == null) {
       return;
     }
-    views.look(rows -> new SnapshotProgress(rows).awaitedChunks(STEP_ROWS)).forEach(seal);
-    if (views.look(rows -> new SnapshotProgress(rows).canContinue())) {
+    views.read(rows -> new SnapshotProgress(rows).awaitedChunks(STEP_ROWS)).forEach(seal);
+    if (views.read(rows -> new SnapshotProgress(rows).canContinue())) {
       buildingSnapshot = true;
       proposer.propose(
           new Command.ContinueSnapshot(STEP_ROWS),
           answer -> {
             buildingSnapshot = false;
-            if (answer instanceof ProposalResult.Applied && proposer.leads()) {
+            if (answer instanceof ProposalResult.Applied && proposer.isLeader()) {
               buildSnapshot();
             }
           });
@@ -75,16 +75,17 @@ public final class FileMaintenance {
 
   /** Trims and frees what is due. To be called about once a second. */
   public void tick() {
-    if (underWay > 0) {
+    if (inFlight > 0) {
       return;
     }
     RetentionScan.Work work =
-        views.look(rows -> retention.next(rows, proposer.ledMillis(), RETENTION_ENTRIES_PER_TICK));
+        views.read(
+            rows -> retention.next(rows, proposer.clusterTimeMillis(), RETENTION_ENTRIES_PER_TICK));
     work.seals().forEach(seal);
     work.trims().forEach(this::propose);
     expireTransactions();
     List<FileId> files =
-        views.look(
+        views.read(
             rows ->
                 Scans.keys(
                     rows.rows(ChunkTables.TO_RELEASE).scan(nextToRelease, null),
@@ -94,7 +95,7 @@ public final class FileMaintenance {
             ? FileRow.ROOT
             : new FileId(files.get(files.size() - 1).value() + 1);
     for (FileId each : files) {
-      views.look(rows -> nextRelease(rows, each)).run();
+      views.read(rows -> nextRelease(rows, each)).run();
     }
   }
 
@@ -122,14 +123,15 @@ public final class FileMaintenance {
   }
 
   private void expireTransactions() {
-    if (views.look(rows -> new TransactionIndex(rows).due(proposer.ledMillis(), 1).isEmpty())) {
+    if (views.read(
+        rows -> new TransactionIndex(rows).due(proposer.clusterTimeMillis(), 1).isEmpty())) {
       return;
     }
-    underWay++;
+    inFlight++;
     proposer.propose(
         new Command.ExpireTransactions(STEP_ROWS),
         answer -> {
-          underWay--;
+          inFlight--;
           if (answer instanceof ProposalResult.Applied applied
               && applied.result() instanceof Result.Cleared cleared
               && cleared.rows() >= STEP_ROWS) {
@@ -139,7 +141,7 @@ public final class FileMaintenance {
   }
 
   private void propose(Command command) {
-    underWay++;
-    proposer.propose(command, answer -> underWay--);
+    inFlight++;
+    proposer.propose(command, answer -> inFlight--);
   }
 }

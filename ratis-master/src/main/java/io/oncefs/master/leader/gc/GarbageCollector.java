@@ -35,10 +35,13 @@ import org.slf4j.LoggerFactory;
 public final class GarbageCollector {
   private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
 
-  /** Roots of deleted trees that are looked at, and cleared, together. */
+  /** The most deleted trees that are reclaimed together. */
   private static final int DETACHED_MAX = 64;
 
-  /** Of all these trees together: what clients ask for meanwhile does not wait for long. */
+  /**
+   * The row budget of all those trees together. It limits how long client requests wait behind
+   * them.
+   */
   private static final int RECLAIM_ROWS = 500;
 
   private static final int TRASH_ROWS = 500;
@@ -52,10 +55,10 @@ public final class GarbageCollector {
   private final OldestDeletions oldest = new OldestDeletions();
   private boolean emptying;
   private boolean settling;
-  private int underWay;
+  private int inFlight;
 
   /**
-   * @param trashMillis for how long a deletion can be taken back
+   * @param trashMillis how long a deletion can be undone
    */
   public GarbageCollector(Proposer proposer, TableViews views, long trashMillis) {
     this.proposer = proposer;
@@ -63,16 +66,16 @@ public final class GarbageCollector {
     this.trashMillis = trashMillis;
   }
 
-  /** To be called every second or so. */
+  /** Runs the work that is due. Call it about once a second. */
   public void tick() {
     emptyTrash();
     reclaim();
     settleForgotten();
   }
 
-  /** A server that is forgotten never says that it has dropped what it was to drop. */
+  /** Settles the delete orders of forgotten chunkservers, which will never report them as done. */
   private void settleForgotten() {
-    Command.SettleOrders drops = settling ? null : views.look(GarbageCollector::dropsOfForgotten);
+    Command.SettleOrders drops = settling ? null : views.read(GarbageCollector::dropsOfForgotten);
     if (drops != null) {
       settling = true;
       proposer.propose(drops, answer -> settling = false);
@@ -94,59 +97,59 @@ public final class GarbageCollector {
   }
 
   /**
-   * One step for each of the next deleted trees whose tail, if any, is sealed. No two commands that
-   * are under way concern the same tree: the next ones are looked for once all are answered.
+   * Proposes one step for each of the next deleted trees that has no open tail. The next trees are
+   * chosen only after all steps have finished, so no two commands in flight concern the same tree.
    */
   private void reclaim() {
-    if (underWay > 0 || !proposer.leads()) {
+    if (inFlight > 0 || !proposer.isLeader()) {
       return;
     }
-    List<FileRow> roots = views.look(deleted::next);
-    roots.stream().filter(FileRow::openTail).forEach(this::giveUpTail);
-    List<FileRow> cleared = roots.stream().filter(each -> !each.openTail()).toList();
-    deleted.begin(cleared);
-    underWay = cleared.size();
-    int directories = (int) cleared.stream().filter(FileRow::directory).count();
-    int files = cleared.size() - directories;
-    for (FileRow each : cleared) {
+    List<FileRow> roots = views.read(deleted::next);
+    roots.stream().filter(FileRow::openTail).forEach(this::abandonTail);
+    List<FileRow> reclaimable = roots.stream().filter(each -> !each.openTail()).toList();
+    deleted.begin(reclaimable);
+    inFlight = reclaimable.size();
+    int directories = (int) reclaimable.stream().filter(FileRow::directory).count();
+    int files = reclaimable.size() - directories;
+    for (FileRow each : reclaimable) {
       reclaim(each.id(), each.directory() ? rows(directories, files) : rows(files, directories));
     }
   }
 
   /**
-   * For each of its kind. Directories have half of the rows for themselves: what is in them can be
-   * cleared only once they have let go of it.
+   * Returns the row budget of one file or one directory. Directories get half of the total, because
+   * their entries can be reclaimed only after they are detached.
    */
   private static int rows(int ofThisKind, int others) {
     return (others == 0 ? RECLAIM_ROWS : RECLAIM_ROWS / 2) / ofThisKind;
   }
 
   /**
-   * Ends the tail of a file that is deleted for good once every server that may have something of
-   * it was forgotten: nobody can ever answer its fence, and nobody can ask what it held.
+   * Seals the tail of a permanently deleted file as empty if all its chunkservers are forgotten. No
+   * replica can ever answer a fence, and no client can read the file.
    */
-  private void giveUpTail(FileRow deleted) {
+  private void abandonTail(FileRow deleted) {
     ChunkId last = deleted.lastChunk();
-    ChunkRow tail = last == null ? null : views.look(rows -> new ChunkIndex(rows).row(last));
-    if (tail != null && tail.isOpen() && views.look(rows -> isForgotten(rows, tail))) {
+    ChunkRow tail = last == null ? null : views.read(rows -> new ChunkIndex(rows).row(last));
+    if (tail != null && tail.isOpen() && views.read(rows -> isForgotten(rows, tail))) {
       LOG.warn(
           "sealing {} of deleted {} as empty: its chunkservers were forgotten",
           tail.id(),
           deleted.id());
       proposer.propose(
-          new Command.Seal(tail.id(), Position.ZERO, List.of(), null, null), unheard -> {});
+          new Command.Seal(tail.id(), Position.ZERO, List.of(), null, null), ignored -> {});
     }
   }
 
   private static boolean isForgotten(RowSource rows, ChunkRow tail) {
     Registry registry = new Registry(rows);
     return tail.replicas().stream()
-        .allMatch(each -> registry.duty(each.store()).duty() == AdminState.FORGOTTEN);
+        .allMatch(each -> registry.adminState(each.store()).state() == AdminState.FORGOTTEN);
   }
 
-  /** What has been in the trash for long enough goes, a step at a time. */
+  /** Proposes the expiry of one batch of the trash, if any entry is due. */
   private void emptyTrash() {
-    if (emptying || !views.look(this::isTrashDue)) {
+    if (emptying || !views.read(this::isTrashDue)) {
       return;
     }
     emptying = true;
@@ -163,7 +166,8 @@ public final class GarbageCollector {
   private boolean isTrashDue(RowSource rows) {
     for (long number : oldest.find(rows, 1)) {
       TrashRow row = rows.rows(NamespaceTables.TRASH).get(number);
-      return row != null && Trash.dueMillis(rows, row, trashMillis) <= proposer.ledMillis();
+      return row != null
+          && Trash.expiryMillis(rows, row, trashMillis) <= proposer.clusterTimeMillis();
     }
     return false;
   }
@@ -172,7 +176,7 @@ public final class GarbageCollector {
     proposer.propose(
         new Command.Reclaim(root, rows),
         answer -> {
-          underWay--;
+          inFlight--;
           if (hasCleared(answer)) {
             reclaim();
           }

@@ -47,7 +47,7 @@ final class RetentionScan {
   /**
    * Visits about {@code max} entries, or fewer if the round ends. The next call continues there.
    */
-  Work next(RowSource rows, long ledMillis, int max) {
+  Work next(RowSource rows, long clusterTimeMillis, int max) {
     Work work = new Work(new ArrayList<>(), new ArrayList<>());
     FileTree tree = new FileTree(rows);
     Rows<FileId, RetentionRow> retentions = rows.rows(NamespaceTables.RETENTION);
@@ -60,7 +60,7 @@ final class RetentionScan {
           break;
         }
         nextRoot = new FileId(roots.get(0).value() + 1);
-        left -= visit(rows, tree.existing(roots.get(0)), ledMillis, work);
+        left -= visit(rows, tree.existing(roots.get(0)), clusterTimeMillis, work);
         continue;
       }
       int pageMax = Math.min(left, Limits.PAGE_MAX / 10);
@@ -70,14 +70,18 @@ final class RetentionScan {
       }
       for (FileRow entry : page) {
         // An entry with a retention of its own is visited as a root.
-        left -= 1 + (retentions.get(entry.id()) == null ? visit(rows, entry, ledMillis, work) : 0);
+        left -=
+            1
+                + (retentions.get(entry.id()) == null
+                    ? visit(rows, entry, clusterTimeMillis, work)
+                    : 0);
       }
     }
     return work;
   }
 
   /** Returns the number of extents that have expired. */
-  private int visit(RowSource rows, FileRow entry, long ledMillis, Work work) {
+  private int visit(RowSource rows, FileRow entry, long clusterTimeMillis, Work work) {
     PropertyIndex.AppliedRetention applied = new PropertyIndex(rows).retention(entry);
     if (applied == null || new FileTree(rows).pathOf(entry.id()) == null) {
       return 0;
@@ -92,19 +96,19 @@ final class RetentionScan {
     ChunkId tail = entry.tail();
     if (tail != null
         && maxAge > 0
-        && age(index.existing(tail), row, ledMillis)
+        && age(index.existing(tail), row, clusterTimeMillis)
             >= Math.max(TAIL_MILLIS_MIN, maxAge / TAILS_PER_AGE)) {
       work.seals().add(tail);
     }
     long first = entry.edits().firstOffset();
     // Most files have nothing to drop, which their first extent shows.
     if (first == entry.sealedLength()
-        || !hasExpired(index.extents(entry.id(), first, 1).get(0), entry, row, ledMillis)) {
+        || !hasExpired(index.extents(entry.id(), first, 1).get(0), entry, row, clusterTimeMillis)) {
       return 0;
     }
     List<FileExtent> expired =
         index.extents(entry.id(), first, EXTENTS_MAX).stream()
-            .takeWhile(each -> hasExpired(each, entry, row, ledMillis))
+            .takeWhile(each -> hasExpired(each, entry, row, clusterTimeMillis))
             .toList();
     work.trims()
         .add(
@@ -117,11 +121,11 @@ final class RetentionScan {
   }
 
   private static boolean hasExpired(
-      FileExtent extent, FileRow file, RetentionRow row, long ledMillis) {
+      FileExtent extent, FileRow file, RetentionRow row, long clusterTimeMillis) {
     Retention retention = row.retention();
     boolean tooOld =
         retention.maxAgeMillis() > 0
-            && age(extent.chunk(), row, ledMillis) >= retention.maxAgeMillis();
+            && age(extent.chunk(), row, clusterTimeMillis) >= retention.maxAgeMillis();
     boolean surplus =
         retention.maxBytes() > 0 && file.sealedLength() - extent.end() >= retention.maxBytes();
     return !extent.chunk().isOpen() && (tooOld || surplus);
@@ -131,7 +135,8 @@ final class RetentionScan {
    * A chunk without a time is at least as old as the retention, because it comes from an earlier
    * release.
    */
-  private static long age(ChunkRow chunk, RetentionRow row, long ledMillis) {
-    return ledMillis - (chunk.ledMillis() == 0 ? row.setLedMillis() : chunk.ledMillis());
+  private static long age(ChunkRow chunk, RetentionRow row, long clusterTimeMillis) {
+    return clusterTimeMillis
+        - (chunk.clusterTimeMillis() == 0 ? row.setLedMillis() : chunk.clusterTimeMillis());
   }
 }

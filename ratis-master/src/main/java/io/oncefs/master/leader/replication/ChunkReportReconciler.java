@@ -7,7 +7,7 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -49,18 +49,24 @@ import org.jspecify.annotations.Nullable;
 public final class ChunkReportReconciler {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** So many servers are asked at a time, so that a few that are silent do not hold it up. */
-  private static final int AT_ONCE = 8;
+  /**
+   * The most chunkservers that are listed concurrently, so that a few silent ones do not block the
+   * rest.
+   */
+  private static final int CONCURRENT_MAX = 8;
 
-  /** After each step so many times as long as it took: all of them have a quarter of the loop. */
-  private static final int REST = 4 * AT_ONCE - 1;
+  /**
+   * A listing pauses for this multiple of a step's duration, so all listings together use a quarter
+   * of the event loop.
+   */
+  private static final int PAUSE_FACTOR = 4 * CONCURRENT_MAX - 1;
 
-  private static final long REST_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** After a survey whose doubts could not be settled. */
-  private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /** The delay before a listing is repeated because its suspect replicas could not be checked. */
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** So many of each side one step compares: the loop is held for a few milliseconds. */
+  /** The most replicas that one step compares from each side, which takes a few milliseconds. */
   private static final int REPLICAS_PER_STEP = 500;
 
   private final Proposer proposer;
@@ -70,12 +76,12 @@ public final class ChunkReportReconciler {
   private final EventLoop loop;
   private final Clock clock;
   private final long periodNanos;
-  private final BiConsumer<StoreId, ChunkId> doubt;
-  private final Map<StoreId, Survey> surveys = new HashMap<>();
+  private final BiConsumer<StoreId, ChunkId> reportSuspect;
+  private final Map<StoreId, Listing> listings = new HashMap<>();
 
   private final LostTailFencer lostTails;
-  private final PostRestoreReplicas strays = new PostRestoreReplicas();
-  private long turns;
+  private final PostRestoreReplicas restoredReplicas = new PostRestoreReplicas();
+  private long lastSequence;
 
   public ChunkReportReconciler(
       Proposer proposer,
@@ -85,7 +91,7 @@ public final class ChunkReportReconciler {
       EventLoop loop,
       Clock clock,
       long periodMillis,
-      BiConsumer<StoreId, ChunkId> doubt) {
+      BiConsumer<StoreId, ChunkId> reportSuspect) {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
@@ -93,240 +99,259 @@ public final class ChunkReportReconciler {
     this.loop = loop;
     this.clock = clock;
     this.periodNanos = TimeUnit.MILLISECONDS.toNanos(periodMillis);
-    this.doubt = doubt;
+    this.reportSuspect = reportSuspect;
     this.lostTails = new LostTailFencer(calls, loop);
   }
 
-  /** What is nobody's, what should be adopted, and what has to be fenced. */
-  private record Found(List<ChunkId> orphans, List<CopyPlan> spares, List<ChunkId> lostTails) {}
+  /** Holds the findings of one step: replicas to delete, replicas to adopt, and tails to fence. */
+  private record Findings(
+      List<ChunkId> orphans, List<CopyPlan> adoptable, List<ChunkId> lostTails) {}
 
-  /** Of one server under one generation. */
-  private static final class Survey {
+  /** Tracks the listing of one chunkserver in one generation. */
+  private static final class Listing {
     private final Generation generation;
     private long from = 1;
 
-    /** Of all turns that servers were given, the last one of this server. */
-    private long turn;
+    /** The sequence number of this listing's latest start or resumption. */
+    private long sequence;
 
-    /** Whether the server is being asked, or will be after a rest. */
-    private boolean underWay;
+    /** Whether a page is being fetched, or is scheduled after a pause. */
+    private boolean inFlight;
 
-    private boolean over;
+    private boolean finished;
 
-    /** Whether the server has said of all chunks what it holds, now or in an earlier survey. */
+    /** Whether this or an earlier listing of the same generation has covered all chunks. */
     private boolean listed;
 
-    private boolean seen;
+    private boolean reconciled;
 
-    /** Whether something that was amiss is as open as before. */
+    /** Whether a discrepancy remains unresolved. */
     private boolean unsettled;
 
-    private long overSinceNanos;
+    private long finishedNanos;
 
-    Survey(Generation generation) {
+    Listing(Generation generation) {
       this.generation = generation;
     }
 
-    /** What was seen of one start of a server stays seen while it is asked again. */
-    Survey next(ServerRow server) {
-      Survey next = new Survey(server.generation());
-      next.seen = seen && generation.equals(server.generation());
+    /** Starts a new listing, which keeps the flags of this one if the generation is unchanged. */
+    Listing next(ServerRow server) {
+      Listing next = new Listing(server.generation());
+      next.reconciled = reconciled && generation.equals(server.generation());
       next.listed = listed && generation.equals(server.generation());
       return next;
     }
 
     void end(long nowNanos) {
-      over = true;
-      overSinceNanos = nowNanos;
+      finished = true;
+      finishedNanos = nowNanos;
     }
   }
 
-  /** Begins with servers whose turn it is; to be called every few hundred milliseconds. */
+  /** Starts the listings that are due. Call it every few hundred milliseconds. */
   public void tick() {
     long now = clock.nanos();
-    long underWay = surveys.values().stream().filter(each -> each.underWay).count();
-    for (ServerRow server : views.look(this::toAsk)) {
-      Survey survey = surveys.get(server.store());
+    long inFlight = listings.values().stream().filter(each -> each.inFlight).count();
+    for (ServerRow server : views.read(this::longestWaitingFirst)) {
+      Listing listing = listings.get(server.store());
       boolean due =
-          survey == null
-              || !survey.generation.equals(server.generation())
-              || (survey.over && now - survey.overSinceNanos > gapNanos(survey));
-      if (!liveness.isLive(server.store(), now) || underWay >= AT_ONCE) {
+          listing == null
+              || !listing.generation.equals(server.generation())
+              || (listing.finished && now - listing.finishedNanos > intervalNanos(listing));
+      if (!liveness.isLive(server.store(), now) || inFlight >= CONCURRENT_MAX) {
         continue;
       }
       if (due) {
-        survey = survey == null ? new Survey(server.generation()) : survey.next(server);
-        surveys.put(server.store(), survey);
+        listing = listing == null ? new Listing(server.generation()) : listing.next(server);
+        listings.put(server.store(), listing);
       }
-      if (survey != null && !survey.over && !survey.underWay) {
-        underWay++;
-        survey.turn = ++turns;
-        ask(server, survey);
+      if (listing != null && !listing.finished && !listing.inFlight) {
+        inFlight++;
+        listing.sequence = ++lastSequence;
+        fetchPage(server, listing);
       }
     }
   }
 
-  /** Who has waited longest comes first: others may be due again before all have had a turn. */
-  private List<ServerRow> toAsk(RowSource rows) {
-    return new ChunkIndex(rows).isValidKnown()
-        ? views.roster(rows).servers().stream()
-            .sorted(Comparator.comparingLong(this::lastTurn))
+  /**
+   * Sorts the chunkservers by how long they have waited, because some may be due again before all
+   * were listed.
+   */
+  private List<ServerRow> longestWaitingFirst(RowSource rows) {
+    return new ChunkIndex(rows).hasValidReplicaIndex()
+        ? views.serverList(rows).servers().stream()
+            .sorted(Comparator.comparingLong(this::sequenceOf))
             .toList()
         : List.of();
   }
 
-  private long lastTurn(ServerRow server) {
-    Survey survey = surveys.get(server.store());
-    return survey == null ? 0 : survey.turn;
+  private long sequenceOf(ServerRow server) {
+    Listing listing = listings.get(server.store());
+    return listing == null ? 0 : listing.sequence;
   }
 
-  private long gapNanos(Survey survey) {
-    return survey.unsettled ? Math.min(periodNanos, AGAIN_NANOS) : periodNanos;
+  private long intervalNanos(Listing listing) {
+    return listing.unsettled ? Math.min(periodNanos, RETRY_NANOS) : periodNanos;
   }
 
   public void end() {
-    surveys.clear();
-    strays.clear();
+    listings.clear();
+    restoredReplicas.clear();
   }
 
   /**
-   * Where there is something of an open chunk that came back with a backup. Nobody counts as asked
-   * before this node has listened for a lease. A server that is heard of and not registered is
-   * waited for: one that came after the backup has yet to register again.
+   * Returns the known replicas of a restored open chunk. No chunkserver counts as listed until this
+   * node has listened for heartbeats for one lease. The search also waits for an unregistered
+   * chunkserver that sends heartbeats, because one that joined after the backup must register
+   * again.
    */
   public SearchResult search(ChunkId chunk) {
     long now = clock.nanos();
     boolean listened = liveness.hasListened(now);
-    return strays.search(
+    return restoredReplicas.search(
         chunk,
-        views.look(views::roster),
+        views.read(views::serverList),
         server -> listened && isListed(server),
         store -> liveness.isExpired(store, now),
-        liveness.stranger(now));
+        liveness.unregistered(now));
   }
 
   private boolean isListed(ServerRow server) {
-    Survey survey = surveys.get(server.store());
-    return survey != null && survey.listed && survey.generation.equals(server.generation());
+    Listing listing = listings.get(server.store());
+    return listing != null && listing.listed && listing.generation.equals(server.generation());
   }
 
-  /** A doubt about what this server has was given up, or a fence failed: it is asked once more. */
-  public void unsettled(StoreId store) {
-    Survey survey = surveys.get(store);
-    if (survey != null) {
-      survey.unsettled = true;
-      survey.seen = false;
+  /**
+   * Schedules another listing of a store, because a suspect replica was dropped from the queue or a
+   * fence failed.
+   */
+  public void requestNewReport(StoreId store) {
+    Listing listing = listings.get(store);
+    if (listing != null) {
+      listing.unsettled = true;
+      listing.reconciled = false;
     }
   }
 
-  /** Whether this start of the server was asked for all it has, and what was amiss was settled. */
-  public boolean hasSeen(ServerRow server) {
-    Survey survey = surveys.get(server.store());
-    return survey != null && survey.seen && survey.generation.equals(server.generation());
+  /**
+   * Whether the chunkserver was completely listed in its current generation, with no unresolved
+   * discrepancy.
+   */
+  public boolean isReconciled(ServerRow server) {
+    Listing listing = listings.get(server.store());
+    return listing != null && listing.reconciled && listing.generation.equals(server.generation());
   }
 
-  private void ask(ServerRow server, Survey survey) {
-    survey.underWay = true;
+  private void fetchPage(ServerRow server, Listing listing) {
+    listing.inFlight = true;
     calls.call(
         new Destination(server.store(), server.address()),
-        new ListReplicas(new ChunkId(survey.from), REPLICAS_PER_STEP),
+        new ListReplicas(new ChunkId(listing.from), REPLICAS_PER_STEP),
         TIMEOUT_NANOS,
         CallListener.of(
-            reply -> loop.execute(() -> heard(server, survey, reply)),
-            (failure, detail) -> loop.execute(() -> survey.underWay = false)));
+            reply -> loop.execute(() -> onPage(server, listing, reply)),
+            (failure, detail) -> loop.execute(() -> listing.inFlight = false)));
   }
 
-  private boolean isCurrent(StoreId store, Survey survey) {
-    return proposer.leads() && surveys.get(store) == survey;
+  private boolean isCurrent(StoreId store, Listing listing) {
+    return proposer.isLeader() && listings.get(store) == listing;
   }
 
-  private void heard(ServerRow server, Survey survey, ChunkReply reply) {
+  private void onPage(ServerRow server, Listing listing, ChunkReply reply) {
     StoreId store = server.store();
-    survey.underWay = false;
-    if (!isCurrent(store, survey)) {
+    listing.inFlight = false;
+    if (!isCurrent(store, listing)) {
       return;
     }
     if (!(reply instanceof ChunkReply.Replicas page)) {
       if (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT) {
-        // Asked again at once it would say the same.
-        survey.end(clock.nanos());
+        // An immediate retry would fail in the same way.
+        listing.end(clock.nanos());
       }
       return;
     }
-    long begun = clock.nanos();
-    Found found = views.look(rows -> compare(rows, store, survey, page));
-    found.lostTails().forEach(each -> lostTails.fence(server, each, () -> unsettled(store)));
+    long startNanos = clock.nanos();
+    Findings found = views.read(rows -> compare(rows, store, listing, page));
+    found.lostTails().forEach(each -> lostTails.fence(server, each, () -> requestNewReport(store)));
     if (!found.orphans().isEmpty()) {
       proposer.propose(new Command.DropOrphans(store, found.orphans()), answer -> {});
     }
-    if (!found.spares().isEmpty()) {
-      proposer.propose(new Command.PlanCopies(found.spares()), answer -> {});
+    if (!found.adoptable().isEmpty()) {
+      proposer.propose(new Command.PlanCopies(found.adoptable()), answer -> {});
     }
-    survey.underWay = true;
+    listing.inFlight = true;
     loop.after(
-        Math.max(REST_NANOS_MIN, REST * (clock.nanos() - begun)), () -> goOn(server, survey));
+        Math.max(PAUSE_NANOS_MIN, PAUSE_FACTOR * (clock.nanos() - startNanos)),
+        () -> resume(server, listing));
   }
 
-  private void goOn(ServerRow server, Survey survey) {
-    survey.underWay = false;
-    if (isCurrent(server.store(), survey)) {
-      if (survey.over) {
+  private void resume(ServerRow server, Listing listing) {
+    listing.inFlight = false;
+    if (isCurrent(server.store(), listing)) {
+      if (listing.finished) {
         tick();
       } else {
-        ask(server, survey);
+        fetchPage(server, listing);
       }
     }
   }
 
-  /** Says what is nobody's, doubts what is not as it should be, and moves the survey on. */
-  private Found compare(RowSource rows, StoreId store, Survey survey, ChunkReply.Replicas page) {
-    long ever = Counters.read(rows, Counter.NEXT_CHUNK);
+  /**
+   * Compares one page with the tables, reports mismatched replicas as suspects, and advances the
+   * listing.
+   */
+  private Findings compare(
+      RowSource rows, StoreId store, Listing listing, ChunkReply.Replicas page) {
+    long nextChunkId = Counters.read(rows, Counter.NEXT_CHUNK);
     List<ReplicaSummary> all = page.replicas();
     long end =
-        page.complete() || all.isEmpty() ? ever : all.get(all.size() - 1).chunk().value() + 1;
+        page.complete() || all.isEmpty()
+            ? nextChunkId
+            : all.get(all.size() - 1).chunk().value() + 1;
     ChunkIndex index = new ChunkIndex(rows);
-    List<ChunkId> due =
+    List<ChunkId> expected =
         index.validOn(
-            store, new ChunkId(survey.from), new ChunkId(end), /* max= */ REPLICAS_PER_STEP + 1);
-    long until = due.size() > REPLICAS_PER_STEP ? due.get(REPLICAS_PER_STEP).value() : end;
-    Map<ChunkId, ReplicaSummary> here = new HashMap<>();
-    all.forEach(each -> here.put(each.chunk(), each));
-    for (ChunkId each : due) {
-      ReplicaSummary found = here.remove(each);
-      if (each.value() < until && !isAsDecided(index.existing(each), store, index, found)) {
-        doubt.accept(store, each);
+            store, new ChunkId(listing.from), new ChunkId(end), /* max= */ REPLICAS_PER_STEP + 1);
+    long until =
+        expected.size() > REPLICAS_PER_STEP ? expected.get(REPLICAS_PER_STEP).value() : end;
+    Map<ChunkId, ReplicaSummary> reported = new HashMap<>();
+    all.forEach(each -> reported.put(each.chunk(), each));
+    for (ChunkId each : expected) {
+      ReplicaSummary found = reported.remove(each);
+      if (each.value() < until && !matchesSeal(index.existing(each), store, index, found)) {
+        reportSuspect.accept(store, each);
       }
     }
     List<ChunkId> orphans = new ArrayList<>();
-    List<CopyPlan> spares = new ArrayList<>();
+    List<CopyPlan> adoptable = new ArrayList<>();
     for (ReplicaSummary each : all) {
-      strays.note(index, new Replica(store, survey.generation), each);
-      if (here.containsKey(each.chunk())
+      restoredReplicas.record(index, new Replica(store, listing.generation), each);
+      if (reported.containsKey(each.chunk())
           && each.chunk().value() < until
           && each.described()
           && isOrphan(rows, index, store, each)) {
-        if (isSpare(index, each)) {
-          spares.add(new CopyPlan(each.chunk(), new Candidate(store, survey.generation)));
+        if (isAdoptable(index, each)) {
+          adoptable.add(new CopyPlan(each.chunk(), new Candidate(store, listing.generation)));
         } else {
           orphans.add(each.chunk());
         }
       }
     }
-    survey.from = Math.max(survey.from, until);
-    if (survey.from >= ever && page.complete()) {
-      survey.listed = true;
-      survey.seen = !survey.unsettled;
-      survey.end(clock.nanos());
+    listing.from = Math.max(listing.from, until);
+    if (listing.from >= nextChunkId && page.complete()) {
+      listing.listed = true;
+      listing.reconciled = !listing.unsettled;
+      listing.end(clock.nanos());
     }
     List<ChunkId> lost =
         all.stream()
-            .filter(each -> each.chunk().value() < until && LostTailFencer.isOfOne(index, each))
+            .filter(each -> each.chunk().value() < until && LostTailFencer.isLostTail(index, each))
             .map(ReplicaSummary::chunk)
             .toList();
-    return new Found(orphans, spares, lost);
+    return new Findings(orphans, adoptable, lost);
   }
 
-  private static boolean isAsDecided(
+  private static boolean matchesSeal(
       ChunkRow row, StoreId store, ChunkIndex index, @Nullable ReplicaSummary found) {
     ChunkRow.Decision decision = row.decision();
     return (decision != null
@@ -337,11 +362,11 @@ public final class ChunkReportReconciler {
   }
 
   /**
-   * A whole replica that masters which are lost knew of: the order to copy it finds it complete,
-   * and makes it a valid one. One that is not equal stays as it is: it may hold what the others
-   * lack.
+   * Whether an unlisted replica of a restored chunk matches its seal. A copy order then finds it
+   * complete and makes it valid. A replica that differs is left alone, because it may hold data
+   * that the others lack.
    */
-  private static boolean isSpare(ChunkIndex index, ReplicaSummary replica) {
+  private static boolean isAdoptable(ChunkIndex index, ReplicaSummary replica) {
     ChunkRow row = index.row(replica.chunk());
     ChunkRow.Decision decision = row == null ? null : row.decision();
     return decision != null
@@ -354,9 +379,9 @@ public final class ChunkReportReconciler {
   private static boolean isOrphan(
       RowSource rows, ChunkIndex index, StoreId store, ReplicaSummary replica) {
     ChunkRow row = index.row(replica.chunk());
-    Copy copy = new Copy(store, replica.chunk().value());
-    boolean nobodys =
+    ReplicaKey key = new ReplicaKey(store, replica.chunk().value());
+    boolean unlisted =
         row == null ? !index.isPlanned(replica.chunk()) : !row.isOpen() && !row.isReplica(store);
-    return nobodys && rows.rows(ChunkTables.GARBAGE).get(copy) == null;
+    return unlisted && rows.rows(ChunkTables.GARBAGE).get(key) == null;
   }
 }

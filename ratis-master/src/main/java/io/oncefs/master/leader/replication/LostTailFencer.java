@@ -31,10 +31,11 @@ final class LostTailFencer {
   }
 
   /**
-   * Whether this is a replica of one. A chunk that the restored tables call planned is among them:
-   * it may have been opened since, and if it is opened only now it is sealed like any other.
+   * Whether this replica belongs to such a tail. That includes a chunk that the restored tables
+   * show as planned, because the lost masters may have opened it. If it is opened only now, it is
+   * sealed like any other chunk.
    */
-  static boolean isOfOne(ChunkIndex index, ReplicaSummary replica) {
+  static boolean isLostTail(ChunkIndex index, ReplicaSummary replica) {
     return replica.state() == ReplicaState.OPEN
         && index.isRestored(replica.chunk())
         && index.row(replica.chunk()) == null;
@@ -43,7 +44,7 @@ final class LostTailFencer {
   /**
    * Fences a replica.
    *
-   * @param failed runs on the loop if it may still vote
+   * @param failed runs on the event loop if the replica may still vote
    */
   void fence(ServerRow server, ChunkId chunk, Runnable failed) {
     calls.call(
@@ -52,14 +53,14 @@ final class LostTailFencer {
         TIMEOUT_NANOS,
         CallListener.of(
             reply -> {
-              if (!votesNoMore(reply)) {
+              if (!cannotVote(reply)) {
                 loop.execute(failed);
               }
             },
             (failure, detail) -> loop.execute(failed)));
   }
 
-  private static boolean votesNoMore(ChunkReply reply) {
+  private static boolean cannotVote(ChunkReply reply) {
     return reply instanceof ChunkReply.Fenced
         || (reply instanceof ChunkReply.Refused refused && refused.code() == Code.CORRUPT);
   }

@@ -6,35 +6,36 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whose replicas may be damaged though nobody here knows: an earlier leader was told, or there was
- * no room to note it. A server says so again every minute; until then none of its replicas is known
- * to be good. One that has started since knows no more what it said, and is not waited for.
+ * Tracks the chunkservers whose damage reports this leader may have missed, because they went to an
+ * earlier leader or the queue was full. A chunkserver repeats its reports every minute, and until
+ * then none of its replicas is known to be good. A restarted chunkserver has forgotten its reports,
+ * so it is not waited for.
  */
 final class MissedReports {
-  /** That minute, and some time to find the leader. */
-  private static final long SAID_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(75);
+  /** One report interval, plus time to find the leader. */
+  private static final long REPEAT_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(75);
 
   private final Map<StoreId, Long> untilNanos = new HashMap<>();
-  private long othersUntilNanos;
+  private long defaultUntilNanos;
 
-  /** What was said before went to others. */
+  /** Starts a term. All earlier reports went to other leaders. */
   void begin(long nowNanos) {
     untilNanos.clear();
-    othersUntilNanos = nowNanos + SAID_AGAIN_NANOS;
+    defaultUntilNanos = nowNanos + REPEAT_WINDOW_NANOS;
   }
 
-  /** The server has started anew. */
+  /** Records that a chunkserver has restarted. */
   void started(StoreId store, long nowNanos) {
     untilNanos.put(store, nowNanos);
   }
 
-  /** Something was said of a replica there and not noted. */
+  /** Records that a report about a replica on this store was dropped. */
   void missed(StoreId store, long nowNanos) {
-    untilNanos.put(store, nowNanos + SAID_AGAIN_NANOS);
+    untilNanos.put(store, nowNanos + REPEAT_WINDOW_NANOS);
   }
 
-  /** Whether there may be something that will be said again. */
-  boolean mayConcern(StoreId store, long nowNanos) {
-    return nowNanos - untilNanos.getOrDefault(store, othersUntilNanos) < 0;
+  /** Whether a missed report about this store may still be repeated. */
+  boolean mayHaveMissed(StoreId store, long nowNanos) {
+    return nowNanos - untilNanos.getOrDefault(store, defaultUntilNanos) < 0;
   }
 }

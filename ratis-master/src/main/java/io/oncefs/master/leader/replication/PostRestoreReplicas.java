@@ -23,53 +23,57 @@ import org.jspecify.annotations.Nullable;
  * The lost masters may have sealed such a chunk, and then copied or moved it.
  */
 final class PostRestoreReplicas {
-  private final Map<ChunkId, Map<StoreId, Replica>> strays = new HashMap<>();
+  private final Map<ChunkId, Map<StoreId, Replica>> unlisted = new HashMap<>();
 
-  /** A server says what it holds of a chunk. */
-  void note(ChunkIndex index, Replica where, ReplicaSummary what) {
+  /** Records a replica from a chunkserver's replica list, if it is of that kind. */
+  void record(ChunkIndex index, Replica location, ReplicaSummary summary) {
     ChunkRow row =
-        what.described() && index.isRestored(what.chunk()) ? index.row(what.chunk()) : null;
+        summary.described() && index.isRestored(summary.chunk())
+            ? index.row(summary.chunk())
+            : null;
     if (row != null
         && row.isOpen()
-        && (!row.isReplica(where.store()) || what.state() == ReplicaState.COPYING)) {
-      strays.computeIfAbsent(row.id(), chunk -> new HashMap<>()).put(where.store(), where);
+        && (!row.isReplica(location.store()) || summary.state() == ReplicaState.COPYING)) {
+      unlisted.computeIfAbsent(row.id(), chunk -> new HashMap<>()).put(location.store(), location);
     }
   }
 
   /**
-   * Where there is something of the chunk. A server that was emptied has nothing.
+   * Returns the replicas found for a chunk, and the stores that have yet to list theirs.
+   * Decommissioned stores are empty, and are not waited for.
    *
-   * @param asked whether a server has said what it holds
-   * @param expired whether its lease has expired
-   * @param stranger a server that is not in the roster, and has not been asked therefore
+   * @param listed whether a chunkserver has listed its replicas
+   * @param expired whether a store's lease has expired
+   * @param unregistered a store that is not in the server list, and so has not been listed; may be
+   *     null
    */
   SearchResult search(
       ChunkId chunk,
-      ServerList roster,
-      Predicate<ServerRow> asked,
+      ServerList serverList,
+      Predicate<ServerRow> listed,
       Predicate<StoreId> expired,
-      @Nullable StoreId stranger) {
-    Map<StoreId, Replica> known = strays.getOrDefault(chunk, Map.of());
+      @Nullable StoreId unregistered) {
+    Map<StoreId, Replica> known = unlisted.getOrDefault(chunk, Map.of());
     List<Replica> found = new ArrayList<>();
     List<StoreId> unasked = new ArrayList<>();
     List<StoreId> silent = new ArrayList<>();
-    for (ServerRow server : roster.servers()) {
+    for (ServerRow server : serverList.servers()) {
       StoreId store = server.store();
       Replica replica = known.get(store);
       if (replica != null) {
         found.add(replica);
       }
-      if (!asked.test(server) && roster.duty(store).duty() != AdminState.LEFT) {
+      if (!listed.test(server) && serverList.adminState(store).state() != AdminState.LEFT) {
         (expired.test(store) ? silent : unasked).add(store);
       }
     }
-    if (stranger != null) {
-      unasked.add(stranger);
+    if (unregistered != null) {
+      unasked.add(unregistered);
     }
     return new SearchResult(found, unasked, silent);
   }
 
   void clear() {
-    strays.clear();
+    unlisted.clear();
   }
 }

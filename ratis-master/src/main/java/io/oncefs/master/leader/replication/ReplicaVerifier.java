@@ -37,7 +37,7 @@ final class ReplicaVerifier {
   private final ChunkCalls calls;
   private final EventLoop loop;
   private final Clock clock;
-  private long reign;
+  private long leadershipEpoch;
 
   ReplicaVerifier(
       TableViews views, Liveness liveness, ChunkCalls calls, EventLoop loop, Clock clock) {
@@ -48,69 +48,71 @@ final class ReplicaVerifier {
     this.clock = clock;
   }
 
-  /** What a server found out about its own replica. */
+  /** The result of a chunkserver's check of its own replica. */
   enum Verdict {
-    WHOLE,
+    INTACT,
     BAD,
-    /** It is none of the valid replicas (any more): of no interest. */
+    /** The store has no valid replica of the chunk, so there is nothing to verify. */
     NONE,
     UNKNOWN
   }
 
-  /** This node leads no more: nobody is told what comes of that which was asked so far. */
+  /** Ends the term. The results of verifications in flight are discarded. */
   void end() {
-    reign++;
+    leadershipEpoch++;
   }
 
-  /** Has the other valid replicas read, one after the other, until one is whole. */
-  void findWhole(ChunkId chunk, StoreId but, Consumer<Map<StoreId, Verdict>> then) {
-    goOn(chunk, new ArrayDeque<>(othersThan(chunk, but)), new LinkedHashMap<>(), then);
+  /** Verifies the other valid replicas one at a time, until one is intact. */
+  void findIntact(ChunkId chunk, StoreId excluded, Consumer<Map<StoreId, Verdict>> callback) {
+    verifyNext(
+        chunk, new ArrayDeque<>(othersThan(chunk, excluded)), new LinkedHashMap<>(), callback);
   }
 
-  /** Where the other valid replicas are. */
-  List<StoreId> othersThan(ChunkId chunk, StoreId but) {
+  /** Returns the stores of the other valid replicas. */
+  List<StoreId> othersThan(ChunkId chunk, StoreId excluded) {
     ChunkRow row = row(chunk);
     ChunkRow.Decision decision = row == null ? null : row.decision();
     return decision == null
         ? List.of()
-        : decision.valid().stream().filter(each -> !each.equals(but)).toList();
+        : decision.valid().stream().filter(each -> !each.equals(excluded)).toList();
   }
 
-  private void goOn(
+  private void verifyNext(
       ChunkId chunk,
       Deque<StoreId> others,
-      Map<StoreId, Verdict> found,
-      Consumer<Map<StoreId, Verdict>> then) {
+      Map<StoreId, Verdict> verdicts,
+      Consumer<Map<StoreId, Verdict>> callback) {
     StoreId next = others.poll();
-    if (next == null || found.containsValue(Verdict.WHOLE)) {
-      then.accept(found);
+    if (next == null || verdicts.containsValue(Verdict.INTACT)) {
+      callback.accept(verdicts);
       return;
     }
     verify(
         chunk,
         next,
         verdict -> {
-          found.put(next, verdict);
-          goOn(chunk, others, found, then);
+          verdicts.put(next, verdict);
+          verifyNext(chunk, others, verdicts, callback);
         });
   }
 
   /**
-   * Has a store read its replica, unless that has yet to be cut to the decision. One that is silent
-   * is not asked: others would wait until it has not answered.
+   * Asks a store to verify its replica. The verdict is {@code UNKNOWN} if the replica has not
+   * confirmed the seal, or if its chunkserver is not live, because other checks would wait for that
+   * call to time out.
    */
-  void verify(ChunkId chunk, StoreId store, Consumer<Verdict> then) {
-    Consumer<Verdict> tell = inThisReign(then);
+  void verify(ChunkId chunk, StoreId store, Consumer<Verdict> callback) {
+    Consumer<Verdict> deliver = whileStillLeader(callback);
     ChunkRow row = row(chunk);
     ChunkRow.Decision decision = row == null ? null : row.decision();
     ReplicaLocation location = row == null ? null : location(row, store);
     if (row == null || decision == null || location == null || !row.isValid(store)) {
-      tell.accept(Verdict.NONE);
+      deliver.accept(Verdict.NONE);
       return;
     }
     if (!liveness.isLive(store, clock.nanos())
-        || views.look(rows -> new ChunkIndex(rows).isUnconfirmed(store, chunk))) {
-      tell.accept(Verdict.UNKNOWN);
+        || views.read(rows -> new ChunkIndex(rows).isUnconfirmed(store, chunk))) {
+      deliver.accept(Verdict.UNKNOWN);
       return;
     }
     calls.call(
@@ -118,24 +120,24 @@ final class ReplicaVerifier {
         new ChunkRequest.Verify(chunk, decision.at()),
         TIMEOUT_NANOS,
         CallListener.of(
-            reply -> tell.accept(verdict(reply)),
-            (failure, detail) -> tell.accept(Verdict.UNKNOWN)));
+            reply -> deliver.accept(verdict(reply)),
+            (failure, detail) -> deliver.accept(Verdict.UNKNOWN)));
   }
 
-  private Consumer<Verdict> inThisReign(Consumer<Verdict> then) {
-    long mine = reign;
+  private Consumer<Verdict> whileStillLeader(Consumer<Verdict> callback) {
+    long epoch = leadershipEpoch;
     return verdict ->
         loop.execute(
             () -> {
-              if (mine == reign) {
-                then.accept(verdict);
+              if (epoch == leadershipEpoch) {
+                callback.accept(verdict);
               }
             });
   }
 
   private static Verdict verdict(ChunkReply reply) {
     if (reply instanceof ChunkReply.Done) {
-      return Verdict.WHOLE;
+      return Verdict.INTACT;
     }
     return reply instanceof Refused refused
             && (refused.code() == Refused.Code.CORRUPT
@@ -146,13 +148,13 @@ final class ReplicaVerifier {
   }
 
   private @Nullable ChunkRow row(ChunkId chunk) {
-    return views.look(rows -> new ChunkIndex(rows).row(chunk));
+    return views.read(rows -> new ChunkIndex(rows).row(chunk));
   }
 
   private @Nullable ReplicaLocation location(ChunkRow row, StoreId store) {
     for (Replica each : row.replicas()) {
       if (each.store().equals(store)) {
-        return views.look(rows -> new Registry(rows).locate(each));
+        return views.read(rows -> new Registry(rows).locate(each));
       }
     }
     return null;

@@ -7,7 +7,7 @@ import io.oncefs.master.context.Proposer;
 import io.oncefs.master.context.TableViews;
 import io.oncefs.master.core.chunks.ChunkIndex;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.rows.Counters;
 import io.oncefs.master.core.rows.Counters.Counter;
 import io.oncefs.master.core.rows.RowSource;
@@ -46,99 +46,111 @@ import org.jspecify.annotations.Nullable;
  * at a time.
  */
 public final class ReplicationMonitor {
-  /** Looked at in one step, at most. */
+  /** The most chunks that one step scans. */
   private static final int CHUNKS_PER_STEP = 4_000;
 
-  /** And at least, however slow the machine. */
+  /** The fewest chunks that one step scans, however slow the machine is. */
   private static final int CHUNKS_PER_STEP_MIN = 100;
 
-  /** For so long a step looks at chunks, at most: every change and every seal waits behind it. */
+  /** The time limit of one step. Every change and every seal waits while a step runs. */
   private static final long SCAN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(3);
 
-  /** A step whose time was up goes on after so many times as long as it took. */
-  private static final int REST = 7;
+  /**
+   * After a step that used up its time, the scan pauses for this multiple of the step's duration.
+   */
+  private static final int PAUSE_FACTOR = 7;
 
-  private static final long REST_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final int ARRIVING_COUNTED_MAX = 100_000;
 
-  private final MaintenanceSettings upkeep;
+  private final MaintenanceSettings maintenance;
   private final Proposer proposer;
   private final TableViews views;
   private final Liveness liveness;
   private final EventLoop loop;
   private final Clock clock;
-  private final Spare seen;
-  private final BiPredicate<ChunkId, StoreId> doubted;
-  private final CopyFailures refusals = new CopyFailures();
-  private PendingCopies transit = new PendingCopies();
+  private final RemovalCheck removalCheck;
+  private final BiPredicate<ChunkId, StoreId> isSuspect;
+  private final CopyFailures copyFailures = new CopyFailures();
+  private PendingCopies pendingCopies = new PendingCopies();
   private RepairRound round;
-  private RepairSchedule pace;
-  private Reign reign = new Reign();
+  private RepairSchedule schedule;
+  private Leadership leadership = new Leadership();
 
-  /** Whether the other replicas of a chunk are good enough for this store's to go. */
-  public interface Spare {
-    boolean isSeen(RowSource rows, ChunkRow row, StoreId leaving);
-  }
-
-  /** From one begin to its end: answers that come later are about another one. */
-  private static final class Reign {
-    private int underWay;
-    private boolean resting;
+  /**
+   * Decides whether a chunk's other replicas are trustworthy enough to remove one store's replica.
+   */
+  public interface RemovalCheck {
+    boolean mayRemove(RowSource rows, ChunkRow row, StoreId leaving);
   }
 
   /**
-   * @param seen whether a replica can be let go of
-   * @param doubted whether something speaks against the replica there
+   * Holds the state of one period of leadership, so that late results of an earlier period have no
+   * effect.
+   */
+  private static final class Leadership {
+    private int inFlight;
+    private boolean paused;
+  }
+
+  /**
+   * @param removalCheck whether a replica may be removed
+   * @param isSuspect whether a replica is suspected to be bad
    */
   public ReplicationMonitor(
-      MaintenanceSettings upkeep,
+      MaintenanceSettings maintenance,
       Proposer proposer,
       TableViews views,
       Liveness liveness,
       EventLoop loop,
       Clock clock,
-      Spare seen,
-      BiPredicate<ChunkId, StoreId> doubted) {
-    this.upkeep = upkeep;
+      RemovalCheck removalCheck,
+      BiPredicate<ChunkId, StoreId> isSuspect) {
+    this.maintenance = maintenance;
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
     this.loop = loop;
     this.clock = clock;
-    this.seen = seen;
-    this.doubted = doubted;
-    this.round = new RepairRound(upkeep.copiesPerServer());
-    this.pace = new RepairSchedule(clock.nanos());
+    this.removalCheck = removalCheck;
+    this.isSuspect = isSuspect;
+    this.round = new RepairRound(maintenance.copiesPerServer());
+    this.schedule = new RepairSchedule(clock.nanos());
   }
 
-  /** To be called every few hundred milliseconds. */
+  /** Runs one step if it is due. Call it every few hundred milliseconds. */
   public void tick() {
     long now = clock.nanos();
-    Reign mine = reign;
-    if (mine.underWay > 0 || mine.resting || !(pace.isUnderWay() || pace.isToBeAsked(now))) {
+    Leadership current = leadership;
+    if (current.inFlight > 0
+        || current.paused
+        || !(schedule.isRunning() || schedule.isCheckDue(now))) {
       return;
     }
-    List<Command> commands = views.look(rows -> step(rows, now));
-    // What comes of them shows in the tables; the next step looks there.
-    mine.underWay = commands.size();
-    commands.forEach(each -> proposer.propose(each, answer -> mine.underWay--));
-    long took = clock.nanos() - now;
-    if (took >= SCAN_NANOS_MAX && pace.isUnderWay()) {
-      mine.resting = true;
-      loop.after(Math.min(REST * took, REST_NANOS_MAX), () -> goOn(mine));
+    List<Command> commands = views.read(rows -> step(rows, now));
+    // The results are ignored, because the next step reads their effects from the tables.
+    current.inFlight = commands.size();
+    commands.forEach(each -> proposer.propose(each, answer -> current.inFlight--));
+    long elapsedNanos = clock.nanos() - now;
+    if (elapsedNanos >= SCAN_NANOS_MAX && schedule.isRunning()) {
+      current.paused = true;
+      loop.after(Math.min(PAUSE_FACTOR * elapsedNanos, PAUSE_NANOS_MAX), () -> resume(current));
     }
   }
 
-  private void goOn(Reign rested) {
-    rested.resting = false;
-    if (rested == reign) {
+  private void resume(Leadership pausedIn) {
+    pausedIn.paused = false;
+    if (pausedIn == leadership) {
       tick();
     }
   }
 
-  /** What a round finds is the same as long as these are, but for what ages. */
-  private record Grounds(
+  /**
+   * Holds the inputs of a round. While they are equal, a round finds the same, except for what
+   * changes with time.
+   */
+  private record RoundInputs(
       long serverChanges,
       long sealedChanges,
       Map<StoreId, ServerState> states,
@@ -149,10 +161,10 @@ public final class ReplicationMonitor {
   private List<Command> step(RowSource rows, long now) {
     RepairRound.View view = view(rows, now);
     BalancePolicy balance = view.balance();
-    if (!pace.isUnderWay()) {
-      pace.begin(
+    if (!schedule.isRunning()) {
+      schedule.beginIfDue(
           now,
-          new Grounds(
+          new RoundInputs(
               Counters.read(rows, Counter.SERVER_CHANGES),
               Counters.read(rows, Counter.SEALED_CHANGES),
               view.states(),
@@ -160,52 +172,56 @@ public final class ReplicationMonitor {
               balance != null,
               balance != null && balance.isUneven()));
     }
-    if (!pace.isUnderWay()) {
+    if (!schedule.isRunning()) {
       return List.of();
     }
     long untilNanos = clock.nanos() + SCAN_NANOS_MAX;
     List<Command> commands =
-        round.look(
+        round.step(
             view,
-            looked ->
-                looked == CHUNKS_PER_STEP
-                    || (looked >= CHUNKS_PER_STEP_MIN && clock.nanos() - untilNanos >= 0));
+            scanned ->
+                scanned == CHUNKS_PER_STEP
+                    || (scanned >= CHUNKS_PER_STEP_MIN && clock.nanos() - untilNanos >= 0));
     if (round.isComplete()) {
-      pace.end(now, round.isAllWell());
+      schedule.end(now, round.isClean());
     }
     return commands;
   }
 
   private RepairRound.View view(RowSource rows, long nowNanos) {
-    transit.look(rows, liveness, nowNanos);
+    pendingCopies.refresh(rows, liveness, nowNanos);
     Map<StoreId, ServerRow> registered = new LinkedHashMap<>();
-    Set<String> taken = new HashSet<>();
-    ServerList roster = views.roster(rows);
-    for (ServerRow each : roster.servers()) {
+    Set<String> liveAddresses = new HashSet<>();
+    ServerList serverList = views.serverList(rows);
+    for (ServerRow each : serverList.servers()) {
       registered.put(each.store(), each);
       if (liveness.isLive(each.store(), nowNanos)) {
-        taken.add(each.address());
+        liveAddresses.add(each.address());
       }
     }
     Map<StoreId, Integer> arriving = new HashMap<>();
     Scans.keys(rows.rows(ChunkTables.ARRIVING).scan(null, null), ARRIVING_COUNTED_MAX)
-        .forEach((Copy copy) -> arriving.merge(copy.store(), 1, Integer::sum));
+        .forEach((ReplicaKey copy) -> arriving.merge(copy.store(), 1, Integer::sum));
     Map<StoreId, ServerState> states = new HashMap<>();
     Map<StoreId, Target> targets = new LinkedHashMap<>();
-    Map<StoreId, AdminState> duties = new HashMap<>();
+    Map<StoreId, AdminState> adminStates = new HashMap<>();
     for (ServerRow each : registered.values()) {
-      AdminState duty = roster.duty(each.store()).at(proposer.ledMillis());
-      states.put(each.store(), state(each.store(), taken.contains(each.address()), duty, nowNanos));
-      duties.put(each.store(), duty);
-      HeartbeatReport beat = liveness.lastBeat(each.store());
-      if (beat != null && duty.acceptsNewReplicas() && liveness.isTrusted(each, nowNanos)) {
+      AdminState adminState = serverList.adminState(each.store()).at(proposer.clusterTimeMillis());
+      states.put(
+          each.store(),
+          state(each.store(), liveAddresses.contains(each.address()), adminState, nowNanos));
+      adminStates.put(each.store(), adminState);
+      HeartbeatReport heartbeat = liveness.lastHeartbeat(each.store());
+      if (heartbeat != null
+          && adminState.acceptsNewReplicas()
+          && liveness.isTrusted(each, nowNanos)) {
         targets.put(
             each.store(),
             new Target(
                 each.store(),
                 each.rack(),
-                beat.freeBytes(),
-                beat.capacityBytes(),
+                heartbeat.freeBytes(),
+                heartbeat.capacityBytes(),
                 arriving.getOrDefault(each.store(), 0)));
       }
     }
@@ -214,99 +230,111 @@ public final class ReplicationMonitor {
         registered,
         states,
         targets,
-        transit,
-        duties,
+        pendingCopies,
+        adminStates,
         balance(rows, targets),
-        (store, chunk) -> !refusals.mayTake(store, chunk, nowNanos),
-        (store, chunk) -> doubted.test(chunk, store),
-        (row, leaving) -> seen.isSeen(rows, row, leaving) && isHeard(row, states, nowNanos));
+        (store, chunk) -> !copyFailures.mayTake(store, chunk, nowNanos),
+        (store, chunk) -> isSuspect.test(chunk, store),
+        (row, leaving) ->
+            removalCheck.mayRemove(rows, row, leaving)
+                && hasFreshHeartbeats(row, states, nowNanos));
   }
 
   /**
-   * Whether all good replicas are on servers that were heard of just now. One that died within its
-   * lease counts as good still: nothing is taken away on its account.
+   * Whether all healthy replicas are on chunkservers with a recent heartbeat. A chunkserver that
+   * has just died counts as healthy until its lease expires, and must not justify the removal of
+   * another replica.
    */
-  private boolean isHeard(ChunkRow row, Map<StoreId, ServerState> states, long nowNanos) {
+  private boolean hasFreshHeartbeats(
+      ChunkRow row, Map<StoreId, ServerState> states, long nowNanos) {
     ChunkRow.Decision decision = row.decision();
     return decision != null
         && decision.valid().stream()
-            .filter(each -> states.get(each) == ServerState.GOOD)
+            .filter(each -> states.get(each) == ServerState.HEALTHY)
             .allMatch(each -> liveness.isFresh(each, nowNanos));
   }
 
   private @Nullable BalancePolicy balance(RowSource rows, Map<StoreId, Target> targets) {
-    return Counters.read(rows, Counter.BALANCING_OFF) > 0 || transit.isFull()
+    return Counters.read(rows, Counter.BALANCING_OFF) > 0 || pendingCopies.isFull()
         ? null
-        : new BalancePolicy(targets, transit, upkeep.balanceThreshold());
+        : new BalancePolicy(targets, pendingCopies, maintenance.balanceThreshold());
   }
 
   /**
-   * A silent server is taken for lost after a while; at once if another store answers in its place,
-   * and not before the end of its maintenance. None is silent before this node has listened for a
-   * lease: a node that has just started or stood still has missed what they said.
+   * Classifies a chunkserver. A silent one counts as lost after the repair delay, but not during
+   * maintenance. It is lost immediately if another store has taken its address. None counts as
+   * silent until this node has listened for one lease, because a node that has just started or was
+   * paused has missed heartbeats.
    *
-   * @param taken whether a server that is live has its address
+   * @param addressTaken whether a live chunkserver has its address
    */
-  private ServerState state(StoreId store, boolean taken, AdminState duty, long nowNanos) {
-    boolean resting = duty == AdminState.MAINTENANCE;
+  private ServerState state(
+      StoreId store, boolean addressTaken, AdminState adminState, long nowNanos) {
+    boolean inMaintenance = adminState == AdminState.MAINTENANCE;
     if (liveness.isLive(store, nowNanos)) {
-      return resting
-          ? ServerState.RESTING
-          : duty.acceptsNewReplicas() ? ServerState.GOOD : ServerState.LEAVING;
+      return inMaintenance
+          ? ServerState.MAINTENANCE
+          : adminState.acceptsNewReplicas() ? ServerState.HEALTHY : ServerState.DECOMMISSIONING;
     }
-    if (taken) {
-      return ServerState.GONE;
+    if (addressTaken) {
+      return ServerState.LOST;
     }
     if (!liveness.isExpired(store, nowNanos)) {
-      return ServerState.UNHEARD;
+      return ServerState.UNKNOWN;
     }
-    if (resting) {
-      return ServerState.RESTING_SILENT;
+    if (inMaintenance) {
+      return ServerState.MAINTENANCE_OFFLINE;
     }
-    long patience = TimeUnit.MILLISECONDS.toNanos(upkeep.repairAfterMillis());
-    return liveness.silentNanos(store, nowNanos) > patience ? ServerState.GONE : ServerState.AWAY;
+    long repairAfterNanos = TimeUnit.MILLISECONDS.toNanos(maintenance.repairAfterMillis());
+    return liveness.silentNanos(store, nowNanos) > repairAfterNanos
+        ? ServerState.LOST
+        : ServerState.OFFLINE;
   }
 
-  /** A server said what came of a copy. */
+  /** Records the result of a copy order. */
   public void settled(StoreId store, SettledOrder order) {
     long now = clock.nanos();
     if (order.kind() == SettledOrder.Kind.COPIED) {
-      refusals.copied(store);
+      copyFailures.copied(store);
     } else if (order.kind() == SettledOrder.Kind.NOT_COPIED) {
       if (isReadable(order.chunk(), now)) {
-        refusals.refused(store, order.chunk(), now);
+        copyFailures.failed(store, order.chunk(), now);
       } else {
-        refusals.foundNothing(store, order.chunk(), now);
+        copyFailures.failedWithoutSource(store, order.chunk(), now);
       }
     }
   }
 
   /**
-   * Whether a live server has a valid replica that nothing speaks against. A server whose replica
-   * does not read says so at once, and who copies it gives up only after several tries.
+   * Whether a live chunkserver has a valid replica that is not suspect. A source reports an
+   * unreadable replica immediately, whereas the copying chunkserver gives up only after several
+   * attempts.
    */
   private boolean isReadable(ChunkId chunk, long nowNanos) {
-    ChunkRow row = views.look(rows -> new ChunkIndex(rows).row(chunk));
+    ChunkRow row = views.read(rows -> new ChunkIndex(rows).row(chunk));
     ChunkRow.Decision decision = row == null ? null : row.decision();
     return decision != null
         && decision.valid().stream()
-            .anyMatch(each -> liveness.isLive(each, nowNanos) && !doubted.test(chunk, each));
+            .anyMatch(each -> liveness.isLive(each, nowNanos) && !isSuspect.test(chunk, each));
   }
 
   public RepairSummary summary() {
     return round.summary();
   }
 
-  /** What depended on each server when all chunks were looked at last; null before that. */
-  public @Nullable ReplicaCounts holdings() {
-    return round.holdings();
+  /**
+   * Returns how many chunks depended on each chunkserver in the last round, or null before the
+   * first round ends.
+   */
+  public @Nullable ReplicaCounts replicaCounts() {
+    return round.replicaCounts();
   }
 
   public void end() {
-    transit = new PendingCopies();
-    round = new RepairRound(upkeep.copiesPerServer());
-    pace = new RepairSchedule(clock.nanos());
-    reign = new Reign();
-    refusals.clear();
+    pendingCopies = new PendingCopies();
+    round = new RepairRound(maintenance.copiesPerServer());
+    schedule = new RepairSchedule(clock.nanos());
+    leadership = new Leadership();
+    copyFailures.clear();
   }
 }

@@ -15,106 +15,106 @@ import java.util.stream.Stream;
  * yet stays in the queue, and is retried after a delay.
  *
  * <pre>
- *              +---- rest over ---- RESTING
+ *              +--- delay over --- POSTPONED
  *              v                       ^
- *   add ---> WAITING ---> UNDER WAY ---+ put off
+ *   add ---> WAITING ---> IN FLIGHT ---+ postpone
  *                             |
- *                             +---> settled: gone
+ *                             +---> settled: removed
  * </pre>
  */
 final class RetryQueue<T> {
   private final int max;
-  private final int atOnce;
-  private final long restNanos;
+  private final int concurrency;
+  private final long retryDelayNanos;
   private final Consumer<T> begin;
   private final Set<T> waiting = new LinkedHashSet<>();
-  private final Set<T> underWay = new HashSet<>();
+  private final Set<T> inFlight = new HashSet<>();
 
-  /** Since when, the first one first. */
-  private final Map<T, Long> resting = new LinkedHashMap<>();
+  /** The postponed items with the time of their postponement, oldest first. */
+  private final Map<T, Long> postponed = new LinkedHashMap<>();
 
   /**
-   * @param max so many are kept in all
-   * @param begin is given each whose turn it is, and has it settled or put off in the end
+   * @param max the most items in all states together
+   * @param begin starts work on an item, which must eventually be settled or postponed
    */
-  RetryQueue(int max, int atOnce, long restNanos, Consumer<T> begin) {
+  RetryQueue(int max, int concurrency, long retryDelayNanos, Consumer<T> begin) {
     this.max = max;
-    this.atOnce = atOnce;
-    this.restNanos = restNanos;
+    this.concurrency = concurrency;
+    this.retryDelayNanos = retryDelayNanos;
     this.begin = begin;
   }
 
-  boolean contains(T each) {
-    return waiting.contains(each) || underWay.contains(each) || resting.containsKey(each);
+  boolean contains(T item) {
+    return waiting.contains(item) || inFlight.contains(item) || postponed.containsKey(item);
   }
 
   int size() {
-    return waiting.size() + underWay.size() + resting.size();
+    return waiting.size() + inFlight.size() + postponed.size();
   }
 
   Stream<T> all() {
-    return Stream.of(waiting, underWay, resting.keySet()).flatMap(Set::stream);
+    return Stream.of(waiting, inFlight, postponed.keySet()).flatMap(Set::stream);
   }
 
-  /** Says whether it is on the agenda now: not if there is no room. */
-  boolean add(T each) {
-    if (contains(each)) {
+  /** Adds an item unless it is already queued. Returns false if the queue is full. */
+  boolean add(T item) {
+    if (contains(item)) {
       return true;
     }
     if (size() >= max) {
       return false;
     }
-    waiting.add(each);
-    pump();
+    waiting.add(item);
+    startWaiting();
     return true;
   }
 
-  /** Makes room: those that rest and are given up do not come back by themselves. */
-  Set<T> giveUp(Predicate<T> which) {
-    Set<T> given = new HashSet<>(resting.keySet());
-    given.removeIf(which.negate());
-    resting.keySet().removeAll(given);
-    return given;
+  /** Removes and returns the postponed items that match. They are not retried. */
+  Set<T> evict(Predicate<T> filter) {
+    Set<T> evicted = new HashSet<>(postponed.keySet());
+    evicted.removeIf(filter.negate());
+    postponed.keySet().removeAll(evicted);
+    return evicted;
   }
 
-  void settled(T each) {
-    if (underWay.remove(each)) {
-      pump();
+  void settled(T item) {
+    if (inFlight.remove(item)) {
+      startWaiting();
     }
   }
 
-  void putOff(T each, long nowNanos) {
-    if (underWay.remove(each)) {
-      resting.put(each, nowNanos);
-      pump();
+  void postpone(T item, long nowNanos) {
+    if (inFlight.remove(item)) {
+      postponed.put(item, nowNanos);
+      startWaiting();
     }
   }
 
-  /** To be called now and then: those that have rested wait for their turn again. */
+  /** Requeues the postponed items whose delay has passed. Call it periodically. */
   void tick(long nowNanos) {
-    Iterator<Map.Entry<T, Long>> first = resting.entrySet().iterator();
-    while (first.hasNext()) {
-      Map.Entry<T, Long> each = first.next();
-      if (nowNanos - each.getValue() < restNanos) {
+    Iterator<Map.Entry<T, Long>> oldest = postponed.entrySet().iterator();
+    while (oldest.hasNext()) {
+      Map.Entry<T, Long> item = oldest.next();
+      if (nowNanos - item.getValue() < retryDelayNanos) {
         break;
       }
-      first.remove();
-      waiting.add(each.getKey());
+      oldest.remove();
+      waiting.add(item.getKey());
     }
-    pump();
+    startWaiting();
   }
 
   void clear() {
     waiting.clear();
-    underWay.clear();
-    resting.clear();
+    inFlight.clear();
+    postponed.clear();
   }
 
-  private void pump() {
-    while (underWay.size() < atOnce && !waiting.isEmpty()) {
+  private void startWaiting() {
+    while (inFlight.size() < concurrency && !waiting.isEmpty()) {
       T next = waiting.iterator().next();
       waiting.remove(next);
-      underWay.add(next);
+      inFlight.add(next);
       begin.accept(next);
     }
   }

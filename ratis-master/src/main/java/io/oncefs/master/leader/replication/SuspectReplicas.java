@@ -38,17 +38,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class SuspectReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(SuspectReplicas.class);
-  private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final int KNOWN_MAX = 10_000;
+  private static final long RETRY_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int QUEUED_MAX = 10_000;
 
   /**
-   * A hopeless chunk is read again only while fewer doubts are known: it is reported every minute,
-   * and must not hold up those that can be repaired. All its replicas count as doubted anyway.
+   * A chunk without an intact replica is checked again only while the queue is shorter than this.
+   * It is reported every minute, and must not delay repairable chunks. All its replicas count as
+   * suspect anyway.
    */
-  private static final int BESIDE_HOPELESS_MAX = 100;
+  private static final int RECHECK_QUEUED_MAX = 100;
 
-  private static final int AT_ONCE = 4;
-  private static final int HOPELESS_PER_TICK = 100;
+  private static final int CONCURRENT_MAX = 4;
+  private static final int UNREPAIRABLE_PER_TICK = 100;
 
   private final Proposer proposer;
   private final TableViews views;
@@ -56,17 +57,17 @@ public final class SuspectReplicas {
   private final ReplicaVerifier verifier;
   private final Clock clock;
   private final MasterMetrics metrics;
-  private final Consumer<StoreId> turnedAway;
+  private final Consumer<StoreId> onDropped;
   private final MissedReports missed = new MissedReports();
-  private final RetryQueue<Doubt> agenda =
-      new RetryQueue<>(KNOWN_MAX, AT_ONCE, REST_NANOS, this::examine);
+  private final RetryQueue<Suspect> queue =
+      new RetryQueue<>(QUEUED_MAX, CONCURRENT_MAX, RETRY_DELAY_NANOS, this::examine);
 
-  /** Chunks with a bad replica and no other that is whole, as far as was seen. */
-  private final Set<ChunkId> hopeless = new LinkedHashSet<>();
+  /** Chunks that have a bad replica, and no replica that was verified as intact. */
+  private final Set<ChunkId> unrepairable = new LinkedHashSet<>();
 
   /**
-   * @param turnedAway hears of a store whose replica was doubted when there was no room for that:
-   *     whether the replica is there is as open as before
+   * @param onDropped called with a store whose suspect replica did not fit into the queue, and so
+   *     remains unchecked
    */
   public SuspectReplicas(
       Proposer proposer,
@@ -76,197 +77,207 @@ public final class SuspectReplicas {
       EventLoop loop,
       Clock clock,
       MasterMetrics metrics,
-      Consumer<StoreId> turnedAway) {
+      Consumer<StoreId> onDropped) {
     this.proposer = proposer;
     this.views = views;
     this.liveness = liveness;
     this.verifier = new ReplicaVerifier(views, liveness, calls, loop, clock);
     this.clock = clock;
     this.metrics = metrics;
-    this.turnedAway = turnedAway;
+    this.onDropped = onDropped;
   }
 
-  private record Doubt(ChunkId chunk, StoreId store) {}
+  private record Suspect(ChunkId chunk, StoreId store) {}
 
-  /** This node leads from now on; what others were told it hears when it is said again. */
+  /** Starts a term. Reports to earlier leaders count as missed until they are repeated. */
   public void begin() {
     end();
     missed.begin(clock.nanos());
   }
 
-  /** A server has started under this leader. */
+  /** Records that a chunkserver has restarted during this term. */
   public void started(StoreId store) {
     missed.started(store, clock.nanos());
   }
 
-  /** Somebody says that this replica is bad. */
+  /** Queues a replica that was reported as bad. */
   public void add(ChunkId chunk, StoreId store) {
-    if (hopeless.contains(chunk) && agenda.size() >= BESIDE_HOPELESS_MAX) {
+    if (unrepairable.contains(chunk) && queue.size() >= RECHECK_QUEUED_MAX) {
       return;
     }
-    Doubt doubt = new Doubt(chunk, store);
-    if (proposer.leads() && !agenda.add(doubt) && !(makeRoom() && agenda.add(doubt))) {
-      turnAway(store);
+    Suspect suspect = new Suspect(chunk, store);
+    if (proposer.isLeader() && !queue.add(suspect) && !(makeRoom() && queue.add(suspect))) {
+      drop(store);
     }
-  }
-
-  /** Nobody goes by the replicas of a silent server. Once it is back it is asked for all it has. */
-  private boolean makeRoom() {
-    long now = clock.nanos();
-    Set<Doubt> givenUp = agenda.giveUp(each -> !liveness.isLive(each.store(), now));
-    givenUp.stream().map(Doubt::store).distinct().forEach(this::turnAway);
-    return !givenUp.isEmpty();
-  }
-
-  private void turnAway(StoreId store) {
-    missed.missed(store, clock.nanos());
-    turnedAway.accept(store);
-  }
-
-  /** Whether something speaks against a replica of the chunk. */
-  public boolean speakAgainst(ChunkId chunk, StoreId store) {
-    return hopeless.contains(chunk) || agenda.contains(new Doubt(chunk, store));
   }
 
   /**
-   * Whether others have to stay because this replica may be bad: something speaks against it, or
-   * may have been missed. Not while its server is silent: nobody goes by that replica then.
+   * Evicts the postponed suspects on silent chunkservers. Nothing relies on those replicas, and the
+   * chunkserver is listed again when it returns.
    */
-  public boolean keepOthers(ChunkId chunk, StoreId store) {
+  private boolean makeRoom() {
+    long now = clock.nanos();
+    Set<Suspect> evicted = queue.evict(each -> !liveness.isLive(each.store(), now));
+    evicted.stream().map(Suspect::store).distinct().forEach(this::drop);
+    return !evicted.isEmpty();
+  }
+
+  private void drop(StoreId store) {
+    missed.missed(store, clock.nanos());
+    onDropped.accept(store);
+  }
+
+  /** Whether this replica is suspect. */
+  public boolean isSuspect(ChunkId chunk, StoreId store) {
+    return unrepairable.contains(chunk) || queue.contains(new Suspect(chunk, store));
+  }
+
+  /**
+   * Whether a chunk's other replicas must be kept, because this one is suspect or a report about it
+   * may have been missed. Returns false while its chunkserver is silent, because nothing relies on
+   * the replica then.
+   */
+  public boolean mustKeepOthers(ChunkId chunk, StoreId store) {
     long now = clock.nanos();
     return liveness.isLive(store, now)
-        && (speakAgainst(chunk, store) || missed.mayConcern(store, now));
+        && (isSuspect(chunk, store) || missed.mayHaveMissed(store, now));
   }
 
-  /** Whether what this server has to say of damage may not have been heard yet. */
-  public boolean mayBeUnheard(StoreId store) {
-    return missed.mayConcern(store, clock.nanos());
+  /** Whether this leader may have missed a damage report about this store. */
+  public boolean mayHaveMissedReports(StoreId store) {
+    return missed.mayHaveMissed(store, clock.nanos());
   }
 
-  /** Chunks of which something speaks against a replica; to be gone through at once. */
+  /** Returns the chunks that have a suspect replica. The stream must be consumed immediately. */
   public Stream<ChunkId> chunks() {
-    return Stream.concat(hopeless.stream(), agenda.all().map(Doubt::chunk)).distinct();
+    return Stream.concat(unrepairable.stream(), queue.all().map(Suspect::chunk)).distinct();
   }
 
-  /** Chunks that have a damaged replica and no whole one that was found. */
-  public long hopeless() {
-    return hopeless.size();
+  /** Returns the number of chunks that have a bad replica and no verified intact one. */
+  public long unrepairable() {
+    return unrepairable.size();
   }
 
-  /** To be called every few hundred milliseconds: a chunk that is no more is not damaged. */
+  /**
+   * Retries postponed checks, and forgets damaged chunks that were deleted. Call it every few
+   * hundred milliseconds.
+   */
   public void tick() {
-    agenda.tick(clock.nanos());
-    List<ChunkId> some = hopeless.stream().limit(HOPELESS_PER_TICK).toList();
-    if (some.isEmpty()) {
+    queue.tick(clock.nanos());
+    List<ChunkId> batch = unrepairable.stream().limit(UNREPAIRABLE_PER_TICK).toList();
+    if (batch.isEmpty()) {
       return;
     }
-    some.forEach(hopeless::remove);
-    // Behind all others: those are looked at next.
-    hopeless.addAll(
-        views.look(
+    batch.forEach(unrepairable::remove);
+    // Add them at the end, so that the next tick checks other chunks.
+    unrepairable.addAll(
+        views.read(
             rows -> {
               ChunkIndex index = new ChunkIndex(rows);
-              return some.stream().filter(each -> index.row(each) != null).toList();
+              return batch.stream().filter(each -> index.row(each) != null).toList();
             }));
   }
 
   public void end() {
     verifier.end();
-    agenda.clear();
-    hopeless.clear();
+    queue.clear();
+    unrepairable.clear();
   }
 
-  private void examine(Doubt doubt) {
-    verifier.verify(doubt.chunk(), doubt.store(), verdict -> heard(doubt, verdict));
+  private void examine(Suspect suspect) {
+    verifier.verify(suspect.chunk(), suspect.store(), verdict -> onVerdict(suspect, verdict));
   }
 
-  private void putOff(Doubt doubt) {
-    agenda.putOff(doubt, clock.nanos());
+  private void postpone(Suspect suspect) {
+    queue.postpone(suspect, clock.nanos());
   }
 
-  private void heard(Doubt doubt, Verdict verdict) {
+  private void onVerdict(Suspect suspect, Verdict verdict) {
     if (verdict == Verdict.BAD) {
-      LOG.warn("the replica of {} on {} is bad", doubt.chunk(), doubt.store());
+      LOG.warn("the replica of {} on {} is bad", suspect.chunk(), suspect.store());
       metrics.badReplica();
-      readOthers(doubt, found -> letGo(doubt, found));
-    } else if (verdict == Verdict.UNKNOWN && hopeless.contains(doubt.chunk())) {
-      // This one may never answer again.
-      readOthers(doubt, found -> putOff(doubt));
+      verifyOthers(suspect, verdicts -> removeIfReplaceable(suspect, verdicts));
+    } else if (verdict == Verdict.UNKNOWN && unrepairable.contains(suspect.chunk())) {
+      // This chunkserver may never reply again, so check the others.
+      verifyOthers(suspect, verdicts -> postpone(suspect));
     } else if (verdict == Verdict.UNKNOWN) {
-      putOff(doubt);
+      postpone(suspect);
     } else {
-      if (verdict == Verdict.WHOLE) {
-        seenWhole(doubt.chunk(), doubt.store());
+      if (verdict == Verdict.INTACT) {
+        onIntact(suspect.chunk(), suspect.store());
       }
-      agenda.settled(doubt);
+      queue.settled(suspect);
     }
   }
 
   /**
-   * The chunk is not hopeless if one of them is whole. Only then are those that were bad doubted,
-   * too: else each would raise a doubt about the other without end.
+   * Verifies the other replicas until one is intact. Bad ones are queued only if an intact one is
+   * found, because they would otherwise queue each other forever.
    */
-  private void readOthers(Doubt doubt, Consumer<Map<StoreId, Verdict>> then) {
-    verifier.findWhole(
-        doubt.chunk(),
-        doubt.store(),
-        found -> {
-          having(found, Verdict.WHOLE)
+  private void verifyOthers(Suspect suspect, Consumer<Map<StoreId, Verdict>> callback) {
+    verifier.findIntact(
+        suspect.chunk(),
+        suspect.store(),
+        verdicts -> {
+          withVerdict(verdicts, Verdict.INTACT)
               .forEach(
-                  whole -> {
-                    seenWhole(doubt.chunk(), whole);
-                    having(found, Verdict.BAD).forEach(each -> add(doubt.chunk(), each));
+                  intact -> {
+                    onIntact(suspect.chunk(), intact);
+                    withVerdict(verdicts, Verdict.BAD).forEach(each -> add(suspect.chunk(), each));
                   });
-          then.accept(found);
+          callback.accept(verdicts);
         });
   }
 
-  private static Stream<StoreId> having(Map<StoreId, Verdict> found, Verdict verdict) {
-    return found.keySet().stream().filter(each -> found.get(each) == verdict);
+  private static Stream<StoreId> withVerdict(Map<StoreId, Verdict> verdicts, Verdict verdict) {
+    return verdicts.keySet().stream().filter(each -> verdicts.get(each) == verdict);
   }
 
-  /** Which of the others were bad while it was hopeless was not kept. */
-  private void seenWhole(ChunkId chunk, StoreId whole) {
-    if (hopeless.remove(chunk)) {
-      verifier.othersThan(chunk, whole).forEach(each -> add(chunk, each));
+  /**
+   * Handles an intact replica. If the chunk counted as unrepairable, all other replicas are queued,
+   * because their earlier verdicts were not stored.
+   */
+  private void onIntact(ChunkId chunk, StoreId intact) {
+    if (unrepairable.remove(chunk)) {
+      verifier.othersThan(chunk, intact).forEach(each -> add(chunk, each));
     }
   }
 
-  /** A bad replica goes if one of the others was whole. */
-  private void letGo(Doubt doubt, Map<StoreId, Verdict> others) {
-    if (others.containsValue(Verdict.WHOLE)) {
+  /** Removes a bad replica if another one was verified as intact. */
+  private void removeIfReplaceable(Suspect suspect, Map<StoreId, Verdict> others) {
+    if (others.containsValue(Verdict.INTACT)) {
       proposer.propose(
-          new Command.DismissReplica(doubt.chunk(), doubt.store(), 1),
-          answer -> dismissed(doubt, answer));
+          new Command.DismissReplica(suspect.chunk(), suspect.store(), 1),
+          answer -> onDismissed(suspect, answer));
     } else if (others.containsValue(Verdict.UNKNOWN)) {
       LOG.warn(
           "{} keeps its bad replica of {} until another replica can be verified",
-          doubt.store(),
-          doubt.chunk());
-      hopeless.add(doubt.chunk());
-      putOff(doubt);
+          suspect.store(),
+          suspect.chunk());
+      unrepairable.add(suspect.chunk());
+      postpone(suspect);
     } else {
       LOG.error(
           "no intact replica of {} was found: {} keeps its bad replica",
-          doubt.chunk(),
-          doubt.store());
-      hopeless.add(doubt.chunk());
-      agenda.settled(doubt);
+          suspect.chunk(),
+          suspect.store());
+      unrepairable.add(suspect.chunk());
+      queue.settled(suspect);
     }
   }
 
-  private void dismissed(Doubt doubt, ProposalResult answer) {
+  private void onDismissed(Suspect suspect, ProposalResult answer) {
     if (answer instanceof ProposalResult.Applied applied
         && applied.result() instanceof Result.Cleared cleared
         && cleared.rows() == 0) {
-      // The other one went meanwhile, or this one did.
-      examine(doubt);
+      // The intact replica or this one was removed in the meantime.
+      examine(suspect);
       return;
     }
     if (answer instanceof ProposalResult.Lost) {
-      putOff(doubt);
+      postpone(suspect);
     } else {
-      agenda.settled(doubt);
+      queue.settled(suspect);
     }
   }
 }

@@ -8,7 +8,7 @@ import io.oncefs.master.model.PlannedChunk;
 import io.oncefs.protocol.security.User;
 import java.util.List;
 
-/** Puts a command into an entry. */
+/** Writes a command into a Protobuf log entry. */
 final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
   private final Entries.Entry.Builder entry;
 
@@ -55,7 +55,7 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
 
   @Override
   public Entries.Entry.Builder planChunk(Command.PlanChunk from) {
-    return entry.setPlanChunk(Entries.PlanChunk.newBuilder().setBehind(from.behind().value()));
+    return entry.setPlanChunk(Entries.PlanChunk.newBuilder().setBehind(from.predecessor().value()));
   }
 
   @Override
@@ -80,7 +80,7 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
     return entry.setAssignDuty(
         Entries.AssignDuty.newBuilder()
             .setStore(Part.write(from.store()))
-            .setDuty(OrderCodec.write(from.duty()))
+            .setDuty(OrderCodec.write(from.adminState()))
             .setForMillis(from.forMillis()));
   }
 
@@ -102,7 +102,7 @@ final class CommandWriter implements Command.Cases<Entries.Entry.Builder> {
           Entries.ConfirmSeals.Confirmation.newBuilder()
               .setStore(Part.write(each.store()))
               .setChunk(each.chunk().value())
-              .setKept(each.kept()));
+              .setKept(each.matches()));
     }
     return entry.setConfirmSeals(confirm);
   }

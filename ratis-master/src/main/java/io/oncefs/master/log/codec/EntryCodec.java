@@ -16,7 +16,7 @@ import io.oncefs.protocol.FeatureLevel;
 import io.oncefs.protocol.FileProperties.Retention;
 import io.oncefs.wire.codec.NamespaceChangeCodec;
 
-/** Log entries as bytes. */
+/** Encodes and decodes log entries. */
 public final class EntryCodec {
   private EntryCodec() {}
 
@@ -24,15 +24,15 @@ public final class EntryCodec {
     Entries.Entry.Builder builder =
         Entries.Entry.newBuilder()
             .setWallMillis(entry.stamp().wallMillis())
-            .setLedMillis(entry.stamp().ledMillis());
+            .setLedMillis(entry.stamp().clusterTimeMillis());
     return entry.command().choose(new CommandWriter(builder)).build().toByteArray();
   }
 
   /**
-   * Reads an entry.
+   * Decodes an entry.
    *
-   * @throws InvariantBroken if it is none that this version knows: to skip it would make this
-   *     master differ from the others, so it has to stop
+   * @throws InvariantBroken if the entry is malformed or unknown to this version. The master must
+   *     then stop, because skipping it would make the replicas diverge.
    */
   public static LogEntry decode(byte[] bytes) {
     try {

@@ -7,7 +7,7 @@ import io.oncefs.master.model.CopyPlan;
 import io.oncefs.protocol.AdminState;
 import io.oncefs.protocol.MasterRequest.SettledOrder;
 
-/** Commands about single replicas, there and back. */
+/** Encodes and decodes the commands about replicas and admin states. */
 final class OrderCodec {
   private OrderCodec() {}
 
@@ -113,8 +113,8 @@ final class OrderCodec {
         Part.readStore(from.getStore()), from.getChunksList().stream().map(ChunkId::new).toList());
   }
 
-  static Entries.AssignDuty.Duty write(AdminState duty) {
-    return switch (duty) {
+  static Entries.AssignDuty.Duty write(AdminState adminState) {
+    return switch (adminState) {
       case IN_SERVICE -> Entries.AssignDuty.Duty.DUTY_IN_SERVICE;
       case MAINTENANCE -> Entries.AssignDuty.Duty.DUTY_MAINTENANCE;
       case LEAVING -> Entries.AssignDuty.Duty.DUTY_LEAVING;
@@ -124,7 +124,7 @@ final class OrderCodec {
   }
 
   static Command read(Entries.AssignDuty from) {
-    AdminState duty =
+    AdminState adminState =
         switch (from.getDuty()) {
           case DUTY_IN_SERVICE -> AdminState.IN_SERVICE;
           case DUTY_MAINTENANCE -> AdminState.MAINTENANCE;
@@ -134,6 +134,6 @@ final class OrderCodec {
           case DUTY_UNSPECIFIED, UNRECOGNIZED ->
               throw new IllegalArgumentException("unknown admin state: " + from.getDuty());
         };
-    return new Command.AssignDuty(Part.readStore(from.getStore()), duty, from.getForMillis());
+    return new Command.AssignDuty(Part.readStore(from.getStore()), adminState, from.getForMillis());
   }
 }

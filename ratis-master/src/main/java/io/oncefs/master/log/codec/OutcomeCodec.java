@@ -14,7 +14,7 @@ import io.oncefs.protocol.FileStatus;
 import io.oncefs.protocol.MasterReply.Failed;
 import io.oncefs.wire.codec.TransactionCodec;
 
-/** What applying an entry came to, as bytes. */
+/** Encodes and decodes the outcome of applying a command. */
 public final class OutcomeCodec {
   private OutcomeCodec() {}
 

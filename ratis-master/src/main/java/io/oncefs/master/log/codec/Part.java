@@ -14,9 +14,9 @@ import io.oncefs.protocol.ReplicaLocation;
 import io.oncefs.protocol.RequestId;
 import org.jspecify.annotations.Nullable;
 
-/** The small values, there and back. */
+/** Encodes and decodes the small values that entries and rows share. */
 final class Part {
-  /** Stands for no chunk where a chunk is optional; ids begin at 1. */
+  /** Encodes an absent chunk. Chunk ids start at 1. */
   private static final long NO_CHUNK = 0;
 
   private Part() {}

@@ -20,7 +20,7 @@ import io.oncefs.master.tables.Codec;
 import io.oncefs.protocol.AdminState;
 import java.util.function.Function;
 
-/** How the rows of the master's tables are written. */
+/** Encodes and decodes the rows of the master's tables. */
 public final class RowCodecs {
   public static final Codec<FileRow> FILE =
       codec(TableRows.FileRow.parser(), RowCodecs::write, RowCodecs::read);
@@ -30,7 +30,7 @@ public final class RowCodecs {
       codec(TableRows.ServerRow.parser(), RowCodecs::write, RowCodecs::read);
   public static final Codec<TrashRow> TRASH =
       codec(TableRows.TrashRow.parser(), RowCodecs::write, RowCodecs::read);
-  public static final Codec<AdminStateRow> DUTY =
+  public static final Codec<AdminStateRow> ADMIN_STATE =
       codec(TableRows.DutyRow.parser(), RowCodecs::write, RowCodecs::read);
   public static final Codec<RequestRow> REQUEST =
       codec(TableRows.RequestRow.parser(), RowCodecs::write, RowCodecs::read);
@@ -97,11 +97,11 @@ public final class RowCodecs {
         from.getOpenTail(),
         from.hasBelow()
             ? new MaxSubtreePath(from.getBelow().getComponents(), from.getBelow().getBytes())
-            : unwritten(from),
+            : defaultBound(from),
         from.hasEdits() ? FileRowCodecs.read(from.getEdits()) : FileEdits.NONE);
   }
 
-  private static MaxSubtreePath unwritten(TableRows.FileRow from) {
+  private static MaxSubtreePath defaultBound(TableRows.FileRow from) {
     return from.getDirectory() ? MaxSubtreePath.UNKNOWN : MaxSubtreePath.NONE;
   }
 
@@ -114,7 +114,7 @@ public final class RowCodecs {
             .setCapacity(row.capacity())
             .addAllReplicas(row.replicas().stream().map(Part::write).toList())
             .setPredecessor(Part.write(row.predecessor()))
-            .setLedMillis(row.ledMillis())
+            .setLedMillis(row.clusterTimeMillis())
             .setShared(row.shared());
     ChunkRow.Decision decision = row.decision();
     if (decision != null) {
@@ -175,7 +175,7 @@ public final class RowCodecs {
         .setFile(row.file().value())
         .setPath(row.path())
         .setDeletedMillis(row.deletedMillis())
-        .setLedMillis(row.ledMillis())
+        .setLedMillis(row.clusterTimeMillis())
         .build();
   }
 
@@ -187,7 +187,7 @@ public final class RowCodecs {
   private static TableRows.DutyRow write(AdminStateRow row) {
     return TableRows.DutyRow.newBuilder()
         .setDuty(
-            switch (row.duty()) {
+            switch (row.state()) {
               case MAINTENANCE -> TableRows.DutyRow.Duty.DUTY_MAINTENANCE;
               case LEAVING -> TableRows.DutyRow.Duty.DUTY_LEAVING;
               case LEFT -> TableRows.DutyRow.Duty.DUTY_LEFT;
@@ -196,12 +196,12 @@ public final class RowCodecs {
                   throw new IllegalArgumentException(
                       "a server in service must have no admin state row");
             })
-        .setUntilLedMillis(row.untilLedMillis())
+        .setUntilLedMillis(row.untilClusterTimeMillis())
         .build();
   }
 
   private static AdminStateRow read(TableRows.DutyRow from) {
-    AdminState duty =
+    AdminState adminState =
         switch (from.getDuty()) {
           case DUTY_MAINTENANCE -> AdminState.MAINTENANCE;
           case DUTY_LEAVING -> AdminState.LEAVING;
@@ -210,13 +210,13 @@ public final class RowCodecs {
           case UNRECOGNIZED ->
               throw new IllegalArgumentException("unknown admin state, written by a newer version");
         };
-    return new AdminStateRow(duty, from.getUntilLedMillis());
+    return new AdminStateRow(adminState, from.getUntilLedMillis());
   }
 
   private static TableRows.RequestRow write(RequestRow row) {
     return TableRows.RequestRow.newBuilder()
         .setResult(OutcomeCodec.write(row.result()))
-        .setLedMillis(row.ledMillis())
+        .setLedMillis(row.clusterTimeMillis())
         .build();
   }
 

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The masters a cluster begins with.
+ * Lists the masters that a cluster starts with.
  *
- * <p>Ids are derived from the cluster id and the addresses alone, so the same line on each host
- * gives the same quorum. Members that join later bring their own ids.
+ * <p>Their ids are derived from the cluster id and their addresses, so the same command line gives
+ * the same quorum on every host. Members that join later have their own ids.
  */
 public record MasterQuorum(ClusterId cluster, List<Member> members) {
-  /** More voters make every command slower and nothing safer that five would not. */
+  /** More voters slow down every command, and add little safety beyond five. */
   public static final int MEMBERS_MAX = 9;
 
   private static final int ID_DIGITS = 8;
@@ -38,7 +38,7 @@ public record MasterQuorum(ClusterId cluster, List<Member> members) {
   }
 
   /**
-   * Reads a list of {@code host:port}.
+   * Parses a list of {@code host:port}.
    *
    * @throws IllegalArgumentException if an address is malformed or listed twice
    */
@@ -53,18 +53,18 @@ public record MasterQuorum(ClusterId cluster, List<Member> members) {
   }
 
   private static NodeId derivedId(ClusterId cluster, String address) {
-    String digits = named("master", cluster, address).toString().replace("-", "");
+    String digits = nameBasedUuid("master", cluster, address).toString().replace("-", "");
     return new NodeId("m-" + digits.substring(0, ID_DIGITS));
   }
 
-  private static UUID named(String kind, ClusterId cluster, String what) {
-    String name = kind + "/" + cluster + "/" + what;
+  private static UUID nameBasedUuid(String kind, ClusterId cluster, String subject) {
+    String name = kind + "/" + cluster + "/" + subject;
     return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The Raft group, the same for the whole life of the cluster. */
+  /** Returns the id of the Raft group, which is derived from the cluster id. */
   public Id128 group() {
-    UUID group = named("group", cluster, "");
+    UUID group = nameBasedUuid("group", cluster, "");
     return new Id128(group.getMostSignificantBits(), group.getLeastSignificantBits());
   }
 
@@ -72,13 +72,13 @@ public record MasterQuorum(ClusterId cluster, List<Member> members) {
     return members.stream().filter(member -> member.id().equals(id)).findAny();
   }
 
-  /** The member that listens there. */
+  /** Returns the member with this Raft address. */
   public Optional<Member> at(String address) {
     return members.stream().filter(member -> member.address().equals(address)).findAny();
   }
 
-  /** How the quorum is written on a command line. */
-  public String line() {
+  /** Returns the members' addresses, separated by commas. */
+  public String addressList() {
     return String.join(",", members.stream().map(Member::address).toList());
   }
 }

@@ -4,7 +4,7 @@ import io.oncefs.common.Checks;
 import io.oncefs.master.log.NodeId;
 import org.apache.ratis.protocol.RaftPeer;
 
-/** A voting master and where its log listens. */
+/** Identifies a voting master and its Raft port. */
 public record Member(NodeId id, String host, int port) {
   private static final int PORT_MAX = 65_535;
 

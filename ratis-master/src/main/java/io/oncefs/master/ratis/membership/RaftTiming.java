@@ -4,11 +4,11 @@ import io.oncefs.common.Checks;
 import java.time.Duration;
 
 /**
- * When a silent leader is replaced.
+ * Configures Raft's timeouts.
  *
- * @param electionMin a follower that hears nothing for a random time between these two stands for
- *     election
- * @param request how long one call between masters may take
+ * @param electionMin a follower starts an election after a random period of silence between this
+ *     and {@code electionMax}
+ * @param request the time limit of one call between masters
  */
 public record RaftTiming(Duration electionMin, Duration electionMax, Duration request) {
   public RaftTiming {
@@ -20,17 +20,22 @@ public record RaftTiming(Duration electionMin, Duration electionMax, Duration re
     Checks.argument(request.toMillis() >= 100, "invalid request timeout: %s", request);
   }
 
-  /** For how long a leader's disk may hold up the others: about what replacing it takes. */
+  /**
+   * Returns how long a leader's disk may block the others, which is about the time needed to
+   * replace that leader.
+   */
   public Duration stuckDisk() {
     return electionMax.multipliedBy(2);
   }
 
-  /** Tolerates the pauses of a busy machine. */
+  /** Returns the production timeouts, which tolerate the pauses of a busy machine. */
   public static RaftTiming server() {
     return new RaftTiming(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(3));
   }
 
-  /** For masters in one process, where nothing but a full processor delays a heartbeat. */
+  /**
+   * Returns shorter timeouts for masters in one process, where only CPU load delays a heartbeat.
+   */
   public static RaftTiming quick() {
     return new RaftTiming(Duration.ofMillis(400), Duration.ofMillis(800), Duration.ofSeconds(2));
   }

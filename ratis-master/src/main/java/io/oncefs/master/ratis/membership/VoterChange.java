@@ -15,8 +15,8 @@ import org.apache.ratis.protocol.SetConfigurationRequest.Mode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From one set of voters to the next. The request names both, so that of two operators who work at
- * the same time one is refused instead of undone.
+ * Describes a change from one set of voters to another. The request names both sets, so that one of
+ * two concurrent changes is refused instead of silently undone.
  */
 public record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
   public static VoterChange of(
@@ -35,7 +35,7 @@ public record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
     return new VoterChange(before, List.copyOf(after));
   }
 
-  /** Ids are never reused, so the same ids are the same voters. */
+  /** Whether both sets are the same. Ids are never reused, so it compares only them. */
   public boolean changesNothing() {
     return ids(before).equals(ids(after));
   }
@@ -45,25 +45,25 @@ public record VoterChange(List<RaftPeer> before, List<RaftPeer> after) {
   }
 
   /**
-   * Whether any majority before has a voter in common with any after, of those that can still vote.
-   * Joint consensus would make that needless; but a new leader of Ratis drops the earlier half of a
-   * joint configuration, committed or not. So only one may come or go (Ongaro's thesis, section
-   * 4.1), or take the address of one that therefore runs no more.
+   * Whether every old majority shares a voter with every new majority, among the masters that can
+   * still vote. Joint consensus would make this unnecessary, but a new Ratis leader drops the old
+   * half of a joint configuration even if that is uncommitted. So only one voter may join or leave
+   * (Ongaro's thesis, section 4.1), or take over the address of a voter that has therefore stopped.
    */
   boolean majoritiesOverlap() {
-    List<String> gone = addresses(before, ids(after));
-    List<String> come = addresses(after, ids(before));
-    return gone.size() + come.size() <= 1 || (gone.size() == 1 && gone.equals(come));
+    List<String> removed = addresses(before, ids(after));
+    List<String> added = addresses(after, ids(before));
+    return removed.size() + added.size() <= 1 || (removed.size() == 1 && removed.equals(added));
   }
 
-  private static List<String> addresses(List<RaftPeer> peers, Set<String> butOf) {
+  private static List<String> addresses(List<RaftPeer> peers, Set<String> excludedIds) {
     return peers.stream()
-        .filter(each -> !butOf.contains(each.getId().toString()))
+        .filter(each -> !excludedIds.contains(each.getId().toString()))
         .map(RaftPeer::getAddress)
         .toList();
   }
 
-  /** Why it must not be made; null if it may. */
+  /** Says why the change is not allowed; null if it is. */
   public @Nullable VotersRefused refusal() {
     if (after.isEmpty()) {
       return new VotersRefused("the change would leave no voters");

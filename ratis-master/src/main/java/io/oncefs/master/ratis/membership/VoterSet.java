@@ -24,7 +24,10 @@ public record VoterSet(Collection<RaftPeer> current, Collection<RaftPeer> previo
     return new VoterSet(configuration.getCurrentPeers(), configuration.getPreviousPeers());
   }
 
-  /** Of both configurations while one replaces the other. */
+  /**
+   * Whether these voters are a majority. During a change they must be a majority of both
+   * configurations.
+   */
   public boolean isMajority(Set<RaftPeerId> voters) {
     return isMajority(voters, current) && isMajority(voters, previous);
   }
@@ -34,18 +37,23 @@ public record VoterSet(Collection<RaftPeer> current, Collection<RaftPeer> previo
     return peers.isEmpty() || count > peers.size() / 2;
   }
 
-  /** Whether it alone decided until now; Ratis lets it go on so while a second one joins. */
+  /**
+   * Whether this was the only voter before the change in progress. Ratis lets it decide alone while
+   * a second one joins.
+   */
   public boolean wasOnly(RaftPeerId voter) {
     return previous.size() == 1 && isMajority(Set.of(voter), previous);
   }
 
-  /** In the configuration as it is. */
-  public boolean counts(RaftPeerId voter) {
+  /** Whether this master is a voter in the current configuration. */
+  public boolean contains(RaftPeerId voter) {
     return current.stream().anyMatch(each -> each.getId().equals(voter));
   }
 
-  /** All but one of them; null if it is none, or while one configuration replaces another. */
-  public @Nullable List<NodeId> settledBeside(RaftPeerId self) {
+  /**
+   * Returns the other voters, or null if {@code self} is not a voter or a change is in progress.
+   */
+  public @Nullable List<NodeId> othersIfStable(RaftPeerId self) {
     List<NodeId> others = new ArrayList<>();
     for (RaftPeer each : current) {
       if (!each.getId().equals(self)) {
@@ -55,7 +63,7 @@ public record VoterSet(Collection<RaftPeer> current, Collection<RaftPeer> previo
     return previous.isEmpty() && others.size() < current.size() ? others : null;
   }
 
-  /** All but one, each once. */
+  /** Returns the other voters of both configurations, without duplicates. */
   public Collection<RaftPeer> others(RaftPeerId self) {
     Map<RaftPeerId, RaftPeer> peers = new LinkedHashMap<>();
     current.forEach(each -> peers.put(each.getId(), each));

@@ -12,43 +12,46 @@ import org.jspecify.annotations.Nullable;
  * leadership, once for all reads that are waiting together, and checks that it is ready to lead.
  */
 public final class CheckedReads {
-  private final ReadIndexCheck proof;
+  private final ReadIndexCheck readIndexCheck;
   private final ReadRounds rounds;
   private final AtomicReference<@Nullable Started> started = new AtomicReference<>();
 
-  private record Started(RaftServer.Division division, LeaderReads.Reign reign) {}
+  private record Started(RaftServer.Division division, LeaderReads.Leadership leadership) {}
 
-  public CheckedReads(ReadIndexCheck proof) {
-    this.proof = proof;
-    this.rounds = new ReadRounds(this::prove);
+  public CheckedReads(ReadIndexCheck readIndexCheck) {
+    this.readIndexCheck = readIndexCheck;
+    this.rounds = new ReadRounds(this::runCheck);
   }
 
-  public ReadIndexCheck proof() {
-    return proof;
+  public ReadIndexCheck readIndexCheck() {
+    return readIndexCheck;
   }
 
-  void use(RaftServer.Division division, LeaderReads.Reign reign) {
-    started.set(new Started(division, reign));
+  void attach(RaftServer.Division division, LeaderReads.Leadership leadership) {
+    started.set(new Started(division, leadership));
   }
 
-  /** Fails if this node does not lead. */
-  public CompletableFuture<Void> whenProven() {
+  /** Completes when leadership is confirmed, and fails if this node does not lead. */
+  public CompletableFuture<Void> confirmLeadership() {
     return rounds.join();
   }
 
-  /** What Ratis gives as a read index here; to be asked for after the proof. */
+  /**
+   * Gets a read index from Ratis if this node is ready to lead. Call it after leadership is
+   * confirmed.
+   */
   public <T> CompletableFuture<T> readyIndex(Supplier<CompletableFuture<T>> index) {
-    Started known = started.get();
-    return known == null ? notStarted() : ReadyReadIndex.ask(known.reign(), index);
+    Started attached = started.get();
+    return attached == null ? notStarted() : ReadyReadIndex.ask(attached.leadership(), index);
   }
 
   void end(Throwable reason) {
     rounds.end(reason);
   }
 
-  private CompletableFuture<Void> prove() {
-    Started known = started.get();
-    return known == null ? notStarted() : proof.begin(known.division());
+  private CompletableFuture<Void> runCheck() {
+    Started attached = started.get();
+    return attached == null ? notStarted() : readIndexCheck.begin(attached.division());
   }
 
   private static <T> CompletableFuture<T> notStarted() {

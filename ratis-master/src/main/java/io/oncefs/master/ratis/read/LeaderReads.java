@@ -8,77 +8,85 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads at a node that leads, without asking Ratis for an index that it knows itself.
- * What it knew when the read began is all that was committed by then, if a majority says after that
- * moment, and in the same term, that it leads (Raft, section 8).
+ * Serves linearizable reads on the leader, without asking Ratis for an index that the leader
+ * already knows. Its commit index at the start of the read covers all earlier commits if a majority
+ * afterwards confirms its leadership in the same term (Raft paper, section 8).
  */
 final class LeaderReads {
-  /** What a node knows of its own part. */
-  interface Reign {
+  /** Exposes the local Raft state. */
+  interface Leadership {
     long term();
 
-    /** Whether an entry of the term is committed: before, not even a leader knows what is. */
+    /**
+     * Whether an entry of the current term is committed. Until then, even a leader does not know
+     * the commit index.
+     */
     boolean isReady();
 
-    /** The index up to which everything is committed, as far as it knows. */
+    /** Returns the commit index as this node knows it. */
     long committed();
 
-    /** The index up to which its tables are. */
+    /** Returns the index of the last entry in the tables. */
     long applied();
 
-    /** The other voters; null while they are being changed, or if this node is none. */
+    /**
+     * Returns the other voters, or null while they are being changed or if this node is not a
+     * voter.
+     */
     @Nullable List<NodeId> otherVoters();
   }
 
-  private final Reign reign;
-  private final Supplier<? extends CompletableFuture<?>> proof;
+  private final Leadership leadership;
+  private final Supplier<? extends CompletableFuture<?>> confirmation;
   private final Supplier<? extends CompletableFuture<?>> readIndex;
 
   /**
-   * @param proof completes when a majority has said, after it was asked for, that this node leads
-   * @param readIndex completes when the tables hold all that was committed when it was asked for
+   * @param confirmation starts a check that completes once a majority has confirmed this node's
+   *     leadership
+   * @param readIndex starts a read that completes once the tables hold all that was committed at
+   *     its start
    */
   LeaderReads(
-      Reign reign,
-      Supplier<? extends CompletableFuture<?>> proof,
+      Leadership leadership,
+      Supplier<? extends CompletableFuture<?>> confirmation,
       Supplier<? extends CompletableFuture<?>> readIndex) {
-    this.reign = reign;
-    this.proof = proof;
+    this.leadership = leadership;
+    this.confirmation = confirmation;
     this.readIndex = readIndex;
   }
 
   /** Completes when the tables hold everything that was committed when this was called. */
   CompletableFuture<Void> read() {
-    long term = reign.term();
-    boolean ready = reign.isReady();
-    long committed = reign.committed();
-    return proof
+    long term = leadership.term();
+    boolean ready = leadership.isReady();
+    long committed = leadership.committed();
+    return confirmation
         .get()
         .thenCompose(
-            proven ->
-                ready && holds(term, committed)
+            confirmed ->
+                ready && isApplied(term, committed)
                     ? CompletableFuture.<Void>completedFuture(null)
-                    : readIndex.get().thenApply(LeaderReads::nothing));
+                    : readIndex.get().thenApply(LeaderReads::discard));
   }
 
-  /** See {@link io.oncefs.master.log.CommandLog#reigning}. */
-  @Nullable LeaderInfo reigning() {
-    long term = reign.term();
-    boolean ready = reign.isReady();
-    long committed = reign.committed();
-    List<NodeId> others = ready ? reign.otherVoters() : null;
-    return others != null && holds(term, committed) ? new LeaderInfo(term, others) : null;
+  /** See {@link io.oncefs.master.log.CommandLog#leaderInfo}. */
+  @Nullable LeaderInfo leaderInfo() {
+    long term = leadership.term();
+    boolean ready = leadership.isReady();
+    long committed = leadership.committed();
+    List<NodeId> others = ready ? leadership.otherVoters() : null;
+    return others != null && isApplied(term, committed) ? new LeaderInfo(term, others) : null;
   }
 
   /**
-   * The index holds only if the proof is of the term it was read in: one that lost its term
-   * meanwhile, and leads again, has not applied what another leader committed in between.
+   * Whether the term is unchanged and the index is applied. A node that lost leadership and
+   * regained it may not have applied what another leader committed in between.
    */
-  private boolean holds(long term, long committed) {
-    return reign.term() == term && reign.applied() >= committed;
+  private boolean isApplied(long term, long committed) {
+    return leadership.term() == term && leadership.applied() >= committed;
   }
 
-  private static @Nullable Void nothing(@Nullable Object reply) {
+  private static @Nullable Void discard(@Nullable Object reply) {
     return null;
   }
 }

@@ -8,23 +8,30 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Linearizable reads at any node, leader or not; those that wait together share a round. */
+/** Serves linearizable reads on any node, leader or follower. Concurrent reads share a round. */
 public final class LogReads {
   private final RaftServer.Division division;
   private final LocalClient client;
-  private final CallCompleter answers;
-  private final CheckedReads proven;
-  private final LeaderReads leading;
+  private final CallCompleter completer;
+  private final CheckedReads checkedReads;
+  private final LeaderReads leaderReads;
   private final ReadRounds rounds = new ReadRounds(this::round);
 
   public LogReads(
-      RatisLeaderState reign, LocalClient client, CheckedReads proven, CallCompleter answers) {
-    this.division = reign.division();
+      RatisLeaderState leadership,
+      LocalClient client,
+      CheckedReads checkedReads,
+      CallCompleter completer) {
+    this.division = leadership.division();
     this.client = client;
-    this.answers = answers;
-    this.proven = proven;
-    this.leading = new LeaderReads(reign, proven::whenProven, () -> proven.readyIndex(this::index));
-    proven.use(division, reign);
+    this.completer = completer;
+    this.checkedReads = checkedReads;
+    this.leaderReads =
+        new LeaderReads(
+            leadership,
+            checkedReads::confirmLeadership,
+            () -> checkedReads.readyIndex(this::index));
+    checkedReads.attach(division, leadership);
   }
 
   /** See {@link io.oncefs.master.log.CommandLog#linearize}. */
@@ -32,28 +39,28 @@ public final class LogReads {
     return rounds.join();
   }
 
-  /** See {@link io.oncefs.master.log.CommandLog#reigning}. */
-  public @Nullable LeaderInfo reigning() {
-    return leading.reigning();
+  /** See {@link io.oncefs.master.log.CommandLog#leaderInfo}. */
+  public @Nullable LeaderInfo leaderInfo() {
+    return leaderReads.leaderInfo();
   }
 
-  /** Fails the reads that wait and those to come. */
+  /** Fails the waiting reads and all later ones. */
   public void end(Throwable reason) {
     rounds.end(reason);
-    proven.end(reason);
+    checkedReads.end(reason);
   }
 
   private CompletableFuture<Void> round() {
     if (division.getInfo().isLeader()) {
-      // The thread that brings the proof holds no lock: no need to hand over to another.
-      return answers.atOnce(leading.read());
+      // The thread that confirms leadership holds no lock, so it can complete the read itself.
+      return completer.inline(leaderReads.read());
     }
-    NotLeader refusal = answers.notLeader();
+    NotLeader refusal = completer.notLeader();
     return refusal.leader() == null ? CompletableFuture.failedFuture(refusal) : index();
   }
 
-  /** Ratis gets a read index and waits for it. */
+  /** Has Ratis get a read index and wait until it is applied. */
   private CompletableFuture<Void> index() {
-    return answers.done(client.read());
+    return completer.done(client.read());
   }
 }

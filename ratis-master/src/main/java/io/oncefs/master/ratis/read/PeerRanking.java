@@ -13,19 +13,22 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class PeerRanking {
   private final List<RaftPeerId> latestFirst = new ArrayList<>();
 
-  void noteAnswer(RaftPeerId from) {
+  void recordReply(RaftPeerId from) {
     if (latestFirst.isEmpty() || !latestFirst.get(0).equals(from)) {
       latestFirst.remove(from);
       latestFirst.add(0, from);
     }
   }
 
-  /** The latest first, then those that were of no use yet. Forgets all others. */
+  /**
+   * Sorts the peers by their last useful reply, latest first, followed by those without one.
+   * Forgets peers that are not listed.
+   */
   List<RaftPeer> order(Collection<RaftPeer> peers) {
-    latestFirst.removeIf(known -> peers.stream().noneMatch(each -> each.getId().equals(known)));
+    latestFirst.removeIf(ranked -> peers.stream().noneMatch(each -> each.getId().equals(ranked)));
     List<RaftPeer> ordered = new ArrayList<>();
-    for (RaftPeerId known : latestFirst) {
-      peers.stream().filter(each -> each.getId().equals(known)).forEach(ordered::add);
+    for (RaftPeerId ranked : latestFirst) {
+      peers.stream().filter(each -> each.getId().equals(ranked)).forEach(ordered::add);
     }
     peers.stream().filter(each -> !ordered.contains(each)).forEach(ordered::add);
     return ordered;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports this node's leadership from Ratis, and its applied position from the tables. */
 public record RatisLeaderState(RaftServer.Division division, TableStore tables)
-    implements LeaderReads.Reign {
+    implements LeaderReads.Leadership {
   @Override
   public long term() {
     return division.getInfo().getCurrentTerm();
@@ -32,6 +32,6 @@ public record RatisLeaderState(RaftServer.Division division, TableStore tables)
 
   @Override
   public @Nullable List<NodeId> otherVoters() {
-    return VoterSet.of(division.getRaftConf()).settledBeside(division.getId());
+    return VoterSet.of(division.getRaftConf()).othersIfStable(division.getId());
   }
 }

@@ -36,34 +36,34 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only as many voters as needed are asked, starting with those that replied most recently. The
  * rest are asked as soon as one of them cannot confirm, or has been silent for {@link
- * #PATIENCE_NANOS}. The choice does not affect safety: any majority is enough, and a reply counts
- * only for the check that requested it.
+ * #HEDGE_DELAY_NANOS}. The choice does not affect safety: any majority is enough, and a reply
+ * counts only for the check that requested it.
  *
  * <p>Only one check may run at a time, which {@link ReadRounds} ensures.
  */
 public final class ReadIndexCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReadIndexCheck.class);
 
-  /** Until the others are asked too; at most twice that. */
-  static final long PATIENCE_NANOS = 5_000_000L;
+  /** The interval of the timer. The remaining voters are asked after one to two intervals. */
+  static final long HEDGE_DELAY_NANOS = 5_000_000L;
 
-  private static final long ASK_AGAIN_NANOS = 20_000_000L;
+  private static final long RETRY_NANOS = 20_000_000L;
 
   private final PeerCalls calls;
   private final Clock clock;
   private final EventLoop loop;
   private final long deadlineAfterNanos;
 
-  /** All of what follows is guarded by this. */
-  private final PeerRanking promptness = new PeerRanking();
+  /** This field and the following ones are guarded by {@code this}. */
+  private final PeerRanking ranking = new PeerRanking();
 
-  private @Nullable Proof open;
-  private @Nullable Proof openAtLastLook;
-  private boolean begunSinceLook;
-  private boolean looking;
+  private @Nullable Check current;
+  private @Nullable Check currentAtLastTick;
+  private boolean startedSinceTick;
+  private boolean timerRunning;
 
-  /** One proof; guarded by the one that makes it. */
-  private static final class Proof {
+  /** Holds the state of one check. Guarded by the enclosing {@link ReadIndexCheck}. */
+  private static final class Check {
     final CompletableFuture<Void> done = new CompletableFuture<>();
     final VoterSet voters;
     final long term;
@@ -71,7 +71,7 @@ public final class ReadIndexCheck {
     final Set<RaftPeerId> agreed = new HashSet<>();
     final Queue<RaftPeer> unasked = new ArrayDeque<>();
 
-    Proof(VoterSet voters, long term, long deadlineNanos) {
+    Check(VoterSet voters, long term, long deadlineNanos) {
       this.voters = voters;
       this.term = term;
       this.deadlineNanos = deadlineNanos;
@@ -81,13 +81,13 @@ public final class ReadIndexCheck {
       return voters.isMajority(agreed);
     }
 
-    /** Those whose agreement would complete it; from now on they have been asked. */
+    /** Removes and returns just enough unasked voters to complete a majority. */
     List<RaftPeer> takeEnough() {
-      Set<RaftPeerId> hoped = new HashSet<>(agreed);
+      Set<RaftPeerId> expected = new HashSet<>(agreed);
       List<RaftPeer> taken = new ArrayList<>();
-      while (!voters.isMajority(hoped) && !unasked.isEmpty()) {
+      while (!voters.isMajority(expected) && !unasked.isEmpty()) {
         RaftPeer next = unasked.remove();
-        hoped.add(next.getId());
+        expected.add(next.getId());
         taken.add(next);
       }
       return taken;
@@ -101,8 +101,8 @@ public final class ReadIndexCheck {
   }
 
   /**
-   * @param loop where a voter that did not answer is asked again, and failures are told
-   * @param deadline how long a majority may take
+   * @param loop runs the retries and timers, and delivers failures
+   * @param deadline how long a check waits for a majority
    */
   public ReadIndexCheck(PeerCalls calls, Clock clock, EventLoop loop, Duration deadline) {
     this.calls = calls;
@@ -112,8 +112,8 @@ public final class ReadIndexCheck {
   }
 
   /**
-   * Completes when it is proven, on a network thread; fails when this node does not lead, ceases
-   * to, or does not hear from a majority in time.
+   * Starts a check, which completes on a network thread. It fails if this node does not lead, loses
+   * leadership, or gets no majority in time.
    */
   CompletableFuture<Void> begin(RaftServer.Division division) {
     DivisionInfo info = division.getInfo();
@@ -122,141 +122,147 @@ public final class ReadIndexCheck {
         : CompletableFuture.failedFuture(notLeading());
   }
 
-  /** The same for a node that leads in that term. */
+  /** Starts a check for a node that leads in this term. */
   CompletableFuture<Void> begin(RaftPeerId self, VoterSet voters, long term) {
-    Proof proof = new Proof(voters, term, clock.nanos() + deadlineAfterNanos);
-    proof.agreed.add(self);
-    if (proof.isComplete()) {
+    Check check = new Check(voters, term, clock.nanos() + deadlineAfterNanos);
+    check.agreed.add(self);
+    if (check.isComplete()) {
       return CompletableFuture.completedFuture(null);
     }
     List<RaftPeer> first;
-    boolean startLooking;
+    boolean startTimer;
     synchronized (this) {
-      proof.unasked.addAll(promptness.order(voters.others(self)));
-      first = proof.takeEnough();
-      // Before anybody can answer.
-      open = proof;
-      begunSinceLook = true;
-      startLooking = !looking;
-      looking = true;
+      check.unasked.addAll(ranking.order(voters.others(self)));
+      first = check.takeEnough();
+      // Publish the check before any voter can reply.
+      current = check;
+      startedSinceTick = true;
+      startTimer = !timerRunning;
+      timerRunning = true;
     }
-    // Before anybody is asked: without it nothing would end a proof in which asking fails.
-    if (startLooking) {
-      loop.after(PATIENCE_NANOS, this::look);
+    // Start the timer first. Without it, nothing would end a check whose requests fail.
+    if (startTimer) {
+      loop.after(HEDGE_DELAY_NANOS, this::onTimer);
     }
-    first.forEach(each -> ask(proof, each));
-    return proof.done;
+    first.forEach(each -> ask(check, each));
+    return check.done;
   }
 
-  private void ask(Proof proof, RaftPeer voter) {
+  private void ask(Check check, RaftPeer voter) {
     try {
       calls.ask(
           new NodeId(voter.getId().toString()),
           voter.getAddress(),
-          standing -> heard(proof, voter, standing.term()),
-          silence -> noHelp(proof, voter));
-    } catch (RuntimeException unasked) {
-      LOG.warn("cannot ask {} for its term", voter, unasked);
-      noHelp(proof, voter);
+          peerStatus -> onTerm(check, voter, peerStatus.term()),
+          noReply -> onNoConfirmation(check, voter));
+    } catch (RuntimeException failure) {
+      LOG.warn("cannot ask {} for its term", voter, failure);
+      onNoConfirmation(check, voter);
     }
   }
 
-  private void heard(Proof proof, RaftPeer voter, long term) {
-    if (term > proof.term) {
-      // It stands for election, or another was elected: this node hears of that soon.
-      noHelp(proof, voter);
+  private void onTerm(Check check, RaftPeer voter, long term) {
+    if (term > check.term) {
+      // The voter is a candidate or follows a new leader. This node will soon learn of that.
+      onNoConfirmation(check, voter);
       return;
     }
     synchronized (this) {
-      if (open != proof) {
+      if (current != check) {
         return;
       }
-      proof.agreed.add(voter.getId());
-      promptness.noteAnswer(voter.getId());
-      if (!proof.isComplete()) {
+      check.agreed.add(voter.getId());
+      ranking.recordReply(voter.getId());
+      if (!check.isComplete()) {
         return;
       }
-      open = null;
+      current = null;
     }
-    proof.done.complete(null);
+    check.done.complete(null);
   }
 
-  private void noHelp(Proof proof, RaftPeer voter) {
-    askOthers(proof);
-    if (isOpen(proof)) {
-      askAgain(proof, voter);
+  private void onNoConfirmation(Check check, RaftPeer voter) {
+    askOthers(check);
+    if (isCurrent(check)) {
+      retry(check, voter);
     }
   }
 
-  private void askOthers(Proof proof) {
+  private void askOthers(Check check) {
     List<RaftPeer> others;
     synchronized (this) {
-      others = open == proof ? proof.takeAll() : List.of();
+      others = current == check ? check.takeAll() : List.of();
     }
-    others.forEach(each -> ask(proof, each));
+    others.forEach(each -> ask(check, each));
   }
 
-  /** One timer for all proofs, as long as there are any: one for each would cost more than it. */
-  private void look() {
-    Proof waiting;
+  /**
+   * Asks the remaining voters if the current check is slow. All checks share one timer, because one
+   * timer each would cost more than the check.
+   */
+  private void onTimer() {
+    Check waiting;
     boolean late;
-    boolean goesOn;
+    boolean keepRunning;
     synchronized (this) {
-      waiting = open;
-      late = waiting == openAtLastLook;
-      goesOn = waiting != null || begunSinceLook;
-      openAtLastLook = waiting;
-      begunSinceLook = false;
-      looking = goesOn;
+      waiting = current;
+      late = waiting == currentAtLastTick;
+      keepRunning = waiting != null || startedSinceTick;
+      currentAtLastTick = waiting;
+      startedSinceTick = false;
+      timerRunning = keepRunning;
     }
     if (waiting != null && late) {
       askOthers(waiting);
     }
-    if (goesOn) {
-      loop.after(PATIENCE_NANOS, this::look);
+    if (keepRunning) {
+      loop.after(HEDGE_DELAY_NANOS, this::onTimer);
     }
   }
 
-  private void askAgain(Proof proof, RaftPeer voter) {
+  private void retry(Check check, RaftPeer voter) {
     loop.after(
-        ASK_AGAIN_NANOS,
+        RETRY_NANOS,
         () -> {
-          if (clock.nanos() - proof.deadlineNanos >= 0) {
-            end(
-                proof,
+          if (clock.nanos() - check.deadlineNanos >= 0) {
+            fail(
+                check,
                 new IllegalStateException(
                     "cannot confirm leadership: a majority of the masters did not report their"
                         + " term"));
-          } else if (isOpen(proof)) {
-            ask(proof, voter);
+          } else if (isCurrent(check)) {
+            ask(check, voter);
           }
         });
   }
 
-  private synchronized boolean isOpen(Proof proof) {
-    return open == proof;
+  private synchronized boolean isCurrent(Check check) {
+    return current == check;
   }
 
-  private void end(Proof proof, IllegalStateException reason) {
+  private void fail(Check check, IllegalStateException reason) {
     synchronized (this) {
-      if (open != proof) {
+      if (current != check) {
         return;
       }
-      open = null;
+      current = null;
     }
-    proof.done.completeExceptionally(reason);
+    check.done.completeExceptionally(reason);
   }
 
-  /** This node no longer leads. Ratis says so holding locks, so it is told elsewhere. */
+  /**
+   * Fails the current check, because leadership was lost. Ratis holds locks during this call, so
+   * the failure is delivered on the event loop.
+   */
   public void lost() {
     loop.execute(
         () -> {
-          Proof proof;
+          Check check;
           synchronized (this) {
-            proof = open;
+            check = current;
           }
-          if (proof != null) {
-            end(proof, notLeading());
+          if (check != null) {
+            fail(check, notLeading());
           }
         });
   }

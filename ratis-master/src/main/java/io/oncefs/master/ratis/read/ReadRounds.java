@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets many reads share one round of asking a majority. A read may use a round only if it began
- * after the read did, so those that arrive during a round wait for the next one.
+ * Lets many reads share one round of leadership confirmation. A read may use only a round that
+ * began after the read did, so reads that arrive during a round wait for the next one.
  */
 final class ReadRounds {
   private final Supplier<CompletableFuture<Void>> round;
@@ -15,8 +15,8 @@ final class ReadRounds {
   private @Nullable Throwable ended;
 
   /**
-   * @param round one round; its future is completed by anyone, on any thread, also at once. Reads
-   *     complete there and the next round begins there, so the thread must hold no lock
+   * @param round starts one round. Its future may complete on any thread, or immediately. That
+   *     thread completes the reads and starts the next round, so it must hold no lock.
    */
   ReadRounds(Supplier<CompletableFuture<Void>> round) {
     this.round = round;
@@ -43,21 +43,23 @@ final class ReadRounds {
   }
 
   private void run(CompletableFuture<Void> current) {
-    var unused = begun().whenComplete((done, failure) -> finish(current, failure));
+    var unused = startRound().whenComplete((done, failure) -> finish(current, failure));
   }
 
-  /** One that cannot even begin must not leave all later ones waiting for its end. */
-  private CompletableFuture<Void> begun() {
+  /**
+   * Starts a round. An exception becomes a failed round, so that later reads do not wait forever.
+   */
+  private CompletableFuture<Void> startRound() {
     try {
       return round.get();
-    } catch (RuntimeException broken) {
-      return CompletableFuture.failedFuture(broken);
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
     }
   }
 
   private void finish(CompletableFuture<Void> current, @Nullable Throwable failure) {
     CompletableFuture<Void> next = next();
-    // First: the next question travels while these reads are answered.
+    // Start the next round first, so that its requests travel while these reads complete.
     if (next != null) {
       run(next);
     }
@@ -74,7 +76,7 @@ final class ReadRounds {
     return running;
   }
 
-  /** Fails the reads that wait and those to come. */
+  /** Fails the waiting reads and all later ones. */
   void end(Throwable reason) {
     CompletableFuture<Void> first;
     CompletableFuture<Void> second;

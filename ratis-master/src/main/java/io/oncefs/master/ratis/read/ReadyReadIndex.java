@@ -14,23 +14,24 @@ final class ReadyReadIndex {
   private ReadyReadIndex() {}
 
   /**
-   * Fails if the node is not ready.
+   * Returns the read index, or fails if the node is not ready to lead.
    *
-   * @param index what asks Ratis
+   * @param index asks Ratis for the index
    */
   static <T> CompletableFuture<T> ask(
-      LeaderReads.Reign reign, Supplier<CompletableFuture<T>> index) {
-    long term = reign.term();
-    if (!reign.isReady()) {
+      LeaderReads.Leadership leadership, Supplier<CompletableFuture<T>> index) {
+    long term = leadership.term();
+    if (!leadership.isReady()) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("this master is not ready to lead yet"));
     }
-    return index.get().thenCompose(given -> of(reign, term, given));
+    return index.get().thenCompose(result -> ifStillInTerm(leadership, term, result));
   }
 
-  private static <T> CompletableFuture<T> of(LeaderReads.Reign reign, long term, T given) {
-    return reign.term() == term
-        ? CompletableFuture.completedFuture(given)
+  private static <T> CompletableFuture<T> ifStillInTerm(
+      LeaderReads.Leadership leadership, long term, T result) {
+    return leadership.term() == term
+        ? CompletableFuture.completedFuture(result)
         : CompletableFuture.failedFuture(
             new IllegalStateException("this master lost leadership during the read"));
   }

@@ -17,25 +17,26 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A copied snapshot. Tables whose manifest was cut short open without a word, at an earlier
- * position; the name of the snapshot tells. People rename backups, so it is kept in a file, too.
+ * Represents a copy of a Raft snapshot. Tables with a truncated manifest open silently at an
+ * earlier position, which only the snapshot's name reveals. Users rename backups, so the name is
+ * also stored in a file.
  */
 public record Backup(Path directory) {
   private static final String NAME = "name";
 
   /**
-   * Copies the newest snapshot in a master's directory; the master may run meanwhile. The copy has
-   * its name once it was restored on trial, and then takes the place of one that was made before.
+   * Copies the newest snapshot from a master's directory, even while the master runs. The copy gets
+   * its final name only after a trial restore, and then replaces any earlier backup with that name.
    *
-   * @param newTables opens empty tables below a directory, for that trial
+   * @param newTables opens empty tables in a directory, for the trial restore
    */
   public static Backup make(Path masterDirectory, Path into, Function<Path, TableStore> newTables)
       throws IOException {
     Snapshot newest = newestIn(masterDirectory);
     String name = newest.directory().getFileName().toString();
     Backup backup = new Backup(into.resolve(name));
-    Optional<String> before = backup.owner();
-    if (before.isPresent() && !before.equals(newest.owner())) {
+    Optional<String> existingOwner = backup.owner();
+    if (existingOwner.isPresent() && !existingOwner.equals(newest.owner())) {
       throw new IOException(
           backup.directory + " is a backup of another cluster: choose another --to");
     }
@@ -65,7 +66,7 @@ public record Backup(Path directory) {
   }
 
   private static Snapshot newestIn(Path masterDirectory) throws IOException {
-    MasterStorage storage = MasterStorage.remains(masterDirectory);
+    MasterStorage storage = MasterStorage.openUnchecked(masterDirectory);
     return new SnapshotFiles(storage.raftGroup(), storage.identity().cluster())
         .newest()
         .orElseThrow(
@@ -76,7 +77,10 @@ public record Backup(Path directory) {
                         + " yet; take one with `oncefs raft snapshot`"));
   }
 
-  /** A crash leaves one of the two whole, under the name or beside it. */
+  /**
+   * Replaces this backup. A crash leaves the old or the new one intact, under the final name or
+   * next to it.
+   */
   private void replaceBy(Path copy) throws IOException {
     Path earlier = directory.resolveSibling(directory.getFileName() + ".earlier");
     if (Files.exists(directory)) {
@@ -87,15 +91,15 @@ public record Backup(Path directory) {
     DurableFiles.deleteTree(earlier);
   }
 
-  /** The cluster it is of; empty if the directory is no backup. */
+  /** Returns the id of the backup's cluster; empty if the directory is not a backup. */
   public Optional<String> owner() throws IOException {
     return new Snapshot(AppliedPosition.NOTHING, directory).owner();
   }
 
   /**
-   * Has the tables hold what it does; they may share its files from then on.
+   * Restores the backup into the tables, which may share its files afterwards.
    *
-   * @throws TableStoreException if it is damaged, or has lost its end
+   * @throws TableStoreException if the backup is damaged or truncated
    */
   public void restoreTo(TableStore tables) throws IOException {
     Path file = directory.resolve(NAME);
@@ -108,7 +112,7 @@ public record Backup(Path directory) {
       new Snapshot(end.get(), directory).restoreTo(tables);
       return;
     }
-    // Of an earlier version, and renamed: all that is known is that no snapshot is of nothing.
+    // A renamed backup of an older version has no known position, but it cannot be empty.
     tables.restore(directory);
     if (tables.applied().equals(AppliedPosition.NOTHING)) {
       throw new TableStoreException("its tables are empty", null);

@@ -24,12 +24,12 @@ public final class QuorumBootstrap {
   private QuorumBootstrap() {}
 
   /**
-   * Makes the directory of one founder. Where it lies in one file system with the tables it shares
-   * their files, which never change.
+   * Creates the directory of one initial master. If it is on the same file system as the tables, it
+   * shares their immutable files.
    *
    * @param storage a random id
-   * @param tables with at least one entry applied
-   * @throws io.oncefs.master.ratis.storage.StorageRefused if there is anything in the directory
+   * @param tables tables with at least one entry applied
+   * @throws io.oncefs.master.ratis.storage.StorageRefused if the directory is not empty
    */
   public static MasterIdentity format(
       Path directory, MasterQuorum quorum, Member self, Id128 storage, TableStore tables)

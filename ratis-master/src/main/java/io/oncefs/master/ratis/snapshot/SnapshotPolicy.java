@@ -3,11 +3,12 @@ package io.oncefs.master.ratis.snapshot;
 import io.oncefs.common.Checks;
 
 /**
- * When a snapshot is taken, and how much log is kept for those who lag.
+ * Configures how often a snapshot is taken, and how much of the log is kept for lagging followers.
  *
- * @param everyEntries entries between snapshots; also the most a restart reads again
- * @param keptEntries entries before the snapshot that stay in the log: a master that lags by less
- *     needs no snapshot
+ * @param everyEntries the entries between two snapshots, which is also the most that a restart
+ *     replays
+ * @param keptEntries the entries before the snapshot that stay in the log; a master that lags by
+ *     less needs no snapshot
  */
 public record SnapshotPolicy(long everyEntries, long keptEntries) {
   public SnapshotPolicy {

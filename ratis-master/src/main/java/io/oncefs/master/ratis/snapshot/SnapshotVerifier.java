@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
  * that replaced it.
  */
 public final class SnapshotVerifier {
-  /** A check takes seconds: not again for each attempt. */
-  private static final long GOOD_FOR_NANOS = TimeUnit.MINUTES.toNanos(1);
+  /**
+   * How long a successful check stays valid. A check takes seconds, so it is not repeated for each
+   * attempt.
+   */
+  private static final long VALID_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** Then the sender has a heartbeat to send. */
+  /** The sender waits only this long, because it must also send heartbeats. */
   private static final long WAIT_MILLIS = 50;
 
   private final Runnable verify;
@@ -26,12 +29,12 @@ public final class SnapshotVerifier {
   private final Clock clock;
   private final FaultHandler faults;
 
-  /** When the last one ended well. */
+  /** The latest check. It completes with the time at which it succeeded. */
   private @Nullable CompletableFuture<Long> check;
 
   /**
-   * @param verify throws if they cannot be read
-   * @param thread has nothing else to do
+   * @param verify throws if the tables cannot be read
+   * @param thread a dedicated thread for the checks
    */
   public SnapshotVerifier(Runnable verify, Executor thread, Clock clock, FaultHandler faults) {
     this.verify = verify;
@@ -40,17 +43,20 @@ public final class SnapshotVerifier {
     this.faults = faults;
   }
 
-  /** Whether that is known, after a moment at most. If they are found not to be, the node ends. */
-  public boolean areSound() {
+  /**
+   * Whether the tables are known to be intact, after a brief wait at most. If they are damaged, the
+   * node stops.
+   */
+  public boolean isVerified() {
     try {
       current().get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException unreadable) {
       faults.fatal("the tables failed verification, so no snapshot can be sent", unreadable);
       return false;
-    } catch (TimeoutException underWay) {
+    } catch (TimeoutException stillRunning) {
       return false;
-    } catch (InterruptedException ending) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
@@ -66,6 +72,6 @@ public final class SnapshotVerifier {
   private boolean isTooOld(CompletableFuture<Long> last) {
     return last.isDone()
         && !last.isCompletedExceptionally()
-        && clock.nanos() - last.join() >= GOOD_FOR_NANOS;
+        && clock.nanos() - last.join() >= VALID_NANOS;
   }
 }

@@ -37,9 +37,8 @@ public final class UnsafeRecovery {
   private boolean entriesMissing;
 
   /**
-   * On a copy of what the master left behind; the copy is changed.
-   *
-   * @param tables the tables below that directory
+   * @param survivor a copy of the master's directory, which the recovery modifies
+   * @param tables the tables in that directory
    */
   public UnsafeRecovery(MasterStorage survivor, TableStore tables, CommandApplier applier) {
     this.survivor = survivor;
@@ -47,20 +46,23 @@ public final class UnsafeRecovery {
     this.applier = applier;
   }
 
-  /** Of a copy of a master's directory. */
-  public static MasterStorage remains(Path copy) throws IOException {
-    return MasterStorage.remains(copy);
+  /** Opens a copy of a master's directory. */
+  public static MasterStorage openCopy(Path copy) throws IOException {
+    return MasterStorage.openUnchecked(copy);
   }
 
-  /** How far the state goes, and how many entries of the log were not in the tables yet. */
-  public record Extent(AppliedPosition position, long replayed) {}
+  /**
+   * Holds the position of the recovered state, and the number of log entries that were replayed.
+   */
+  public record Replay(AppliedPosition position, long replayed) {}
 
   /**
-   * Brings the tables to the end of the log.
+   * Applies the rest of the log to the tables.
    *
-   * @throws StorageRefused if snapshot, tables and log do not fit together: then a backup is left
+   * @throws StorageRefused if the snapshot, the tables and the log are inconsistent; another source
+   *     is then needed
    */
-  public Extent replay() throws IOException {
+  public Replay replay() throws IOException {
     SnapshotFiles snapshots =
         new SnapshotFiles(survivor.raftGroup(), survivor.identity().cluster());
     new LogRecovery(survivor, tables, snapshots).run();
@@ -75,7 +77,7 @@ public final class UnsafeRecovery {
           "`oncefs metadata restore --from SOURCE --dir DIR` with another master's directory or a"
               + " backup");
     }
-    return new Extent(tables.applied(), replayed);
+    return new Replay(tables.applied(), replayed);
   }
 
   private void apply(LogEntryProto entry) {
@@ -99,13 +101,13 @@ public final class UnsafeRecovery {
   }
 
   /**
-   * Makes the directory of the first master of the new quorum out of the tables as they are.
+   * Creates the directory of the new quorum's first master from the current tables.
    *
-   * @param address host:port of its log
+   * @param address host:port of its Raft port
    * @param group a random id
    * @param storage a random id
    */
-  public static MasterIdentity found(
+  public static MasterIdentity formatFirstMaster(
       Path directory,
       ClusterId cluster,
       String address,

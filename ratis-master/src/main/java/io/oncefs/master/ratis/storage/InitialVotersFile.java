@@ -22,12 +22,12 @@ record InitialVotersFile(Path file) {
     return new InitialVotersFile(raftGroup.resolve("founders"));
   }
 
-  /** Not forced: that is done with all that is made. */
+  /** Writes the file without syncing it. Formatting syncs the whole directory afterwards. */
   void write(MasterQuorum quorum) throws IOException {
-    Files.writeString(file, quorum.line() + "\n");
+    Files.writeString(file, quorum.addressList() + "\n");
   }
 
-  /** Empty in a directory of an earlier version. */
+  /** Returns the initial voters; empty for a directory of an older version. */
   Optional<List<Member>> read(Path directory, ClusterId cluster) throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();

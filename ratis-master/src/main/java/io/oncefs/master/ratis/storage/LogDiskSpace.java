@@ -12,10 +12,15 @@ import java.nio.file.Path;
  * available.
  */
 public final class LogDiskSpace {
-  /** Files of the log, each of which is made whole: some for it, the others for the tables. */
+  /**
+   * The reserved space, in log segments. Part of it is for the log, and the rest for the tables.
+   */
   private static final int SEGMENTS_RESERVED = 16;
 
-  /** With another term comes another file of the log, beside a vote and the tables. */
+  /**
+   * The space that an election needs, in log segments. A new term starts a segment, and also writes
+   * the vote and the tables.
+   */
   private static final int SEGMENTS_OF_ELECTION = 2;
 
   private final FileStore disk;
@@ -34,11 +39,11 @@ public final class LogDiskSpace {
     return new LogDiskSpace(Files.getFileStore(directory), directory, sizes.segmentBytes());
   }
 
-  public boolean isThere() {
+  public boolean hasReserve() {
     return isFree(reserveBytes);
   }
 
-  /** Whether an election would not be the end of a log that can hardly be written any more. */
+  /** Whether there is enough space to take part in an election without a failed write. */
   public boolean permitsElection() {
     return isFree(SEGMENTS_OF_ELECTION * segmentBytes);
   }
@@ -52,9 +57,9 @@ public final class LogDiskSpace {
   }
 
   /**
-   * Refuses a directory whose disk is so full that the log cannot even be opened.
+   * Refuses a directory whose disk is too full to open the log.
    *
-   * @throws StorageRefused naming what to do
+   * @throws StorageRefused with the remedy
    */
   static void require(Path directory, long bytes) throws IOException {
     long free = Files.getFileStore(directory).getUsableSpace();
@@ -69,14 +74,14 @@ public final class LogDiskSpace {
     }
   }
 
-  /** For whoever finds this process ended. */
+  /** Returns the advice for an operator whose master has stopped on a full disk. */
   String remedy() {
     return "its disk is full; free some space for "
         + directory
         + ", then restart this master with the same command; it catches up by itself";
   }
 
-  /** For whoever is refused. */
+  /** Returns the message for a client whose command is refused. */
   public String problem() {
     return "the leader's disk is full: less than "
         + (reserveBytes >> 20)

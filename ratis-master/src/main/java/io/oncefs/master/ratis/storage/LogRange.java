@@ -19,15 +19,15 @@ import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * The first and last index of the log as it is on the disk, read before Ratis opens it. An empty
- * log has a last index below its first.
+ * Holds the first and last index of the log on disk, read before Ratis opens it. The last index of
+ * an empty log is below its first.
  */
 public record LogRange(long first, long last) {
   private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
   private static final Pattern OPEN = Pattern.compile("log_inprogress_([0-9]+)");
   private static final long ENTRY_BYTES_MAX = 64L << 20;
 
-  /** The range of the log in {@code current/}; empty if there is no file of it. */
+  /** Returns the range of the log in {@code current/}; empty if it has no segment. */
   static Optional<LogRange> in(Path current) throws IOException {
     List<LogRange> segments = new ArrayList<>();
     try (Stream<Path> files = Files.list(current)) {
@@ -39,14 +39,14 @@ public record LogRange(long first, long last) {
         .reduce((a, b) -> new LogRange(Math.min(a.first, b.first), Math.max(a.last, b.last)));
   }
 
-  /** Hands in every entry of the log in {@code current/}, in order. */
+  /** Passes every entry of the log in {@code current/} to the consumer, in order. */
   public static void read(Path current, Consumer<LogEntryProto> entries) throws IOException {
     for (Path each : files(current)) {
       readFile(each, entries);
     }
   }
 
-  /** Removes the log from {@code current/}; a crash leaves its end. */
+  /** Deletes the log in {@code current/}, oldest segment first, so that a crash leaves a suffix. */
   static void delete(Path current) throws IOException {
     for (Path each : files(current)) {
       Files.delete(each);
@@ -54,7 +54,7 @@ public record LogRange(long first, long last) {
     }
   }
 
-  /** The file that was written last; empty if it was finished, or there is none. */
+  /** Returns the last segment if it is still open for writing. */
   public static Optional<Path> open(Path current) throws IOException {
     return files(current).stream().reduce((earlier, last) -> last).filter(LogRange::isOpen);
   }
@@ -63,7 +63,7 @@ public record LogRange(long first, long last) {
     return OPEN.matcher(file.getFileName().toString()).matches();
   }
 
-  /** Those of the log, in order. */
+  /** Returns the segment files, in log order. */
   private static List<Path> files(Path current) throws IOException {
     try (Stream<Path> files = Files.list(current)) {
       return files
@@ -73,7 +73,7 @@ public record LogRange(long first, long last) {
     }
   }
 
-  /** The index a file of the log begins with; -1 if it is none. */
+  /** Returns the first index of a segment, or -1 if the file is not a segment. */
   private static long firstOf(Path file) {
     String name = file.getFileName().toString();
     Matcher closed = CLOSED.matcher(name);
@@ -110,7 +110,7 @@ public record LogRange(long first, long last) {
     return readFile(file, entry -> {});
   }
 
-  /** A file that was made when the disk was full has nothing in it, not even its header. */
+  /** Whether a segment lacks even its header, as when it was created on a full disk. */
   private static boolean wasNeverWritten(Path file) throws IOException {
     return Files.size(file) == 0 && isOpen(file);
   }
@@ -132,7 +132,7 @@ public record LogRange(long first, long last) {
     }
   }
 
-  /** A file of the log cannot be read to its end. */
+  /** Signals that a segment cannot be read to its end. */
   static final class Damaged extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -39,13 +39,13 @@ public final class LogRecovery {
   }
 
   public void run() throws IOException {
-    snapshots.tidy();
+    snapshots.cleanUp();
     Optional<SnapshotFiles.Snapshot> snapshot = snapshots.newest();
     if (snapshot.isPresent() && tables.applied().isBehind(snapshot.get().position())) {
       restore(snapshot.get());
     }
     VotersFile voters = VotersFile.in(storage.raftGroup());
-    voters.mend();
+    voters.repair();
     if (tables.applied().index() >= 0) {
       voters.require(storage.directory());
     }
@@ -53,10 +53,10 @@ public final class LogRecovery {
     Optional<LogRange> log = readLog();
     requireNothingLost(log, snapshotIndex);
     if (log.isPresent() && log.get().first() > snapshotIndex + 1) {
-      bridgeWithTables(log.get());
+      recreateSnapshot(log.get());
     }
     if (log.isPresent() && log.get().last() < snapshotIndex) {
-      // A leader's snapshot came right before the end: Ratis could append nothing to that log.
+      // The master stopped just after receiving a snapshot. Ratis could not append to this log.
       LogRange.delete(current());
     }
     renewLostVote();
@@ -78,8 +78,9 @@ public final class LogRecovery {
   private Optional<LogRange> readLog() throws IOException {
     Optional<Path> open = LogRange.open(current());
     if (open.isPresent()) {
-      TornEntry.cut(open.get());
-      // Ratis takes all that it reads for synced, also what a killed process left in the cache.
+      TornEntry.truncate(open.get());
+      // Ratis assumes that all it reads is synced, including what a killed process left in the page
+      // cache.
       DurableFiles.rewrite(open.get());
     }
     try {
@@ -97,7 +98,7 @@ public final class LogRecovery {
   }
 
   private void restore(SnapshotFiles.Snapshot snapshot) throws IOException {
-    snapshots.requireOurs(snapshot);
+    snapshots.requireSameCluster(snapshot);
     try {
       snapshot.restoreTo(tables);
     } catch (TableStoreException e) {
@@ -127,8 +128,8 @@ public final class LogRecovery {
     }
   }
 
-  /** The snapshot the log continues is gone, but the tables may know all that was in it. */
-  private void bridgeWithTables(LogRange log) throws IOException {
+  /** Recreates the missing snapshot that the log continues from, if the tables cover it. */
+  private void recreateSnapshot(LogRange log) throws IOException {
     AppliedPosition applied = tables.applied();
     if (applied.index() + 1 < log.first()) {
       throw new StorageRefused(

@@ -2,7 +2,7 @@ package io.oncefs.master.ratis.storage;
 
 import java.io.IOException;
 
-/** The log could not be started; the message says why and what to do. */
+/** Signals that the log could not be started. The message gives the cause and the remedy. */
 public final class LogStartFailed extends IOException {
   private static final long serialVersionUID = 1L;
 

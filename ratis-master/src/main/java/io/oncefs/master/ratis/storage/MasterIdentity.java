@@ -6,12 +6,13 @@ import io.oncefs.master.log.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose directory it is, as {@code meta.properties} says.
+ * Identifies the owner of a master directory, as stored in {@code meta.properties}.
  *
  * @param group the Raft group
- * @param storage random; tells a directory from one formatted again with the same line
- * @param address host:port of its log; null in directories made before it was written down
- * @param origin how this master comes to have a vote
+ * @param storage a random id that distinguishes this directory from one formatted again with the
+ *     same arguments
+ * @param address host:port of its Raft port; null in directories of older versions
+ * @param origin how this master becomes a voter
  */
 public record MasterIdentity(
     ClusterId cluster,
@@ -21,13 +22,13 @@ public record MasterIdentity(
     @Nullable String address,
     Origin origin) {
 
-  /** How a master comes to have a vote. */
+  /** The way in which a master becomes a voter. */
   public enum Origin {
-    /** It is one of those the cluster began with. */
+    /** It is one of the cluster's initial masters. */
     FOUNDER,
-    /** It has none until those who vote let it in. */
+    /** It has no vote until the current voters admit it. */
     JOINER,
-    /** It was made from what was left of a lost majority, and is at first the only one. */
+    /** It was restored after the loss of a majority, and is the only voter at first. */
     SURVIVOR
   }
 }

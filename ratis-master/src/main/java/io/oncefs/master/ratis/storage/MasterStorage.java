@@ -23,21 +23,24 @@ import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * A master's directory: {@code meta.properties}, {@code raft/GROUP/} with the log, the vote and the
- * snapshots, and {@code tables/} with the state.
+ * Manages a master's directory. It holds {@code meta.properties}, {@code raft/GROUP/} with the log,
+ * the vote and the snapshots, and {@code tables/} with the state.
  *
- * <p>Ratis formats an empty directory without asking, and a voter that forgot its vote can elect
- * two leaders. So making a directory is a step of its own here, and what is opened must be exactly
- * what that step made.
+ * <p>Ratis silently formats an empty directory, and a voter that has forgotten its vote can help to
+ * elect two leaders. So formatting is a separate step here, and only a directory that this step
+ * created can be opened.
  */
 public final class MasterStorage {
-  /** A new file of the log, what the tables have yet to write, and some for the next snapshot. */
+  /**
+   * The free space that a start needs: a new log segment, the tables' pending writes, and part of
+   * the next snapshot.
+   */
   private static final long START_BYTES_MIN = 32L << 20;
 
   private static final String RAFT = "raft";
   private static final String TABLES = "tables";
   private static final int ID_DIGITS = 8;
-  private static final RaftPeerId NOBODY = RaftStorageMetadata.getDefault().getVotedFor();
+  private static final RaftPeerId NO_VOTE = RaftStorageMetadata.getDefault().getVotedFor();
 
   private final Path directory;
   private final MasterIdentity identity;
@@ -51,11 +54,11 @@ public final class MasterStorage {
   }
 
   /**
-   * Makes the directory of a new master, in one step if there is none. In one that was there an
-   * interruption leaves what is refused later.
+   * Creates the directory of an initial master, atomically if it does not exist. If it does exist,
+   * an interruption leaves contents that are refused later.
    *
    * @param storage a random id
-   * @throws StorageRefused if there is anything in the directory
+   * @throws StorageRefused if the directory is not empty
    */
   public static MasterIdentity format(
       Path directory, MasterQuorum quorum, Member self, Id128 storage) throws IOException {
@@ -68,13 +71,13 @@ public final class MasterStorage {
   }
 
   /**
-   * Makes the directory of a master that takes the place of one whose state is gone. It has an id
-   * that no master had before, so nothing the former has promised is taken for a promise of this
-   * one; and it has no vote until it is let in.
+   * Creates the directory of a master that replaces one whose state is lost. It gets a new id, so
+   * the old master's votes and acknowledgements are never attributed to it. It has no vote until it
+   * is admitted.
    *
-   * @param group as those who vote name it
-   * @param address host:port of its log
-   * @param storage a random id, which its own id is made of
+   * @param group the Raft group of the current voters
+   * @param address host:port of its Raft port
+   * @param storage a random id, from which its node id is derived
    */
   public static MasterIdentity formatJoiner(
       Path directory, ClusterId cluster, Id128 group, String address, Id128 storage)
@@ -86,25 +89,25 @@ public final class MasterStorage {
         raft -> {});
   }
 
-  /** The id of a master that did not found the cluster. */
+  /** Derives the id of a master that is not one of the initial masters. */
   public static NodeId idOf(Id128 storage) {
     return new NodeId("m-" + storage.toString().replace("-", "").substring(0, ID_DIGITS));
   }
 
-  /** Puts more below the Raft group's directory before the whole counts. */
+  /** Adds files to the Raft group's directory before formatting completes. */
   public interface Content {
     void addTo(Path raftGroup) throws IOException;
   }
 
   /**
-   * Makes a directory.
+   * Creates a master directory.
    *
-   * @param term no vote was given in a later one
+   * @param term the initial term; the master has not voted in any later one
    */
   public static MasterIdentity format(
       Path directory, MasterIdentity identity, long term, Content content) throws IOException {
     requireEmpty(directory, identity);
-    DurableFiles.make(directory, made -> fill(made, identity, term, content));
+    DurableFiles.make(directory, created -> fill(created, identity, term, content));
     return identity;
   }
 
@@ -120,7 +123,7 @@ public final class MasterStorage {
             CorruptionPolicy.EXCEPTION)) {
       formatted.initialize();
       if (term > 0) {
-        formatted.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, NOBODY));
+        formatted.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, NO_VOTE));
       }
     }
     content.addTo(raft.resolve(identity.group().toString()));
@@ -154,28 +157,28 @@ public final class MasterStorage {
         same ? "oncefs master" : "choose another --dir");
   }
 
-  /** Whose directory it is; empty if there is nothing in it, or no directory. */
+  /** Returns the identity stored in a directory; empty if it is not a master directory. */
   public static Optional<MasterIdentity> identityIn(Path directory) throws IOException {
     return MetaFile.existsIn(directory) ? Optional.of(MetaFile.read(directory)) : Optional.empty();
   }
 
   /**
-   * Whether the master of this directory ever heard that it votes. If not, nothing it stored was
-   * counted, and it may still be let in.
+   * Whether this directory's master ever learned that it is a voter. If not, nothing that it stored
+   * was counted, and it may still be admitted.
    *
-   * @throws IOException if that cannot be read any more
+   * @throws IOException if that can no longer be determined
    */
   public static boolean wasVoter(Path directory) throws IOException {
-    MasterStorage storage = remains(directory);
+    MasterStorage storage = openUnchecked(directory);
     Path raft = storage.raftGroup();
     VoteFile.in(raft).require(directory);
-    return VotersFile.in(raft).everNamed(storage.identity().node(), raft.resolve("current"));
+    return VotersFile.in(raft).everListed(storage.identity().node(), raft.resolve("current"));
   }
 
   /**
-   * Opens what {@link #format} made.
+   * Opens a directory that {@link #format} created.
    *
-   * @throws StorageRefused if it is anything else than the directory of that member
+   * @throws StorageRefused if it is not the directory of this member
    */
   public static MasterStorage open(Path directory, MasterQuorum quorum, Member self)
       throws IOException {
@@ -216,18 +219,21 @@ public final class MasterStorage {
   }
 
   /**
-   * Clears away what a crash left of snapshots, which may be as much as the tables, and sees
-   * whether there is room to start then. Only for who has the directory locked.
+   * Deletes the unfinished snapshots of a crash, which can be as large as the tables, and then
+   * checks that there is enough space to start. The caller must hold the directory's lock.
    *
-   * @throws StorageRefused if there is not
+   * @throws StorageRefused if there is not enough space
    */
   public void requireRoom() throws IOException {
-    new SnapshotFiles(raftGroup(), identity.cluster()).tidy();
+    new SnapshotFiles(raftGroup(), identity.cluster()).cleanUp();
     LogDiskSpace.require(directory, START_BYTES_MIN);
   }
 
-  /** Opens what a master left behind, whosever it was; not to run a master on it. */
-  public static MasterStorage remains(Path directory) throws IOException {
+  /**
+   * Opens any master's directory without checking its identity. It must not be used to run a
+   * master.
+   */
+  public static MasterStorage openUnchecked(Path directory) throws IOException {
     MasterIdentity identity = MetaFile.read(directory);
     String address = identity.address() == null ? "unknown:1" : identity.address();
     HostPort log = HostPort.parse(address);
@@ -236,16 +242,16 @@ public final class MasterStorage {
   }
 
   private static void requireEqual(
-      Reason reason, Path directory, String what, Object expected, Object found)
+      Reason reason, Path directory, String subject, Object expected, Object found)
       throws StorageRefused {
     if (!expected.equals(found)) {
       throw new StorageRefused(
           reason,
           directory,
-          "it belongs to another " + what,
+          "it belongs to another " + subject,
           expected.toString(),
           found.toString(),
-          "start the " + what + " it belongs to, or choose another --dir");
+          "start the " + subject + " it belongs to, or choose another --dir");
     }
   }
 
@@ -253,7 +259,10 @@ public final class MasterStorage {
     return identity;
   }
 
-  /** Whose it is: the id is the directory's, not the one that goes with the address. */
+  /**
+   * Returns this master, with the id stored in the directory instead of the one derived from its
+   * address.
+   */
   public Member self() {
     return self;
   }
@@ -262,7 +271,7 @@ public final class MasterStorage {
     return directory;
   }
 
-  /** Where the tables are to be opened. */
+  /** Returns the directory of the tables. */
   public Path tables() {
     return directory.resolve(TABLES);
   }
@@ -272,12 +281,12 @@ public final class MasterStorage {
   }
 
   /**
-   * Who votes as long as the log says nothing else. Only a founder knows: whoever came later is
-   * told, and must not vote before.
+   * Returns the voters that apply until the log changes them. The list is empty unless this is an
+   * initial master, because a later one must learn the voters from the log before it votes.
    *
-   * @param quorum for a directory of an earlier version, in which they are not written down
+   * @param quorum the fallback for a directory of an older version, which does not store them
    */
-  public List<Member> firstVoters(MasterQuorum quorum) throws IOException {
+  public List<Member> initialVoters(MasterQuorum quorum) throws IOException {
     return identity.origin() == Origin.FOUNDER
         ? InitialVotersFile.in(raftGroup())
             .read(directory, identity.cluster())

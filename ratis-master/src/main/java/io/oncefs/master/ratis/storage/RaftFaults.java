@@ -3,10 +3,7 @@ package io.oncefs.master.ratis.storage;
 import io.oncefs.runtime.FaultHandler;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * Reports the first fault of a log that runs; once it is being closed on purpose, nothing is a
- * fault any more.
- */
+/** Reports the first fault of a running log. Faults during a deliberate shutdown are ignored. */
 public final class RaftFaults {
   private enum State {
     RUNNING,
@@ -15,21 +12,21 @@ public final class RaftFaults {
   }
 
   private final FaultHandler handler;
-  private final LogDiskSpace room;
+  private final LogDiskSpace diskSpace;
   private final AtomicReference<State> state = new AtomicReference<>(State.RUNNING);
 
-  public RaftFaults(FaultHandler handler, LogDiskSpace room) {
+  public RaftFaults(FaultHandler handler, LogDiskSpace diskSpace) {
     this.handler = handler;
-    this.room = room;
+    this.diskSpace = diskSpace;
   }
 
-  public void fatal(String what, Throwable cause) {
+  public void fatal(String message, Throwable cause) {
     if (state.compareAndSet(State.RUNNING, State.FAILED)) {
-      handler.fatal(room.isThere() ? what : what + ": " + room.remedy(), cause);
+      handler.fatal(diskSpace.hasReserve() ? message : message + ": " + diskSpace.remedy(), cause);
     }
   }
 
-  /** From now on an end is no fault. */
+  /** Marks the start of a deliberate shutdown. */
   public void closing() {
     state.compareAndSet(State.RUNNING, State.CLOSED);
   }

@@ -3,13 +3,14 @@ package io.oncefs.master.ratis.storage;
 import io.oncefs.common.Checks;
 
 /**
- * Bounds on memory and files.
+ * Limits the memory and the files of the Raft log.
  *
- * @param commandBytesMax bytes of one command
- * @param segmentBytes bytes of one file of the log; the log is purged by whole files
- * @param cachedBytes entries kept in memory for followers
- * @param pendingCommands commands waiting for a majority; more are refused as unavailable
- * @param pendingBytes their bytes, at least 1 MiB
+ * @param commandBytesMax the size limit of one command
+ * @param segmentBytes the size of a log segment; the log is purged in whole segments
+ * @param cachedBytes the size of the entries that are cached for followers
+ * @param pendingCommands the most commands that wait for a majority; further ones are refused as
+ *     unavailable
+ * @param pendingBytes the size limit of those commands together; at least 1 MiB
  */
 public record RaftSizes(
     int commandBytesMax,
@@ -35,7 +36,10 @@ public record RaftSizes(
         pendingBytes);
   }
 
-  /** Small enough for three masters in one process; the log carries metadata only. */
+  /**
+   * Returns the defaults. The log carries only metadata, so they are small enough for three masters
+   * in one process.
+   */
   public static RaftSizes standard() {
     return new RaftSizes(MIB, 8L * MIB, 16L * MIB, 4_096, 32L * MIB);
   }

@@ -11,7 +11,7 @@ final class RecoveryHints {
 
   static String format(Path directory, MasterQuorum quorum, Member self) {
     String masters =
-        String.join(",", quorum.members().stream().map(RecoveryHints::asNamed).toList());
+        String.join(",", quorum.members().stream().map(RecoveryHints::grpcAddress).toList());
     return "oncefs format master --cluster "
         + quorum.cluster()
         + " --dir "
@@ -19,15 +19,19 @@ final class RecoveryHints {
         + " --masters "
         + ShellWord.of(masters)
         + " --self "
-        + ShellWord.of(asNamed(self));
+        + ShellWord.of(grpcAddress(self));
   }
 
-  /** Command lines name a master by its gRPC port; its log listens one port above. */
-  private static String asNamed(Member member) {
+  /**
+   * Returns the gRPC address, by which command lines name a master. Its Raft port is one higher.
+   */
+  private static String grpcAddress(Member member) {
     return member.host() + ":" + (member.port() - 1);
   }
 
-  /** For a master whose state is gone: it must come back as a new member. */
+  /**
+   * Returns the command for a master that has lost its state, and so must return as a new member.
+   */
   static String replace(Path directory) {
     return "oncefs replace-master --dir " + ShellWord.of(directory.toString());
   }

@@ -25,11 +25,11 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of a group: directories {@code snapshot-TERM-INDEX} in {@code sm/}, each a
- * checkpoint of the tables.
+ * Manages the snapshots of a Raft group. Each is a checkpoint of the tables in {@code
+ * sm/snapshot-TERM-INDEX}.
  *
- * <p>A snapshot that a leader sends arrives below {@code tmp/}; then Ratis moves {@code sm} to
- * {@code sm.tmpDATE}, what arrived to {@code sm}, and deletes the former.
+ * <p>A snapshot from a leader arrives in {@code tmp/}. Ratis then renames {@code sm} to {@code
+ * sm.tmpDATE}, renames the new directory to {@code sm}, and deletes the old one.
  */
 public final class SnapshotFiles implements StateMachineStorage {
   private static final Pattern NAME = Pattern.compile("snapshot-([0-9]{1,18})-([0-9]{1,18})");
@@ -40,9 +40,9 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   private static final String CHECKSUM = ".md5";
 
-  /** A snapshot and where it is. */
+  /** Locates a snapshot in the log and on disk. */
   public record Snapshot(AppliedPosition position, Path directory) {
-    /** The cluster it is of; empty if it was made before that was written down. */
+    /** Returns the id of its cluster; empty for a snapshot of an older version. */
     public Optional<String> owner() throws IOException {
       Path owner = directory.resolve(OWNER);
       return Files.exists(owner)
@@ -51,9 +51,9 @@ public final class SnapshotFiles implements StateMachineStorage {
     }
 
     /**
-     * Has the tables hold what it does.
+     * Restores this snapshot into the tables.
      *
-     * @throws TableStoreException if it is damaged, or ends elsewhere than its name says
+     * @throws TableStoreException if it is damaged, or its position does not match its name
      */
     public void restoreTo(TableStore tables) {
       tables.restore(directory);
@@ -75,7 +75,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     this.snapshots = group.resolve("sm");
   }
 
-  /** Puts the tables as they are into a directory that is being made, as its first snapshot. */
+  /** Stores the current tables as the first snapshot of a directory that is being formatted. */
   public static void addFirst(Path group, ClusterId cluster, TableStore tables) throws IOException {
     SnapshotFiles snapshots = new SnapshotFiles(group, cluster);
     Files.createDirectories(snapshots.snapshots);
@@ -85,8 +85,8 @@ public final class SnapshotFiles implements StateMachineStorage {
     DurableFiles.forceTree(group);
   }
 
-  /** Clears away what a crash left, before Ratis looks at the directory. */
-  void tidy() throws IOException {
+  /** Cleans up after a crash. Must run before Ratis opens the directory. */
+  void cleanUp() throws IOException {
     for (Path moved : children(group)) {
       if (moved.getFileName().toString().startsWith("sm.tmp")) {
         if (Files.exists(snapshots)) {
@@ -102,7 +102,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     refresh();
   }
 
-  /** Where a snapshot is prepared; {@link #publish} completes it. */
+  /** Returns the path at which to write a new snapshot. {@link #publish} completes it. */
   public Path prepare() throws IOException {
     Path unfinished = snapshots.resolve(UNFINISHED);
     DurableFiles.deleteTree(unfinished);
@@ -124,42 +124,44 @@ public final class SnapshotFiles implements StateMachineStorage {
   }
 
   /**
-   * A snapshot begins to arrive. What is there of others never gets its rest, and Ratis would leave
-   * it there.
+   * Starts receiving a snapshot. Deletes the remains of other transfers, which can never complete
+   * and which Ratis would leave behind.
    */
-  public void arrivingAs(String requestId) throws IOException {
+  public void beginTransfer(String requestId) throws IOException {
     for (Path each : children(group.resolve("tmp"))) {
-      if (!each.equals(arrivingIn(requestId))) {
+      if (!each.equals(transferDirectory(requestId))) {
         DurableFiles.deleteTree(each);
       }
     }
   }
 
-  /** What takes the place of {@code sm} when it is complete. */
-  public Path arrivingIn(String requestId) {
+  /**
+   * Returns the directory that receives a transfer, and replaces {@code sm} when it is complete.
+   */
+  public Path transferDirectory(String requestId) {
     return group.resolve("tmp").resolve("snapshot-" + requestId);
   }
 
-  /** Forces what has arrived from a leader, before Ratis gives it its name and purges the log. */
-  public void forceArrived() throws IOException {
+  /** Syncs the files received from a leader, before Ratis renames them and purges the log. */
+  public void forceReceived() throws IOException {
     Path arrived = group.resolve("tmp");
     if (Files.exists(arrived)) {
       DurableFiles.forceTree(arrived);
     }
   }
 
-  /** Ratis has given what arrived its name. */
+  /** Makes Ratis' rename of a received snapshot durable, and reloads the latest snapshot. */
   public void arrived() throws IOException {
     DurableFiles.force(group);
     refresh();
   }
 
   /**
-   * Nothing of another cluster is ever restored.
+   * Checks that a snapshot does not belong to another cluster.
    *
-   * @throws StorageRefused if the snapshot says that it is another cluster's
+   * @throws StorageRefused if it does
    */
-  public void requireOurs(Snapshot snapshot) throws IOException {
+  public void requireSameCluster(Snapshot snapshot) throws IOException {
     Optional<String> owner = snapshot.owner();
     if (owner.isPresent() && !owner.get().equals(cluster.toString())) {
       throw new StorageRefused(
@@ -176,7 +178,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     return all().stream().findFirst();
   }
 
-  /** Looks at the directory again. */
+  /** Reloads the latest snapshot from the directory. */
   public synchronized void refresh() throws IOException {
     Optional<Snapshot> newest = newest();
     latest = newest.isPresent() ? info(newest.get()) : null;
@@ -203,7 +205,7 @@ public final class SnapshotFiles implements StateMachineStorage {
     return positionIn(path.getFileName().toString()).map(end -> new Snapshot(end, path));
   }
 
-  /** Where a snapshot of that name ends; empty if none has such a name. */
+  /** Parses the position from a snapshot's name; empty if the name is not that of a snapshot. */
   public static Optional<AppliedPosition> positionIn(String name) {
     Matcher parts = NAME.matcher(name);
     if (!parts.matches()) {
@@ -239,8 +241,8 @@ public final class SnapshotFiles implements StateMachineStorage {
 
   @Override
   public void cleanupOldSnapshots(@Nullable SnapshotRetentionPolicy policy) throws IOException {
-    int kept = policy == null ? 1 : Math.max(1, policy.getNumSnapshotsRetained());
-    for (Snapshot old : all().stream().skip(kept).toList()) {
+    int retained = policy == null ? 1 : Math.max(1, policy.getNumSnapshotsRetained());
+    for (Snapshot old : all().stream().skip(retained).toList()) {
       DurableFiles.deleteTree(old.directory());
     }
   }

@@ -5,19 +5,21 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A master's directory is not what it should be. The message names the directory, both values, and
- * the command that helps; nothing has been changed.
+ * Signals that a master's directory cannot be used. The message names the directory, the expected
+ * and actual values, and the command that fixes it. Nothing has been changed.
  */
 public final class StorageRefused extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** What is wrong with the directory. */
+  /** The problem with the directory. */
   public enum Reason {
-    /** There is nothing in it. */
+    /** The directory is empty. */
     NOT_FORMATTED,
-    /** To be formatted, but there is something in it. */
+    /** The directory to format is not empty. */
     NOT_EMPTY,
-    /** To be formatted, but it is already, with the same ids: a second run has nothing to do. */
+    /**
+     * The directory to format is already formatted with the same ids, so there is nothing to do.
+     */
     ALREADY_FORMATTED,
     META_MISSING,
     META_DAMAGED,
@@ -25,20 +27,17 @@ public final class StorageRefused extends IOException {
     OTHER_CLUSTER,
     OTHER_NODE,
     RAFT_DIRECTORY_MISSING,
-    /** Who votes cannot be read any more; guessing could let a minority decide. */
+    /** The list of voters cannot be read. Guessing it could let a minority decide. */
     VOTERS_UNKNOWN,
-    /**
-     * The tables are damaged or behind, and the snapshot they should be restored from is damaged
-     * too.
-     */
+    /** The tables are damaged or behind, and the snapshot to restore them from is damaged too. */
     SNAPSHOT_DAMAGED,
-    /** A file of the log is damaged; what comes after the damage is not trusted. */
+    /** A log segment is damaged. The entries after the damage are not trusted. */
     LOG_DAMAGED,
-    /** The tables hold entries that the log no longer has: what it promised to keep is gone. */
+    /** The tables hold entries that the log lacks, so the log has lost acknowledged entries. */
     LOG_SHORTER_THAN_TABLES,
-    /** Entries between the tables and the beginning of the log are gone. */
+    /** Entries between the tables and the start of the log are missing. */
     LOG_BEGINS_TOO_LATE,
-    /** There is no room to open the log; nothing is wrong with what is there. */
+    /** The disk is too full to open the log. The stored data is intact. */
     DISK_FULL
   }
 
@@ -92,7 +91,7 @@ public final class StorageRefused extends IOException {
     return directory;
   }
 
-  /** What should have been there, if that can be said in a word. */
+  /** Returns the expected value, or null if the problem is not a mismatch. */
   public @Nullable String expected() {
     return expected;
   }
@@ -101,7 +100,7 @@ public final class StorageRefused extends IOException {
     return found;
   }
 
-  /** A command line, with a word of advice where there is a choice. */
+  /** Returns the command that fixes the problem, with advice if there is a choice. */
   public String command() {
     return command;
   }

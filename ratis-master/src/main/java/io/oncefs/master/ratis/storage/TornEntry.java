@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Half an entry at the end of the log. Ratis fills a file with zeros before it writes entries over
- * them; when power fails during the sync of one, some of its sectors may hold it and others still
- * zeros. Ratis overlooks an entry that ends with the file, but calls this one damage.
+ * Removes a partly written entry from the end of the log. Ratis fills a file with zeros before it
+ * writes entries over them; when power fails during the sync of one, some of its sectors may hold
+ * it and others still zeros. Ratis ignores an entry that is cut off by the end of the file, but
+ * treats this one as corruption.
  *
  * <p>An entry is acknowledged only after its sync, so such an entry is removed, provided that no
  * whole entry follows it. A follower syncs several entries at once, so a power cut can also leave a
@@ -31,23 +32,23 @@ import org.slf4j.LoggerFactory;
 final class TornEntry {
   private static final Logger LOG = LoggerFactory.getLogger(TornEntry.class);
 
-  /** No disk writes less at once. */
+  /** The smallest unit that a disk writes atomically. */
   private static final int SECTOR_BYTES = 512;
 
   /**
-   * What is there of a torn entry reaches to the sector that is missing, but for so many zeros of
-   * its own. If more are before that, the entry is whole, and what it says of its length is wrong.
+   * The most zeros that a torn entry may have just before its missing sector. With more, the entry
+   * is taken to be complete, with a corrupt length field.
    */
   private static final int OWN_ZEROS_MAX = 32;
 
-  /** An entry begins with its term. */
+  /** The first byte of every entry, which is the Protobuf tag of its term. */
   private static final byte TERM_TAG = 1 << 3;
 
   private static final int VARINT_BITS = 7;
 
   private final byte[] file;
 
-  /** Behind the last byte that is not zero. */
+  /** The offset after the last non-zero byte. */
   private final int written;
 
   private TornEntry(byte[] file) {
@@ -59,9 +60,9 @@ final class TornEntry {
     this.written = end;
   }
 
-  /** Removes it from the file of the log that was written last, if there is one. */
-  static void cut(Path file) throws IOException {
-    OptionalInt begin = in(Files.readAllBytes(file));
+  /** Truncates the last log segment before its torn entry, if it has one. */
+  static void truncate(Path file) throws IOException {
+    OptionalInt begin = find(Files.readAllBytes(file));
     if (begin.isPresent()) {
       LOG.warn(
           "{} ends with a partly written entry, as after a power failure: removing the entry",
@@ -73,24 +74,27 @@ final class TornEntry {
     }
   }
 
-  /** Where it begins; empty if there is none, whatever else may be wrong with the file. */
-  static OptionalInt in(byte[] file) {
+  /**
+   * Returns the offset of the torn entry; empty if there is none, even if the file has other
+   * damage.
+   */
+  static OptionalInt find(byte[] file) {
     return new TornEntry(file).begin();
   }
 
   private OptionalInt begin() {
     Frame next = frameAt(SegmentedRaftLogFormat.getHeaderLength());
-    while (isWhole(next)) {
+    while (isIntact(next)) {
       next = frameAt((int) next.end);
     }
     return next.begin < written && isTorn(next) ? OptionalInt.of(next.begin) : OptionalInt.empty();
   }
 
   /**
-   * An entry as its length says, which may be wrong.
+   * Delimits an entry according to its length field, which may be wrong.
    *
-   * @param body behind the length
-   * @param end behind the checksum
+   * @param body the offset after the length field
+   * @param end the offset after the checksum
    */
   private record Frame(int begin, int body, long end) {}
 
@@ -108,7 +112,7 @@ final class TornEntry {
     return new Frame(begin, body, Long.MAX_VALUE);
   }
 
-  private boolean isWhole(Frame frame) {
+  private boolean isIntact(Frame frame) {
     if (frame.end > file.length || file[frame.body] != TERM_TAG) {
       return false;
     }
@@ -118,11 +122,11 @@ final class TornEntry {
     return (int) checksum.getValue() == ByteBuffer.wrap(file).getInt(checksumAt);
   }
 
-  /** Whether a sector of it is missing, and nothing whole is behind that. */
+  /** Whether a sector of the entry is missing, and no intact entry follows that sector. */
   private boolean isTorn(Frame entry) {
     for (int from = entry.begin; from < Math.min(entry.end, file.length); from = nextSector(from)) {
       if (isMissing(from, entry.begin)) {
-        return !isAnyWholeFrom(nextSector(from));
+        return !hasIntactEntryFrom(nextSector(from));
       }
     }
     return false;
@@ -146,9 +150,9 @@ final class TornEntry {
     return true;
   }
 
-  private boolean isAnyWholeFrom(int from) {
+  private boolean hasIntactEntryFrom(int from) {
     for (int i = from; i < written; i++) {
-      if (isWhole(frameAt(i))) {
+      if (isIntact(frameAt(i))) {
         return true;
       }
     }

@@ -10,14 +10,17 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * The file in which Ratis keeps the term a master is in and whom it voted for. A full disk leaves
- * it empty: Ratis gives it its name also when it could not be written. A master must not vote twice
- * in one term (Raft, section 5.2), so one that forgot its vote goes on in a term that is so late
- * that it never voted there.
+ * Guards the file in which Ratis stores a master's term and vote. A full disk leaves it empty,
+ * because Ratis renames the new file even if the write failed. A master must not vote twice in one
+ * term (Raft paper, section 5.2), so one that has lost its vote continues in a term so high that it
+ * cannot have voted in it.
  */
 public record VoteFile(Path file) {
-  /** More elections than there are between two entries of a log; 2^31 such losses fit. */
-  private static final long TERMS_LEFT_OUT = 1L << 32;
+  /**
+   * Exceeds the number of elections between two log entries, and still leaves room for 2^31 such
+   * losses.
+   */
+  private static final long TERMS_SKIPPED = 1L << 32;
 
   public static VoteFile in(Path raftGroup) {
     return new VoteFile(raftGroup.resolve("current").resolve("raft-meta"));
@@ -35,8 +38,11 @@ public record VoteFile(Path file) {
     }
   }
 
-  /** Ratis syncs a new file and renames it, but not the directory: a power cut would undo that. */
-  public void forceName() throws IOException {
+  /**
+   * Syncs the file's directory. Ratis syncs and renames a new file, but a power failure could undo
+   * the rename.
+   */
+  public void forceDirectory() throws IOException {
     DurableFiles.forceParent(file);
   }
 
@@ -52,12 +58,12 @@ public record VoteFile(Path file) {
   }
 
   /**
-   * Begins anew where no vote was given.
+   * Replaces the file with one for a term in which this master has never voted.
    *
-   * @param term of the last entry this master has
+   * @param term the term of this master's last entry
    */
   void renew(long term) throws IOException {
-    String text = "term=" + (term + TERMS_LEFT_OUT) + "\nvotedFor=\n";
+    String text = "term=" + (term + TERMS_SKIPPED) + "\nvotedFor=\n";
     DurableFiles.write(file, text.getBytes(StandardCharsets.ISO_8859_1));
   }
 }

@@ -18,14 +18,14 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * The file in which Ratis keeps who votes, as of the last change it applied. Ratis overlooks one
- * that is missing or cannot be read, and goes on with those the cluster began with: replaced
- * masters would count again. It also goes on when it could not write the file, which then is empty
- * or says what was true before. So there is a copy, without which the node does not go on.
+ * Guards the file in which Ratis stores the voters as of the last applied change. If the file is
+ * missing or unreadable, Ratis falls back to the initial voters, so replaced masters would count
+ * again. Ratis also continues after a failed write, which leaves the file empty or outdated. This
+ * class therefore keeps a copy, and the node stops if that cannot be written.
  *
- * @param enclosed those that came with the last snapshot from a leader, if any has
+ * @param inSnapshot the voters that came with the last snapshot from a leader, if there was one
  */
-public record VotersFile(Path file, Path copy, Path enclosed) {
+public record VotersFile(Path file, Path copy, Path inSnapshot) {
   private static final String NAME = "voters";
 
   public static VotersFile in(Path raftGroup) {
@@ -35,19 +35,22 @@ public record VotersFile(Path file, Path copy, Path enclosed) {
         raftGroup.resolve("sm").resolve(NAME));
   }
 
-  /** Puts them into the directory in which a snapshot arrives: both take effect with one rename. */
-  public static void enclose(Path arriving, LogEntryProto voters) throws IOException {
+  /**
+   * Writes the voters into the directory of an incoming snapshot, so that one rename makes both
+   * effective.
+   */
+  public static void writeIntoSnapshot(Path arriving, LogEntryProto voters) throws IOException {
     Files.write(Files.createDirectories(arriving).resolve(NAME), voters.toByteArray());
   }
 
-  /** Begins with one master as the only voter, as of that position. */
+  /** Writes one master as the only voter at this position. */
   public void write(MasterIdentity only, AppliedPosition position) throws IOException {
     RaftPeer peer =
         RaftPeer.newBuilder().setId(only.node().value()).setAddress(only.address()).build();
     write(Stream.of(peer), position);
   }
 
-  /** Begins with these voters as of that position. */
+  /** Writes these voters as of this position. */
   public void write(List<Member> voters, AppliedPosition position) throws IOException {
     write(voters.stream().map(Member::peer), position);
   }
@@ -67,26 +70,27 @@ public record VotersFile(Path file, Path copy, Path enclosed) {
         .build();
   }
 
-  /** Copies what Ratis has written, or should have. */
-  public void keep(long term, long index, RaftConfigurationProto configuration) throws IOException {
+  /** Updates the copy with a configuration that Ratis has written, or should have written. */
+  public void updateCopy(long term, long index, RaftConfigurationProto configuration)
+      throws IOException {
     LogEntryProto entry = entry(term, index, configuration);
     if (!read(copy).equals(Optional.of(entry))) {
       DurableFiles.write(copy, entry.toByteArray());
     }
   }
 
-  /** Puts later ones in the place of a file that was not written, before Ratis reads it. */
-  void mend() throws IOException {
-    for (Path each : List.of(copy, enclosed)) {
-      Optional<LogEntryProto> kept = read(each);
+  /** Replaces a missing or outdated file with the newest copy, before Ratis reads it. */
+  void repair() throws IOException {
+    for (Path each : List.of(copy, inSnapshot)) {
+      Optional<LogEntryProto> stored = read(each);
       long index = read(file).map(LogEntryProto::getIndex).orElse(-1L);
-      if (kept.isPresent() && kept.get().getIndex() > index) {
-        DurableFiles.write(file, kept.get().toByteArray());
+      if (stored.isPresent() && stored.get().getIndex() > index) {
+        DurableFiles.write(file, stored.get().toByteArray());
       }
     }
   }
 
-  /** What one of them says; empty if that is nothing. */
+  /** Reads one of the files; empty if it is missing, damaged or lists no voter. */
   private static Optional<LogEntryProto> read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
@@ -99,12 +103,12 @@ public record VotersFile(Path file, Path copy, Path enclosed) {
     }
   }
 
-  /** Whether this master was among them, as any of these or the log says. */
-  boolean everNamed(NodeId master, Path log) throws IOException {
+  /** Whether any of the files, or the log, lists this master as a voter. */
+  boolean everListed(NodeId master, Path log) throws IOException {
     List<LogEntryProto> changes = new ArrayList<>();
     read(file).ifPresent(changes::add);
     read(copy).ifPresent(changes::add);
-    read(enclosed).ifPresent(changes::add);
+    read(inSnapshot).ifPresent(changes::add);
     LogRange.read(
         log,
         entry -> {
@@ -117,7 +121,7 @@ public record VotersFile(Path file, Path copy, Path enclosed) {
         .anyMatch(each -> each.getId().toStringUtf8().equals(master.value()));
   }
 
-  /** For a directory that has applied something, and so must have it. */
+  /** Checks that the file is readable, as it must be in a directory that has applied an entry. */
   void require(Path directory) throws IOException {
     if (read(file).isEmpty()) {
       throw new StorageRefused(

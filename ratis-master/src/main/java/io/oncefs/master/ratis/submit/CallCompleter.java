@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Completes calls that log no command, and translates their failures with {@link RatisFailures}.
  *
- * @param loop where the calls are completed; see {@code LogLoops#answers}
+ * @param loop where the calls are completed; see {@code LogLoops#completions}
  */
 public record CallCompleter(NodeId self, RaftServer.Division division, Executor loop) {
-  /** Names the leader, if this node knows one. */
+  /** Returns an exception that names the leader, if this node knows one. */
   public NotLeader notLeader() {
     return RatisFailures.notLeader(self, division.getInfo().getLeaderId());
   }
 
   public CompletableFuture<Void> done(CompletableFuture<RaftClientReply> replied) {
-    return of(replied.thenApply(CallCompleter::nothing));
+    return of(replied.thenApply(CallCompleter::discard));
   }
 
-  private static @Nullable Void nothing(RaftClientReply reply) {
+  private static @Nullable Void discard(RaftClientReply reply) {
     return null;
   }
 
@@ -31,8 +31,8 @@ public record CallCompleter(NodeId self, RaftServer.Division division, Executor 
     return on(loop, replied);
   }
 
-  /** On the thread that completes it, which must hold no lock. */
-  public CompletableFuture<Void> atOnce(CompletableFuture<Void> replied) {
+  /** Completes the call on the thread that delivers the reply, which must hold no lock. */
+  public CompletableFuture<Void> inline(CompletableFuture<Void> replied) {
     return on(Runnable::run, replied);
   }
 

@@ -22,7 +22,7 @@ public final class CommandBatch {
 
   private CommandBatch() {}
 
-  /** What one more part adds to an entry. */
+  /** Returns the bytes that one more part adds to an entry. */
   static int costOf(byte[] part) {
     return Integer.BYTES + part.length;
   }
@@ -40,16 +40,16 @@ public final class CommandBatch {
   }
 
   /**
-   * Applies the commands of an entry in order, which is the one way to apply an entry.
+   * Applies the commands of an entry in order. Every entry must be applied through this method.
    *
-   * @return their answers, as one
+   * @return their results, encoded as one reply
    */
   public static byte[] apply(CommandApplier applier, AppliedPosition position, byte[] entry) {
-    List<byte[]> answers = new ArrayList<>();
+    List<byte[]> results = new ArrayList<>();
     for (byte[] each : read(entry)) {
-      answers.add(applier.apply(position, each));
+      results.add(applier.apply(position, each));
     }
-    return write(answers);
+    return write(results);
   }
 
   static List<byte[]> read(byte[] entry) {

@@ -11,9 +11,11 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.jspecify.annotations.Nullable;
 
-/** Sends what was submitted, an entry at a time, and gives each command of it its answer. */
+/**
+ * Sends the submitted commands to Ratis, one entry at a time, and delivers each command's result.
+ */
 public final class EntrySender {
-  /** Puts an entry into the log. */
+  /** Appends an entry to the log. */
   public interface Log {
     CompletableFuture<RaftClientReply> write(long callId, byte[] entry);
   }
@@ -22,65 +24,66 @@ public final class EntrySender {
   private final SubmissionQueue submissions;
   private final LongSupplier callIds;
   private final Log log;
-  private final EventLoop answers;
+  private final EventLoop completions;
   private final Clock clock;
   private final FaultHandler faults;
 
   /**
-   * Sends nothing yet.
-   *
-   * @param answers where answers are given
+   * @param completions the event loop on which results are delivered
    */
   public EntrySender(
       NodeId self,
       SubmissionQueue submissions,
       LongSupplier callIds,
       Log log,
-      EventLoop answers,
+      EventLoop completions,
       Clock clock,
       FaultHandler faults) {
     this.self = self;
     this.submissions = submissions;
     this.callIds = callIds;
     this.log = log;
-    this.answers = answers;
+    this.completions = completions;
     this.clock = clock;
     this.faults = faults;
   }
 
-  /** Sends the next entry if it is to be sent now; on any thread. */
+  /** Sends the next entry if one is ready. Thread-safe. */
   public void sendNext() {
     Submission submission = submissions.next(clock.nanos(), callIds);
     if (submission != null) {
       var unused =
           log.write(submission.callId(), submission.entry())
               .whenCompleteAsync(
-                  (reply, failure) -> settleOrEnd(submission, reply, failure), answers);
+                  (reply, failure) -> completeOrStop(submission, reply, failure), completions);
     }
   }
 
-  /** A future keeps to itself what is thrown here: neither the loop nor any caller would know. */
-  private void settleOrEnd(
+  /**
+   * Delivers the results, and stops the node if that throws. The future would otherwise swallow the
+   * exception.
+   */
+  private void completeOrStop(
       Submission submission, RaftClientReply reply, @Nullable Throwable failure) {
     try {
-      settle(submission, reply, failure);
-    } catch (RuntimeException | Error broken) {
-      submission.fail(new SubmitOutcomeUnknown("the results of a log entry were lost", broken));
+      complete(submission, reply, failure);
+    } catch (RuntimeException | Error unexpected) {
+      submission.fail(new SubmitOutcomeUnknown("the results of a log entry were lost", unexpected));
       submissions.abandonAll();
-      faults.fatal("cannot deliver the results of a log entry", broken);
+      faults.fatal("cannot deliver the results of a log entry", unexpected);
     }
   }
 
-  private void settle(Submission submission, RaftClientReply reply, @Nullable Throwable failure) {
-    long patienceNanos = submissions.end(submission, clock.nanos());
-    if (patienceNanos > 0) {
-      answers.after(patienceNanos, this::sendNext);
+  private void complete(Submission submission, RaftClientReply reply, @Nullable Throwable failure) {
+    long lingerNanos = submissions.end(submission, clock.nanos());
+    if (lingerNanos > 0) {
+      completions.after(lingerNanos, this::sendNext);
     } else {
       sendNext();
     }
     if (failure == null) {
-      byte[] given = reply.getMessage().getContent().toByteArray();
-      submission.answer(given.length == 0 ? List.of() : CommandBatch.read(given));
+      byte[] results = reply.getMessage().getContent().toByteArray();
+      submission.answer(results.length == 0 ? List.of() : CommandBatch.read(results));
     } else {
       submission.fail(RatisFailures.ofSubmission(self, submission, failure));
     }

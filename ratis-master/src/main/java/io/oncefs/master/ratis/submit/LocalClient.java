@@ -23,30 +23,30 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the server in this process, without a connection and without making the caller wait. A
- * refusal, which Ratis gives as a reply, as a failed future or as an exception, is a failed future
- * here.
+ * Calls the Ratis server in this process, without a connection and without blocking the caller.
+ * Ratis reports a refusal as a reply, a failed future or an exception. This class turns each into a
+ * failed future.
  */
 public final class LocalClient {
   private static final long SNAPSHOT_GAP_MIN = 1;
 
-  private final ClientId ourselves;
+  private final ClientId clientId;
   private final RaftPeerId self;
   private final RaftGroupId group;
   private final RaftServer server;
 
-  /** The server would hand each to a thread of its own, and wait for that to call the division. */
+  /** Calls the division directly. The server would pass each request to another thread first. */
   private final RaftClientAsynchronousProtocol requests;
 
   private final long timeoutMs;
   private final Executor calls;
-  private final Map<Long, CompletableFuture<RaftClientReply>> open = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<RaftClientReply>> pending = new ConcurrentHashMap<>();
   private final AtomicLong callNumbers = new AtomicLong();
   private final AtomicLong callIds = new AtomicLong();
 
   public LocalClient(
-      ClientId ourselves, RaftServer.Division division, long timeoutMs, Executor calls) {
-    this.ourselves = ourselves;
+      ClientId clientId, RaftServer.Division division, long timeoutMs, Executor calls) {
+    this.clientId = clientId;
     this.self = division.getId();
     this.group = division.getMemberId().getGroupId();
     this.server = division.getRaftServer();
@@ -73,7 +73,7 @@ public final class LocalClient {
       long callId, RaftClientRequest.Type type, Message message) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
-            .setClientId(ourselves)
+            .setClientId(clientId)
             .setServerId(self)
             .setGroupId(group)
             .setCallId(callId)
@@ -83,25 +83,28 @@ public final class LocalClient {
     return call(() -> requests.submitClientRequestAsync(request));
   }
 
-  /** With no target, whoever wins the next election. */
+  /** Transfers leadership. With a null target, the leader steps down and an election follows. */
   public CompletableFuture<RaftClientReply> transfer(@Nullable NodeId target) {
     RaftPeerId peer = target == null ? null : RaftPeerId.valueOf(target.value());
     var request =
-        new TransferLeadershipRequest(ourselves, self, group, nextCallId(), peer, timeoutMs);
+        new TransferLeadershipRequest(clientId, self, group, nextCallId(), peer, timeoutMs);
     return call(() -> server.transferLeadershipAsync(request));
   }
 
   public CompletableFuture<RaftClientReply> snapshot() {
     var request =
         SnapshotManagementRequest.newCreate(
-            ourselves, self, group, nextCallId(), timeoutMs, SNAPSHOT_GAP_MIN);
+            clientId, self, group, nextCallId(), timeoutMs, SNAPSHOT_GAP_MIN);
     return call(() -> server.snapshotManagementAsync(request));
   }
 
-  /** Answers when who joins has caught up and the change is committed, or has failed. */
+  /**
+   * Changes the voters. Completes when any joining master has caught up and the change is
+   * committed.
+   */
   public CompletableFuture<RaftClientReply> change(VoterChange change) {
     var request =
-        new SetConfigurationRequest(ourselves, self, group, nextCallId(), change.arguments());
+        new SetConfigurationRequest(clientId, self, group, nextCallId(), change.arguments());
     return call(() -> server.setConfigurationAsync(request));
   }
 
@@ -112,15 +115,15 @@ public final class LocalClient {
   private CompletableFuture<RaftClientReply> call(Call call) {
     CompletableFuture<RaftClientReply> result = new CompletableFuture<>();
     long number = callNumbers.incrementAndGet();
-    open.put(number, result);
+    pending.put(number, result);
     calls.execute(
         () -> {
           var unused =
               run(call)
                   .whenComplete(
                       (reply, failure) -> {
-                        open.remove(number);
-                        settle(result, reply, failure);
+                        pending.remove(number);
+                        complete(result, reply, failure);
                       });
         });
     return result;
@@ -134,7 +137,7 @@ public final class LocalClient {
     }
   }
 
-  private static void settle(
+  private static void complete(
       CompletableFuture<RaftClientReply> result,
       RaftClientReply reply,
       @Nullable Throwable failure) {
@@ -146,9 +149,9 @@ public final class LocalClient {
     }
   }
 
-  /** Fails what waits; the server is closed and will not answer. */
+  /** Fails all pending calls, because the server is closed. */
   public void end(Throwable reason) {
-    open.values().forEach(result -> result.completeExceptionally(reason));
-    open.clear();
+    pending.values().forEach(result -> result.completeExceptionally(reason));
+    pending.clear();
   }
 }

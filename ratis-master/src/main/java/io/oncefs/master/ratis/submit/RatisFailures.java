@@ -26,7 +26,7 @@ final class RatisFailures {
         : ofRefusal(self, cause);
   }
 
-  /** For calls that change nothing. */
+  /** Translates the failure of a call that logged nothing. */
   static LogException ofRefusal(NodeId self, Throwable failure) {
     Throwable cause = unwrapped(failure);
     if (cause instanceof NotLeaderException notLeader) {

@@ -4,13 +4,16 @@ import io.oncefs.master.log.SubmitOutcomeUnknown;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Commands on their way in one entry, and whether that may be in the log already. */
+/**
+ * Holds the commands of one entry in flight, and tracks whether that entry may already be in the
+ * log.
+ */
 final class Submission {
   private final long callId;
   private final List<Waiting> commands;
   private volatile boolean appended;
 
-  /** A command and who waits for its answer. */
+  /** Holds a command and the future of its result. */
   static final class Waiting {
     private final byte[] command;
     private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
@@ -50,16 +53,16 @@ final class Submission {
   }
 
   /**
-   * Gives each command its answer. There are fewer when this node did not apply the entry itself,
-   * because it was ended, or had it from a snapshot: then nobody knows them any more.
+   * Completes each command with its result. Results are missing if this node did not apply the
+   * entry itself, because it was stopped or installed a snapshot. The outcome is then unknown.
    */
-  void answer(List<byte[]> answers) {
-    if (answers.size() != commands.size()) {
+  void answer(List<byte[]> results) {
+    if (results.size() != commands.size()) {
       fail(new SubmitOutcomeUnknown("the entry was not applied here", null));
       return;
     }
     for (int i = 0; i < commands.size(); i++) {
-      commands.get(i).answer().complete(answers.get(i));
+      commands.get(i).answer().complete(results.get(i));
     }
   }
 
@@ -71,7 +74,7 @@ final class Submission {
     appended = true;
   }
 
-  /** False means: certainly not in this log, nor in any other. */
+  /** Whether the entry may be in a log. If false, it is certainly in no master's log. */
   boolean mayBeLogged() {
     return appended;
   }

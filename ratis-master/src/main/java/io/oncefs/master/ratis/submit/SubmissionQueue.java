@@ -19,35 +19,36 @@ import org.jspecify.annotations.Nullable;
  * hundred.
  *
  * <p>A caller that gets a reply usually submits again soon. So the next entry waits for as many
- * commands as there were before, but at most for 1/{@link #COMPANY_PARTS} of the time that the last
- * entry took. Without this wait, synchronous callers split into two groups that alternate.
+ * commands as there were before, but at most for 1/{@link #LINGER_DIVISOR} of the time that the
+ * last entry took. Without this wait, synchronous callers split into two groups that alternate.
  *
  * <p>Ratis throws the same exception for an entry that it refused and for one that it logged and
  * then lost track of. The queue records each append to tell the two apart.
  */
 public final class SubmissionQueue {
   private static final int COMMANDS_PER_ENTRY_MAX = 128;
-  private static final int COMPANY_PARTS = 8;
-  private static final long COMPANY_NANOS_MAX = 1_000_000L;
+  private static final int LINGER_DIVISOR = 8;
+  private static final long LINGER_NANOS_MAX = 1_000_000L;
 
   private final int entryBytesMax;
   private final int commandsMax;
   private final long bytesMax;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
-  private @Nullable Submission open;
+  private @Nullable Submission inFlight;
   private long bytes;
   private long sentNanos;
 
-  /** How many the next entry waits for, and until when. */
-  private int company;
+  /** The number of commands that the next entry waits for, until {@link #lingerUntilNanos}. */
+  private int expectedCommands;
 
-  private long companyUntilNanos;
+  private long lingerUntilNanos;
   private boolean abandoned;
 
   /**
-   * @param entryBytesMax of several commands together; one alone may be as large as it likes
-   * @param commandsMax that wait or are on their way; more are refused as unavailable
-   * @param bytesMax of them
+   * @param entryBytesMax the size limit of a batch; a single command may be larger
+   * @param commandsMax the most commands that are queued or in flight; further ones are refused as
+   *     unavailable
+   * @param bytesMax the size limit of those commands together
    */
   public SubmissionQueue(int entryBytesMax, int commandsMax, long bytesMax) {
     this.entryBytesMax = entryBytesMax;
@@ -55,7 +56,7 @@ public final class SubmissionQueue {
     this.bytesMax = bytesMax;
   }
 
-  /** Takes a command; {@link #next} says when it is to be sent. */
+  /** Queues a command. {@link #next} decides when it is sent. */
   public CompletableFuture<byte[]> add(byte[] command) {
     synchronized (this) {
       String refusal = refusal(command);
@@ -79,72 +80,76 @@ public final class SubmissionQueue {
   }
 
   /**
-   * What is to be sent now; null if nothing waits, or an entry is on its way, or it is better to
-   * wait for company: {@link #end} said for how long.
+   * Returns the next entry to send. Returns null if the queue is empty, an entry is in flight, or
+   * the queue is lingering for more commands, for as long as {@link #end} said.
    */
   synchronized @Nullable Submission next(long nowNanos, LongSupplier callIds) {
-    if (open != null || waiting.isEmpty() || waitsForCompany(nowNanos)) {
+    if (inFlight != null || waiting.isEmpty() || isLingering(nowNanos)) {
       return null;
     }
-    company = 0;
+    expectedCommands = 0;
     sentNanos = nowNanos;
     List<Waiting> taken = new ArrayList<>();
-    int together = 0;
+    int batchBytes = 0;
     Waiting first = waiting.peek();
     while (first != null
         && taken.size() < COMMANDS_PER_ENTRY_MAX
-        && (taken.isEmpty() || together + CommandBatch.costOf(first.command()) <= entryBytesMax)) {
-      together += CommandBatch.costOf(first.command());
+        && (taken.isEmpty()
+            || batchBytes + CommandBatch.costOf(first.command()) <= entryBytesMax)) {
+      batchBytes += CommandBatch.costOf(first.command());
       taken.add(waiting.remove());
       first = waiting.peek();
     }
     Submission submission = new Submission(callIds.getAsLong(), taken);
-    open = submission;
+    inFlight = submission;
     return submission;
   }
 
-  private boolean waitsForCompany(long nowNanos) {
-    return waiting.size() < company && bytes < entryBytesMax && companyUntilNanos - nowNanos > 0;
+  private boolean isLingering(long nowNanos) {
+    return waiting.size() < expectedCommands
+        && bytes < entryBytesMax
+        && lingerUntilNanos - nowNanos > 0;
   }
 
   synchronized int count() {
-    Submission sent = open;
+    Submission sent = inFlight;
     return waiting.size() + (sent == null ? 0 : sent.size());
   }
 
-  /** Called before the entry is put into the log. */
+  /** Records that Ratis is about to append the entry to the log. */
   public synchronized void appending(long callId) {
-    Submission sent = open;
+    Submission sent = inFlight;
     if (sent != null && sent.callId() == callId) {
       sent.markAppended();
     }
   }
 
   /**
-   * It was answered, or failed.
+   * Ends a submission that has succeeded or failed.
    *
-   * @return after how many nanoseconds {@link #next} is to be asked at the latest; 0 for now
+   * @return the nanoseconds after which {@link #next} must be called at the latest; 0 to call it
+   *     now
    */
   synchronized long end(Submission submission, long nowNanos) {
-    if (open != submission) {
+    if (inFlight != submission) {
       return 0;
     }
-    open = null;
+    inFlight = null;
     bytes -= submission.commandBytes();
-    long patience = Math.min((nowNanos - sentNanos) / COMPANY_PARTS, COMPANY_NANOS_MAX);
-    company = Math.min(submission.size() + waiting.size(), COMMANDS_PER_ENTRY_MAX);
-    companyUntilNanos = nowNanos + patience;
-    return company > 1 && waitsForCompany(nowNanos) ? patience : 0;
+    long lingerNanos = Math.min((nowNanos - sentNanos) / LINGER_DIVISOR, LINGER_NANOS_MAX);
+    expectedCommands = Math.min(submission.size() + waiting.size(), COMMANDS_PER_ENTRY_MAX);
+    lingerUntilNanos = nowNanos + lingerNanos;
+    return expectedCommands > 1 && isLingering(nowNanos) ? lingerNanos : 0;
   }
 
-  /** The log is gone: nobody will answer any more. */
+  /** Fails all commands, because the log is closed. */
   public void abandonAll() {
     Submission sent;
     List<Waiting> unsent;
     synchronized (this) {
       abandoned = true;
-      sent = open;
-      open = null;
+      sent = inFlight;
+      inFlight = null;
       unsent = List.copyOf(waiting);
       waiting.clear();
     }

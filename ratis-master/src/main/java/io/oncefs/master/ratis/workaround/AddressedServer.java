@@ -47,14 +47,14 @@ final class AddressedServer {
   private AddressedServer() {}
 
   /**
-   * Passes on what is addressed to the server.
+   * Returns a proxy that forwards only the requests that are addressed to the server.
    *
-   * @param intake takes entries, snapshots and elections; asked for when one comes
-   * @param readIndex answers a request for a read index in its own way
+   * @param serializer handles entries, snapshots and elections; resolved when a request arrives
+   * @param readIndex handles requests for a read index
    */
   static RaftServer of(
       RaftServer server,
-      Supplier<RaftRpcSerializer> intake,
+      Supplier<RaftRpcSerializer> serializer,
       Function<ReadIndexRequestProto, CompletableFuture<ReadIndexReplyProto>> readIndex) {
     return (RaftServer)
         Proxy.newProxyInstance(
@@ -69,30 +69,31 @@ final class AddressedServer {
               Object first = Proxies.first(arguments);
               RaftRpcRequestProto header = header(first);
               if (first == null || header == null) {
-                return Proxies.passOn(server, method, arguments);
+                return Proxies.delegate(server, method, arguments);
               }
-              requireOurs(server.getId(), header);
-              return first instanceof ReadIndexRequestProto asked
-                  ? readIndex.apply(asked)
-                  : take(intake.get(), first);
+              requireRecipient(server.getId(), header);
+              return first instanceof ReadIndexRequestProto readRequest
+                  ? readIndex.apply(readRequest)
+                  : dispatch(serializer.get(), first);
             });
   }
 
-  /** Returns what the method does by which gRPC's service hands in such a request. */
+  /** Dispatches a request, and returns the type of result that the intercepted method declares. */
   @SuppressWarnings("FutureReturnValueIgnored")
-  private static Object take(RaftRpcSerializer intake, Object request) throws IOException {
+  private static Object dispatch(RaftRpcSerializer serializer, Object request) throws IOException {
     if (request instanceof AppendEntriesRequestProto append) {
-      return intake.append(append);
+      return serializer.append(append);
     }
     if (request instanceof RequestVoteRequestProto vote) {
-      return intake.vote(vote);
+      return serializer.vote(vote);
     }
     return request instanceof InstallSnapshotRequestProto snapshot
-        ? intake.install(snapshot)
-        : intake.stand((StartLeaderElectionRequestProto) request);
+        ? serializer.install(snapshot)
+        : serializer.startElection((StartLeaderElectionRequestProto) request);
   }
 
-  private static void requireOurs(RaftPeerId self, RaftRpcRequestProto header) throws IOException {
+  private static void requireRecipient(RaftPeerId self, RaftRpcRequestProto header)
+      throws IOException {
     if (!header.getReplyId().equals(self.toByteString())) {
       throw new IOException("this is " + self + ", not " + RaftPeerId.valueOf(header.getReplyId()));
     }

@@ -28,11 +28,11 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * RaftRpcSerializerTest} tests the guard.
  */
 record AppendEntriesGuard(RaftServer.Division division) {
-  CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request)
+  CompletableFuture<AppendEntriesReplyProto> handle(AppendEntriesRequestProto request)
       throws IOException {
     int count = request.getEntriesCount();
     if (count == 0) {
-      // Without a previous entry nothing is known to be the same in both logs.
+      // Without a previous entry, no prefix is known to match the leader's log.
       return append(request.hasPreviousLog() ? request : uncommitted(request));
     }
     RaftLog log = division.getRaftLog();
@@ -43,14 +43,18 @@ record AppendEntriesGuard(RaftServer.Division division) {
     return log.contains(last) ? confirm(request, last) : overwrite(request);
   }
 
-  /** The log has them all: Ratis is asked only whether their sender leads. */
+  /**
+   * Handles entries that the log already has. Ratis gets only a heartbeat, to check that their
+   * sender leads.
+   */
   private CompletableFuture<AppendEntriesReplyProto> confirm(
       AppendEntriesRequestProto request, TermIndex last) throws IOException {
     return append(request.toBuilder().clearEntries().setPreviousLog(last.toProto()).build())
         .thenApply(
-            heard -> {
-              AppendEntriesReplyProto.Builder reply = heard.toBuilder().setIsHearbeat(false);
-              if (heard.getResult() == AppendResult.SUCCESS) {
+            heartbeatReply -> {
+              AppendEntriesReplyProto.Builder reply =
+                  heartbeatReply.toBuilder().setIsHearbeat(false);
+              if (heartbeatReply.getResult() == AppendResult.SUCCESS) {
                 reply.setMatchIndex(last.getIndex()).setNextIndex(last.getIndex() + 1);
               }
               return reply.build();
@@ -58,13 +62,14 @@ record AppendEntriesGuard(RaftServer.Division division) {
   }
 
   /**
-   * Truncating the log takes away the configurations that came with the request; the second time
-   * there is nothing to truncate. Neither commits: Ratis refuses entries that are committed.
+   * Sends the request twice. Truncating the log drops the configurations in the request, and the
+   * second attempt has nothing to truncate. Neither attempt commits, because Ratis refuses entries
+   * that are committed.
    */
   private CompletableFuture<AppendEntriesReplyProto> overwrite(AppendEntriesRequestProto request)
       throws IOException {
     AppendEntriesRequestProto withoutCommit = uncommitted(request);
-    return append(withoutCommit).thenCombine(append(withoutCommit), (stored, again) -> stored);
+    return append(withoutCommit).thenCombine(append(withoutCommit), (stored, repeated) -> stored);
   }
 
   private static AppendEntriesRequestProto uncommitted(AppendEntriesRequestProto request) {

@@ -29,30 +29,30 @@ public final class BoundedClose {
   private BoundedClose() {}
 
   /**
-   * Returns when it is closed, or when the time is over and the rest may be left: without a bound
-   * as long as it may not.
+   * Returns once the resource is closed, or the timeout has passed and the remainder may be
+   * abandoned. It waits indefinitely while the remainder may not be abandoned.
    *
-   * @param thread closes; nobody else uses it
-   * @param rest whether only what nobody needs is open still
+   * @param thread a dedicated event loop that does the closing
+   * @param mayAbandon whether everything that matters is closed
    */
   public static void close(
-      EventLoop thread, Closeable closed, BooleanSupplier rest, Duration bound) {
+      EventLoop thread, Closeable resource, BooleanSupplier mayAbandon, Duration timeout) {
     CompletableFuture<Void> closing =
-        CompletableFuture.runAsync(() -> closeUnchecked(closed), thread);
+        CompletableFuture.runAsync(() -> closeUnchecked(resource), thread);
     boolean interrupted = false;
     try {
       while (!closing.isDone()) {
         try {
-          closing.get(bound.toMillis(), TimeUnit.MILLISECONDS);
+          closing.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException late) {
-          if (rest.getAsBoolean()) {
+          if (mayAbandon.getAsBoolean()) {
             LOG.warn(
                 "the Raft log is closed, but a connection is still open after {}; it closes when"
                     + " this process exits",
-                bound);
+                timeout);
             return;
           }
-        } catch (InterruptedException again) {
+        } catch (InterruptedException interruption) {
           interrupted = true;
         }
       }
@@ -66,9 +66,9 @@ public final class BoundedClose {
     }
   }
 
-  private static void closeUnchecked(Closeable closed) {
+  private static void closeUnchecked(Closeable resource) {
     try {
-      closed.close();
+      resource.close();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

@@ -27,7 +27,10 @@ public final class CheckQuorum {
     this.silenceMaxMs = silenceMax.toMillis();
   }
 
-  /** True for a leader only, and not before it had time to hear anything. */
+  /**
+   * Whether this node leads and has lost contact with a majority. Returns false until it has led
+   * long enough to tell.
+   */
   public boolean isLost() {
     RoleInfoProto role = RoleReader.of(division.getInfo());
     if (!role.hasLeaderInfo() || role.getRoleElapsedTimeMs() <= silenceMaxMs) {
@@ -37,11 +40,11 @@ public final class CheckQuorum {
         division.getRaftConf().getCurrentPeers().stream()
             .map(RaftPeer::getId)
             .collect(Collectors.toSet());
-    long heard =
+    long responsive =
         role.getLeaderInfo().getFollowerInfoList().stream()
             .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silenceMaxMs)
             .filter(follower -> voters.contains(RaftPeerId.valueOf(follower.getId().getId())))
             .count();
-    return heard + 1 < voters.size() / 2 + 1;
+    return responsive + 1 < voters.size() / 2 + 1;
   }
 }

@@ -33,18 +33,21 @@ import org.jspecify.annotations.Nullable;
  * RaftRpcSerializerTest} tests the retry.
  */
 public final class DurableVote {
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final RaftServer.Division division;
   private final VoteFile file;
   private final EventLoop loop;
   private final RaftFaults faults;
 
-  /** The term that was not stored when it was last looked; storing one takes a moment. */
-  private long unstored;
+  /**
+   * The term that was not yet stored at the last check; 0 if there was none. Storing a term takes a
+   * moment.
+   */
+  private long unstoredTerm;
 
-  /** The last that a power cut does not undo. */
-  private volatile @Nullable RaftStorageMetadata kept;
+  /** The last term and vote that are known to be durable. */
+  private volatile @Nullable RaftStorageMetadata durable;
 
   public DurableVote(
       RaftServer.Division division, VoteFile file, EventLoop loop, RaftFaults faults) {
@@ -55,30 +58,31 @@ public final class DurableVote {
   }
 
   /**
-   * Returns when term and vote, as they were when it was called, outlast a power cut.
+   * Returns once the term and vote, as of this call, are durable.
    *
-   * @throws IOException also if Ratis stands in a term that it has not stored
+   * @throws IOException also if Ratis is in a term that it has not stored
    */
-  void keep() throws IOException {
+  void persist() throws IOException {
     long term = division.getInfo().getCurrentTerm();
     if (stored().getTerm() < term) {
-      storeAgain();
+      retryStore();
     }
     RaftStorageMetadata stored = stored();
     if (stored.getTerm() < term) {
       throw notStored(term, stored.getTerm());
     }
-    if (!stored.equals(kept)) {
-      file.forceName();
-      kept = stored;
+    if (!stored.equals(durable)) {
+      file.forceDirectory();
+      durable = stored;
     }
   }
 
   /**
-   * Ratis tries once, and fails also on a sound disk if the node's own election is writing that
-   * file just then. Whom it may have voted for is not known here, so the vote counts as spent.
+   * Retries the write. Ratis tries only once, and can fail on a healthy disk if the node's own
+   * election writes the file at the same time. Any vote in this term is unknown here, so the vote
+   * is recorded as used.
    */
-  private void storeAgain() throws IOException {
+  private void retryStore() throws IOException {
     synchronized (division) {
       long term = division.getInfo().getCurrentTerm();
       if (division.getInfo().isFollower() && stored().getTerm() < term) {
@@ -88,12 +92,12 @@ public final class DurableVote {
   }
 
   /**
-   * The same for a node that begins to lead.
+   * Like {@link #persist}, for a node that is starting to lead.
    *
    * @throws IOException also if it has not voted for itself
    */
-  void keepOwn() throws IOException {
-    keep();
+  void persistOwnVote() throws IOException {
+    persist();
     if (!division.getId().equals(stored().getVotedFor())) {
       throw new IOException("this master was not a candidate in this term: " + stored());
     }
@@ -108,19 +112,21 @@ public final class DurableVote {
         "this master is in term " + term + ", but the last term it stored is " + stored);
   }
 
-  /** Looks every ten seconds from now on: a disk may be slow to store one. */
+  /**
+   * Starts checking that the term is stored. The interval of ten seconds allows for a slow disk.
+   */
   public void watch() {
-    loop.after(LOOK_NANOS, this::look);
+    loop.after(CHECK_INTERVAL_NANOS, this::check);
   }
 
-  private void look() {
+  private void check() {
     try {
       long stored = stored().getTerm();
       long term = division.getInfo().getCurrentTerm();
-      if (stored < term && term == unstored) {
+      if (stored < term && term == unstoredTerm) {
         throw notStored(term, stored);
       }
-      unstored = stored < term ? term : 0;
+      unstoredTerm = stored < term ? term : 0;
       watch();
     } catch (IOException notWritten) {
       faults.fatal("the vote cannot be written", notWritten);

@@ -18,18 +18,25 @@ import org.apache.ratis.server.RaftServer;
  * tests the guard.
  */
 public record ElectionGuard(
-    RaftServer.Division division, ReceivedVotes ballots, DurableVote vote, RaftFaults faults) {
-  /** Before a leader sends anything; its own vote outlasts a power cut then. */
+    RaftServer.Division division,
+    ReceivedVotes receivedVotes,
+    DurableVote vote,
+    RaftFaults faults) {
+  /**
+   * Checks the election, and makes the leader's own vote durable. Runs before a leader sends
+   * anything.
+   */
   public void requireWon() {
     DivisionInfo info = division.getInfo();
     if (!Thread.holdsLock(division) || !info.isLeader() || info.isLeaderReady()) {
-      // A sender that comes later, for one that joins: the voters may be others by now.
+      // This sender was created later, for a joining master. The voters may have changed since the
+      // election.
       return;
     }
     try {
-      vote.keepOwn();
+      vote.persistOwnVote();
       long term = info.getCurrentTerm();
-      if (!ballots.elect(division.getId(), term, VoterSet.of(division.getRaftConf()))) {
+      if (!receivedVotes.isElected(division.getId(), term, VoterSet.of(division.getRaftConf()))) {
         throw new IOException("no majority has voted for it in term " + term);
       }
     } catch (IOException notElected) {

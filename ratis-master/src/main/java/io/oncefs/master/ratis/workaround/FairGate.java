@@ -12,53 +12,54 @@ import java.util.concurrent.TimeUnit;
  * RaftRpcSerializer}; not a workaround itself.
  */
 final class FairGate {
-  /** What is done in a turn. */
+  /** A task that runs while it holds the gate. */
   interface Work<T> {
     T run() throws IOException;
   }
 
-  private final Semaphore free = new Semaphore(1, true);
-  private final Duration patience;
+  private final Semaphore permit = new Semaphore(1, true);
+  private final Duration timeout;
 
-  FairGate(Duration patience) {
-    this.patience = patience;
+  FairGate(Duration timeout) {
+    this.timeout = timeout;
   }
 
   /**
-   * Has it for as long as that runs.
+   * Runs the task while holding the gate.
    *
-   * @throws IOException also if it is not to be had in time; nothing was done then
+   * @throws IOException also if the gate is not acquired in time, in which case the task did not
+   *     run
    */
-  <T> T during(Work<T> work) throws IOException {
-    take();
+  <T> T run(Work<T> work) throws IOException {
+    acquire();
     try {
       return work.run();
     } finally {
-      free.release();
+      permit.release();
     }
   }
 
-  /** The same until what it began has ended. */
-  <T> CompletableFuture<T> until(Work<CompletableFuture<T>> work) throws IOException {
-    take();
-    CompletableFuture<T> begun = null;
+  /** Like {@link #run}, but holds the gate until the task's future completes. */
+  <T> CompletableFuture<T> runAsync(Work<CompletableFuture<T>> work) throws IOException {
+    acquire();
+    CompletableFuture<T> future = null;
     try {
-      begun = work.run();
-      return begun.whenComplete((result, failure) -> free.release());
+      future = work.run();
+      return future.whenComplete((result, failure) -> permit.release());
     } finally {
-      if (begun == null) {
-        free.release();
+      if (future == null) {
+        permit.release();
       }
     }
   }
 
-  private void take() throws IOException {
+  private void acquire() throws IOException {
     try {
-      if (!free.tryAcquire(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!permit.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         throw new IOException(
-            "an earlier sync or election did not finish within " + patience.toMillis() + " ms");
+            "an earlier sync or election did not finish within " + timeout.toMillis() + " ms");
       }
-    } catch (InterruptedException ending) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while waiting for an earlier Raft request");
     }

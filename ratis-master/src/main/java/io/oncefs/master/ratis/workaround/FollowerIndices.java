@@ -19,8 +19,8 @@ import org.apache.ratis.server.DivisionInfo;
  */
 public record FollowerIndices(long match, long next) {
   /**
-   * Of a node that does not lead there are none. Ratis gives indices and followers in two lists of
-   * the same order; on a change in between they are left out.
+   * Returns the indices of each follower. The result is empty on a node that does not lead, or if
+   * Ratis' lists differ in length because of a concurrent change.
    */
   public static Map<RaftPeerId, FollowerIndices> of(DivisionInfo info, RoleInfoProto role) {
     long[] matches = info.getFollowerMatchIndices();

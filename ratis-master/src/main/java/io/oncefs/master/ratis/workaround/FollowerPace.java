@@ -16,64 +16,67 @@ import java.util.concurrent.TimeUnit;
  * most two pauses.
  */
 final class FollowerPace {
-  private final Semaphore resting;
-  private final long restNanos;
-  private final Semaphore woken = new Semaphore(0);
+  private final Semaphore pausePermit;
+  private final long pauseNanos;
+  private final Semaphore wakeUps = new Semaphore(0);
 
-  /** Up to this entry the follower is waited for. */
+  /** A read on the follower is waiting for this entry. */
   private volatile long awaited = -1;
 
-  /** When the sender last came by; known to it alone. */
+  /** The commit index at the sender's previous call. Confined to the sender's thread. */
   private long committedBefore = Long.MAX_VALUE;
 
-  private long toldAgain = -1;
+  private long lastResent = -1;
 
   /**
-   * @param resting one permit for all followers of a leader: two that are ahead of each other in
-   *     turn would both rest
+   * @param pausePermit one permit that all followers of a leader share; otherwise two followers
+   *     that overtake each other could both pause
    */
-  FollowerPace(Semaphore resting, Duration rest) {
-    this.resting = resting;
-    this.restNanos = rest.toNanos();
+  FollowerPace(Semaphore pausePermit, Duration pause) {
+    this.pausePermit = pausePermit;
+    this.pauseNanos = pause.toNanos();
   }
 
   /**
-   * For the sender, between two messages; returns at once unless the follower is spare.
+   * Pauses the sender between two messages if the follower is spare.
    *
    * @param committed the leader's commit index
-   * @param held the last entry that the follower is known to have
+   * @param matchIndex the last entry that the follower is known to have
    */
-  void restIfSpare(long committed, long held) throws InterruptedException {
-    woken.drainPermits();
-    boolean spare = committed > Math.max(committedBefore, held) && held >= awaited;
+  void pauseIfSpare(long committed, long matchIndex) throws InterruptedException {
+    wakeUps.drainPermits();
+    boolean spare = committed > Math.max(committedBefore, matchIndex) && matchIndex >= awaited;
     committedBefore = committed;
-    if (spare && resting.tryAcquire()) {
+    if (spare && pausePermit.tryAcquire()) {
       try {
-        var unused = woken.tryAcquire(restNanos, TimeUnit.NANOSECONDS);
+        var unused = wakeUps.tryAcquire(pauseNanos, TimeUnit.NANOSECONDS);
       } finally {
-        resting.release();
+        pausePermit.release();
       }
     }
   }
 
   /**
-   * For the sender: whether the follower is to hear the commit index once more. If it heard it
-   * before it had the entry that a reader waits for, that one would wait for the next heartbeat.
+   * Whether the sender must resend the commit index. If the follower received it before the entry
+   * that a read is waiting for, that read would otherwise wait for the next heartbeat.
    *
-   * @param known the follower's commit index
+   * @param followerCommit the follower's commit index
    */
-  boolean isToBeToldAgain(long held, long known) {
+  boolean shouldResendCommit(long matchIndex, long followerCommit) {
     long index = awaited;
-    if (index <= toldAgain || held < index) {
+    if (index <= lastResent || matchIndex < index) {
       return false;
     }
-    toldAgain = index;
-    return known < index;
+    lastResent = index;
+    return followerCommit < index;
   }
 
-  /** A reader at the follower waits for this entry: no rest until it is there. On any thread. */
-  void hurry(long index) {
+  /**
+   * Reports that a read on the follower is waiting for this entry, so the sender must not pause
+   * until it is delivered. Thread-safe.
+   */
+  void expedite(long index) {
     awaited = index;
-    woken.release();
+    wakeUps.release();
   }
 }

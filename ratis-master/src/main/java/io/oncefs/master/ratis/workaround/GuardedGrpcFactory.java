@@ -32,31 +32,34 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedGrpcFactory extends GrpcFactory {
   private static final String PARTS = "oncefs.parts";
 
-  /** Of a spare follower: what an entry may have to wait, twice, when another follower fails. */
-  private static final Duration REST = Duration.ofMillis(10);
+  /**
+   * The pause of a spare follower's sender. An entry may wait for two of them when another follower
+   * fails.
+   */
+  private static final Duration SPARE_PAUSE = Duration.ofMillis(10);
 
-  private final Semaphore resting = new Semaphore(1);
+  private final Semaphore pausePermit = new Semaphore(1);
   private final Parts parts;
 
   /**
-   * What the transport is given.
+   * Holds the dependencies of the transport.
    *
-   * @param intake there by the time the server starts
-   * @param beforeLeading runs before a leader sends a follower anything
-   * @param connections limits the connections to the log
-   * @param connectionEnded told of each connection to the log that ends, on a network thread
+   * @param serializer available by the time the server starts
+   * @param beforeLeading runs before a leader sends anything to a follower
+   * @param connections limits the connections to the Raft port
+   * @param connectionEnded runs on a network thread whenever such a connection closes
    */
   public record Parts(
       CheckedReads reads,
-      Supplier<RaftRpcSerializer> intake,
-      ReceivedVotes ballots,
+      Supplier<RaftRpcSerializer> serializer,
+      ReceivedVotes receivedVotes,
       Runnable beforeLeading,
       GuardedLogAppender.Node node,
       PeerReconnector reconnector,
       ConnectionLimit connections,
       Runnable connectionEnded) {}
 
-  /** How Ratis finds the factory: by the name of this class. */
+  /** Lets Ratis find the factory, by the name of this class. */
   public static final class Type implements RpcType {
     @Override
     public String name() {
@@ -76,7 +79,7 @@ public final class GuardedGrpcFactory extends GrpcFactory {
 
   /** Returns the parameters of a Ratis server, which uses plaintext if {@code tls} is null. */
   public static Parameters parameters(Parts parts, @Nullable RaftTls tls) {
-    ServerTransportFilter watch =
+    ServerTransportFilter filter =
         new ServerTransportFilter() {
           @Override
           public void transportTerminated(Attributes ended) {
@@ -87,7 +90,7 @@ public final class GuardedGrpcFactory extends GrpcFactory {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, types) ->
-            RaftListener.configure(server, parts.connections(), tls).addTransportFilter(watch));
+            RaftListener.configure(server, parts.connections(), tls).addTransportFilter(filter));
     if (tls != null && tls.connectsWithTls()) {
       GrpcConfigKeys.TLS.setConf(
           parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
@@ -103,12 +106,13 @@ public final class GuardedGrpcFactory extends GrpcFactory {
         super.newRaftServerRpc(
             AddressedServer.of(
                 server,
-                parts.intake(),
-                asked ->
+                parts.serializer(),
+                request ->
                     reads
-                        .whenProven()
-                        .thenCompose(proven -> reads.readyIndex(() -> readIndex(server, asked)))));
-    return VoteCountingTransport.around(plain, parts.ballots(), parts.reconnector());
+                        .confirmLeadership()
+                        .thenCompose(
+                            confirmed -> reads.readyIndex(() -> readIndex(server, request)))));
+    return VoteCountingTransport.wrap(plain, parts.receivedVotes(), parts.reconnector());
   }
 
   @Override
@@ -116,7 +120,7 @@ public final class GuardedGrpcFactory extends GrpcFactory {
       RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     parts.beforeLeading().run();
     return new GuardedLogAppender(
-        server, leader, follower, new FollowerPace(resting, REST), parts.node());
+        server, leader, follower, new FollowerPace(pausePermit, SPARE_PAUSE), parts.node());
   }
 
   private static CompletableFuture<ReadIndexReplyProto> readIndex(

@@ -39,17 +39,17 @@ public final class GuardedLogAppender extends GrpcLogAppender {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedLogAppender.class);
 
   /**
-   * What a sender asks of its node.
+   * Holds the sender's callbacks into its node.
    *
-   * @param resign ends the leadership; is told why
-   * @param maySendSnapshot is asked again and again until it does
+   * @param resign makes the leader step down, and is given the reason
+   * @param maySendSnapshot polled until it returns true
    */
   public record Node(Consumer<String> resign, BooleanSupplier maySendSnapshot) {}
 
   private final FollowerPace pace;
   private final Node node;
 
-  /** Known to the one thread that sends. */
+  /** Confined to the sender's thread. */
   private boolean lacksSnapshot;
 
   GuardedLogAppender(
@@ -66,12 +66,13 @@ public final class GuardedLogAppender extends GrpcLogAppender {
   @Override
   public GrpcServicesImpl getServerRpc() {
     return (GrpcServicesImpl)
-        VoteCountingTransport.within(getServer().getRaftServer().getServerRpc());
+        VoteCountingTransport.unwrap(getServer().getRaftServer().getServerRpc());
   }
 
   /**
-   * Ratis does not get over a sender that fails. It would let in one who joins as it is, and send
-   * it nothing; and it would take a voter for one who joins. A new leadership begins anew.
+   * Steps down if the sender fails, because Ratis does not recover from that. It would admit a
+   * joining master without sending it anything, and mistake a voter for a joining master. A new
+   * term resets all senders.
    */
   @Override
   public void run() throws IOException {
@@ -86,25 +87,28 @@ public final class GuardedLogAppender extends GrpcLogAppender {
     }
   }
 
-  /** Asked between two messages, with no lock held; the wait it says ends with each new entry. */
+  /**
+   * Applies the follower's pace. Ratis calls it between two messages with no lock held, and any new
+   * entry cuts the returned wait short.
+   */
   @Override
   public long getWaitTimeMs() {
     try {
-      pace.restIfSpare(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
-    } catch (InterruptedException ending) {
+      pace.pauseIfSpare(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
-    if (pace.isToBeToldAgain(getFollower().getMatchIndex(), getFollower().getCommitIndex())) {
+    if (pace.shouldResendCommit(getFollower().getMatchIndex(), getFollower().getCommitIndex())) {
       super.triggerHeartbeat();
     }
     return super.getWaitTimeMs();
   }
 
-  /** Ratis asks for one when it has given this follower a read index. */
+  /** Ratis calls this after it has given the follower a read index. */
   @Override
   public void triggerHeartbeat() {
     super.triggerHeartbeat();
-    pace.hurry(getRaftLog().getLastCommittedIndex());
+    pace.expedite(getRaftLog().getLastCommittedIndex());
   }
 
   @Override
@@ -120,7 +124,10 @@ public final class GuardedLogAppender extends GrpcLogAppender {
     return super.newAppendEntriesRequest(callId, heartbeat || lacksSnapshot);
   }
 
-  /** Has not answered for longer than a slow one takes; to a new leader all are silent at first. */
+  /**
+   * Whether the follower has not replied within the slowness timeout. To a new leader, all
+   * followers are silent at first.
+   */
   private boolean isSilent() {
     TimeDuration silence = getFollower().getLastRpcResponseTime().elapsedTime();
     return silence.compareTo(getServer().properties().rpcSlownessTimeout()) > 0;

@@ -42,8 +42,11 @@ final class InstallSnapshotGuard {
   private final RaftServer server;
   private final SnapshotFiles snapshots;
 
-  /** The transfer whose first part came last; Ratis would take parts of any other for its own. */
-  private String arriving = "";
+  /**
+   * The id of the transfer that started last. Ratis would mix the parts of any other transfer into
+   * it.
+   */
+  private String transferId = "";
 
   InstallSnapshotGuard(RaftServer.Division division, SnapshotFiles snapshots) {
     this.division = division;
@@ -51,14 +54,14 @@ final class InstallSnapshotGuard {
     this.snapshots = snapshots;
   }
 
-  InstallSnapshotReplyProto take(InstallSnapshotRequestProto request) throws IOException {
+  InstallSnapshotReplyProto handle(InstallSnapshotRequestProto request) throws IOException {
     if (!request.hasSnapshotChunk()
         || request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
-      // Ratis refuses it, but would take the voters all the same.
+      // Ratis refuses this request, but would still take its voters.
       return server.installSnapshot(withoutVoters(request));
     }
     SnapshotChunkProto part = request.getSnapshotChunk();
-    requireArriving(part);
+    requireCurrentTransfer(part);
     TermIndex last = TermIndex.valueOf(part.getTermIndex());
     if (division.getRaftLog().contains(last)) {
       commit(last, request);
@@ -68,17 +71,20 @@ final class InstallSnapshotGuard {
     return server.installSnapshot(withoutVoters(request));
   }
 
-  private void requireArriving(SnapshotChunkProto part) throws IOException {
+  private void requireCurrentTransfer(SnapshotChunkProto part) throws IOException {
     if (part.getRequestIndex() == 0) {
-      arriving = part.getRequestId();
-      snapshots.arrivingAs(arriving);
-    } else if (!part.getRequestId().equals(arriving)) {
+      transferId = part.getRequestId();
+      snapshots.beginTransfer(transferId);
+    } else if (!part.getRequestId().equals(transferId)) {
       throw new IOException(
           "the transfer of snapshot " + part.getRequestId() + " was superseded by another");
     }
   }
 
-  /** With that committed Ratis needs no snapshot, and says so. */
+  /**
+   * Commits the snapshot's last entry, which the log already has. Ratis then replies that it needs
+   * no snapshot.
+   */
   private void commit(TermIndex last, InstallSnapshotRequestProto request) throws IOException {
     server.appendEntries(heartbeat(request, last));
     if (!isCommitted(last)) {
@@ -90,28 +96,34 @@ final class InstallSnapshotGuard {
     return division.getRaftLog().getLastCommittedIndex() >= entry.getIndex();
   }
 
-  /** Its voters count once it is there, and not before: it may never be. */
+  /**
+   * Installs the last part of a snapshot. Its voters take effect only now, because a transfer may
+   * never complete.
+   */
   private InstallSnapshotReplyProto complete(TermIndex last, InstallSnapshotRequestProto request)
       throws IOException {
     RaftLog log = division.getRaftLog();
     if (log.getTermIndex(last.getIndex()) != null) {
-      // The heartbeat makes this node a follower first. What is before it goes with the install.
+      // The heartbeat makes this node a follower first. The install removes the earlier entries.
       server.appendEntries(heartbeat(request, last));
       IOUtils.getFromFuture(log.truncate(last.getIndex()), () -> "truncating at " + last);
     }
     LogEntryProto voters = asOf(last, request.getLastRaftConfigurationLogEntryProto());
-    VotersFile.enclose(snapshots.arrivingIn(arriving), voters);
+    VotersFile.writeIntoSnapshot(snapshots.transferDirectory(transferId), voters);
     InstallSnapshotReplyProto reply =
         server.installSnapshot(
             request.toBuilder().setLastRaftConfigurationLogEntryProto(voters).build());
     if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
-      // The log is purged: the next vote goes by the snapshot.
+      // The log is purged, so the next vote must be based on the snapshot.
       snapshots.arrived();
     }
     return reply;
   }
 
-  /** Says what the sender's snapshot says too: it leads, and that entry is committed. */
+  /**
+   * Builds a heartbeat that states what the snapshot implies: its sender leads, and its last entry
+   * is committed.
+   */
   private static AppendEntriesRequestProto heartbeat(
       InstallSnapshotRequestProto request, TermIndex last) {
     return AppendEntriesRequestProto.newBuilder()
@@ -119,7 +131,7 @@ final class InstallSnapshotGuard {
         .setLeaderTerm(request.getLeaderTerm())
         .setPreviousLog(last.toProto())
         .setLeaderCommit(last.getIndex())
-        // One that joins is not to take it for a sign that it is a voter by now.
+        // A joining master must not conclude from it that it is already a voter.
         .setInitializing(true)
         .build();
   }
@@ -129,8 +141,9 @@ final class InstallSnapshotGuard {
   }
 
   /**
-   * The leader names the voters it has now. Under their own index, if that is behind the snapshot,
-   * the next entries would take them away, and those from before the snapshot would count again.
+   * Caps the index of the leader's current configuration at the snapshot's index. With a later
+   * index, the next entries would remove it, and the voters from before the snapshot would count
+   * again.
    */
   private static LogEntryProto asOf(TermIndex last, LogEntryProto voters) {
     return voters.toBuilder().setIndex(Math.min(voters.getIndex(), last.getIndex())).build();

@@ -16,11 +16,11 @@ final class Proxies {
     return arguments == null || arguments.length == 0 ? null : arguments[0];
   }
 
-  /** Returns and throws what the method does. */
-  static @Nullable Object passOn(Object to, Method method, Object @Nullable [] arguments)
+  /** Invokes the method on the target, and rethrows its exception unwrapped. */
+  static @Nullable Object delegate(Object target, Method method, Object @Nullable [] arguments)
       throws Throwable {
     try {
-      return method.invoke(to, arguments);
+      return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }

@@ -31,7 +31,10 @@ final class RaftListener extends ChannelInboundHandlerAdapter {
 
   private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
 
-  /** gRPC takes a listener only with its threads. Like its own, they are shared by the process. */
+  /**
+   * gRPC accepts a custom listener only together with its threads. Like gRPC's own, they are shared
+   * by the process.
+   */
   private static final EventLoopGroup THREADS = newThreads();
 
   private final ConnectionLimit limit;

@@ -44,77 +44,82 @@ import org.apache.ratis.server.RaftServer;
 public final class RaftRpcSerializer {
   private final RaftServer.Division division;
   private final RaftServer server;
-  private final AppendEntriesGuard entries;
-  private final InstallSnapshotGuard snapshot;
-  private final VoteRequestGuard candidate;
+  private final AppendEntriesGuard appendGuard;
+  private final InstallSnapshotGuard snapshotGuard;
+  private final VoteRequestGuard voteGuard;
   private final DurableVote vote;
   private final RaftFaults faults;
-  private final FairGate turn;
+  private final FairGate gate;
 
   /**
-   * @param patience for how long a request waits for those before it; then it fails
+   * @param timeout how long a request waits for earlier ones before it fails
    */
   public RaftRpcSerializer(
       RaftServer.Division division,
       DurableVote vote,
       SnapshotFiles snapshots,
       RaftFaults faults,
-      Duration patience) {
+      Duration timeout) {
     this.division = division;
     this.server = division.getRaftServer();
-    this.entries = new AppendEntriesGuard(division);
-    this.snapshot = new InstallSnapshotGuard(division, snapshots);
-    this.candidate = new VoteRequestGuard(division);
+    this.appendGuard = new AppendEntriesGuard(division);
+    this.snapshotGuard = new InstallSnapshotGuard(division, snapshots);
+    this.voteGuard = new VoteRequestGuard(division);
     this.vote = vote;
     this.faults = faults;
-    this.turn = new FairGate(patience);
+    this.gate = new FairGate(timeout);
   }
 
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
       throws IOException {
     if (request.getEntriesCount() == 0 && request.getLeaderTerm() <= term()) {
-      return entries.take(request);
+      return appendGuard.handle(request);
     }
-    return turn.until(
+    return gate.runAsync(
         () -> {
           requireRunning();
-          return entries.take(request).thenCompose(this::onceVoteIsKept);
+          return appendGuard.handle(request).thenCompose(this::afterVoteIsDurable);
         });
   }
 
-  private <R> CompletableFuture<R> onceVoteIsKept(R reply) {
+  private <R> CompletableFuture<R> afterVoteIsDurable(R reply) {
     try {
-      vote.keep();
+      vote.persist();
       return CompletableFuture.completedFuture(reply);
-    } catch (IOException notKept) {
-      return CompletableFuture.failedFuture(notKept);
+    } catch (IOException failure) {
+      return CompletableFuture.failedFuture(failure);
     }
   }
 
   RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-    return request.getPreVote() ? candidate.take(request) : inTurn(() -> candidate.take(request));
+    return request.getPreVote()
+        ? voteGuard.handle(request)
+        : exclusively(() -> voteGuard.handle(request));
   }
 
-  public StartLeaderElectionReplyProto stand(StartLeaderElectionRequestProto request)
+  public StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request)
       throws IOException {
-    return turn.during(() -> server.startLeaderElection(request));
+    return gate.run(() -> server.startLeaderElection(request));
   }
 
   InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
-    return inTurn(() -> snapshot.take(request));
+    return exclusively(() -> snapshotGuard.handle(request));
   }
 
-  private <R> R inTurn(FairGate.Work<R> work) throws IOException {
-    return turn.during(
+  private <R> R exclusively(FairGate.Work<R> work) throws IOException {
+    return gate.run(
         () -> {
           requireRunning();
           R reply = work.run();
-          vote.keep();
+          vote.persist();
           return reply;
         });
   }
 
-  /** A log that has failed has entries in its memory that are on no disk. */
+  /**
+   * Refuses requests once the log has stopped. A failed log has entries in memory that are not on
+   * disk.
+   */
   private void requireRunning() throws IOException {
     if (!faults.isRunning()) {
       throw new IOException("the log of " + server.getId() + " is closed");

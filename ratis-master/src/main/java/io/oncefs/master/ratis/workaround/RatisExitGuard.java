@@ -19,15 +19,18 @@ public final class RatisExitGuard {
 
   private RatisExitGuard() {}
 
-  /** Undoes what Ratis does to the process. Ours decides through its fault handler. */
-  public static synchronized void tame() {
-    var ours = Thread.getDefaultUncaughtExceptionHandler();
+  /**
+   * Disables Ratis' exits, and restores the default exception handler. The master's fault handler
+   * decides when to exit.
+   */
+  public static synchronized void disableExits() {
+    var original = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
     ExitUtils.setTerminateOnUncaughtException(false);
-    Thread.setDefaultUncaughtExceptionHandler(ours);
+    Thread.setDefaultUncaughtExceptionHandler(original);
   }
 
-  public static void requireFree(Member self, String bindHost) throws LogStartFailed {
+  public static void requireFreePort(Member self, String bindHost) throws LogStartFailed {
     InetSocketAddress address = new InetSocketAddress(bindHost, self.port());
     InetAddress local = address.getAddress();
     try (ServerSocket probe = new ServerSocket(self.port(), BACKLOG, local)) {

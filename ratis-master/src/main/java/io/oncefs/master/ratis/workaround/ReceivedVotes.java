@@ -15,22 +15,22 @@ public final class ReceivedVotes {
   private final Set<RaftPeerId> voters = new HashSet<>();
   private long term;
 
-  synchronized void count(RequestVoteRequestProto asked, RequestVoteReplyProto reply) {
-    if (asked.getPreVote()
+  synchronized void count(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
+    if (request.getPreVote()
         || !reply.getServerReply().getSuccess()
-        || asked.getCandidateTerm() < term) {
+        || request.getCandidateTerm() < term) {
       return;
     }
-    if (asked.getCandidateTerm() > term) {
-      term = asked.getCandidateTerm();
+    if (request.getCandidateTerm() > term) {
+      term = request.getCandidateTerm();
       voters.clear();
     }
     voters.add(RaftPeerId.valueOf(reply.getServerReply().getReplyId()));
   }
 
-  /** Whether they and its own make it the leader of that term. */
-  synchronized boolean elect(RaftPeerId self, long in, VoterSet electorate) {
-    Set<RaftPeerId> all = new HashSet<>(in == term ? voters : Set.of());
+  /** Whether the received votes, together with this master's own, elect it in this term. */
+  synchronized boolean isElected(RaftPeerId self, long electionTerm, VoterSet electorate) {
+    Set<RaftPeerId> all = new HashSet<>(electionTerm == term ? voters : Set.of());
     all.add(self);
     return electorate.isMajority(all) || electorate.wasOnly(self);
   }

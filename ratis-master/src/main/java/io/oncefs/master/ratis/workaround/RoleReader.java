@@ -12,7 +12,7 @@ import org.apache.ratis.server.DivisionInfo;
 public final class RoleReader {
   private RoleReader() {}
 
-  /** Ratis throws if a leader is deposed while it is asked; then it has another role. */
+  /** Reads the role, and retries once. Ratis throws if a leader is deposed during the call. */
   public static RoleInfoProto of(DivisionInfo info) {
     try {
       return info.getRoleInfoProto();

@@ -26,52 +26,55 @@ import org.apache.ratis.server.RaftServer;
  * stuck-disk-leader} test the guard.
  */
 public final class StuckDiskMonitor {
-  /** Looks are counted, not time: a process that stood still as a whole has no stuck disk. */
-  private static final int LOOKS = 8;
+  /**
+   * The monitor counts checks instead of time, so that a pause of the whole process is not mistaken
+   * for a stuck disk.
+   */
+  private static final int CHECKS_MAX = 8;
 
   private final RaftServer.Division division;
   private final EventLoop loop;
-  private final Duration patience;
+  private final Duration timeout;
   private final Consumer<String> resign;
   private long synced;
-  private int looksBehind;
+  private int stalledChecks;
 
   /**
-   * @param resign is told why
+   * @param resign makes the leader step down, and is given the reason
    */
   public StuckDiskMonitor(
-      RaftServer.Division division, EventLoop loop, Duration patience, Consumer<String> resign) {
+      RaftServer.Division division, EventLoop loop, Duration timeout, Consumer<String> resign) {
     this.division = division;
     this.loop = loop;
-    this.patience = patience;
+    this.timeout = timeout;
     this.resign = resign;
   }
 
   public void watch() {
-    loop.after(patience.toNanos() / LOOKS, this::look);
+    loop.after(timeout.toNanos() / CHECKS_MAX, this::check);
   }
 
-  private void look() {
+  private void check() {
     long before = synced;
     synced = division.getRaftLog().getFlushIndex();
-    looksBehind = synced == before && areOthersFurther() ? looksBehind + 1 : 0;
-    if (looksBehind == LOOKS) {
-      looksBehind = 0;
-      resign.accept("its disk has synced nothing for " + patience.toMillis() + " ms");
+    stalledChecks = synced == before && isMajorityAhead() ? stalledChecks + 1 : 0;
+    if (stalledChecks == CHECKS_MAX) {
+      stalledChecks = 0;
+      resign.accept("its disk has synced nothing for " + timeout.toMillis() + " ms");
     }
     watch();
   }
 
-  private boolean areOthersFurther() {
+  private boolean isMajorityAhead() {
     DivisionInfo info = division.getInfo();
     if (!info.isLeader()) {
       return false;
     }
-    Set<RaftPeerId> further =
+    Set<RaftPeerId> ahead =
         FollowerIndices.of(info, RoleReader.of(info)).entrySet().stream()
             .filter(each -> each.getValue().match() > synced)
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
-    return VoterSet.of(division.getRaftConf()).isMajority(further);
+    return VoterSet.of(division.getRaftConf()).isMajority(ahead);
   }
 }

@@ -17,42 +17,43 @@ import org.jspecify.annotations.Nullable;
  * of each vote request. Supports {@link ElectionGuard} and {@link PeerReconnector}; not a
  * workaround itself.
  */
-record VoteCountingTransport(GrpcServices plain, ReceivedVotes ballots, PeerReconnector reconnector)
+record VoteCountingTransport(
+    GrpcServices delegate, ReceivedVotes receivedVotes, PeerReconnector reconnector)
     implements InvocationHandler {
-  static GrpcServices around(
-      GrpcServices plain, ReceivedVotes ballots, PeerReconnector reconnector) {
+  static GrpcServices wrap(
+      GrpcServices delegate, ReceivedVotes receivedVotes, PeerReconnector reconnector) {
     return (GrpcServices)
         Proxy.newProxyInstance(
             GrpcServices.class.getClassLoader(),
             new Class<?>[] {GrpcServices.class},
-            new VoteCountingTransport(plain, ballots, reconnector));
+            new VoteCountingTransport(delegate, receivedVotes, reconnector));
   }
 
-  /** For senders of the log, which know its class. */
-  static GrpcServices within(RaftServerRpc counting) {
-    return ((VoteCountingTransport) Proxy.getInvocationHandler(counting)).plain();
+  /** Returns the wrapped transport, for log appenders that cast it to its class. */
+  static GrpcServices unwrap(RaftServerRpc proxy) {
+    return ((VoteCountingTransport) Proxy.getInvocationHandler(proxy)).delegate();
   }
 
   @Override
   public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
       throws Throwable {
-    return Proxies.first(arguments) instanceof RequestVoteRequestProto asked
-        ? requestVote(asked)
-        : Proxies.passOn(plain, method, arguments);
+    return Proxies.first(arguments) instanceof RequestVoteRequestProto request
+        ? requestVote(request)
+        : Proxies.delegate(delegate, method, arguments);
   }
 
-  private RequestVoteReplyProto requestVote(RequestVoteRequestProto asked) throws IOException {
-    RaftPeerId peer = RaftPeerId.valueOf(asked.getServerRequest().getReplyId());
-    long askedNanos = reconnector.nanos();
+  private RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    RaftPeerId peer = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+    long sentNanos = reconnector.nanos();
     RequestVoteReplyProto reply;
     try {
-      reply = plain.requestVote(asked);
+      reply = delegate.requestVote(request);
     } catch (StatusRuntimeException failed) {
-      reconnector.voteFailed(peer, askedNanos);
+      reconnector.voteFailed(peer, sentNanos);
       throw failed;
     }
     reconnector.voteAnswered(peer);
-    ballots.count(asked, reply);
+    receivedVotes.count(request, reply);
     return reply;
   }
 }

@@ -25,14 +25,14 @@ import org.apache.ratis.util.LifeCycle;
  * the guard.
  */
 record VoteRequestGuard(RaftServer.Division division) {
-  RequestVoteReplyProto take(RequestVoteRequestProto request) throws IOException {
+  RequestVoteReplyProto handle(RequestVoteRequestProto request) throws IOException {
     DivisionInfo info = division.getInfo();
     RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
     if (info.getLifeCycleState() == LifeCycle.State.STARTING
         && info.isFollower()
-        && VoterSet.of(division.getRaftConf()).counts(candidate)) {
+        && VoterSet.of(division.getRaftConf()).contains(candidate)) {
       if (request.getPreVote()) {
-        return encouragement(request.getServerRequest());
+        return grantPreVote(request.getServerRequest());
       }
       if (request.getCandidateTerm() > info.getCurrentTerm()) {
         RaftPeerId leader = info.getLeaderId();
@@ -42,27 +42,30 @@ record VoteRequestGuard(RaftServer.Division division) {
     return division.getRaftServer().requestVote(request);
   }
 
-  /** A pre-vote promises nothing. */
-  private RequestVoteReplyProto encouragement(RaftRpcRequestProto asked) {
+  /** Grants a pre-vote, which promises nothing. */
+  private RequestVoteReplyProto grantPreVote(RaftRpcRequestProto header) {
     return RequestVoteReplyProto.newBuilder()
         .setServerReply(
             RaftRpcReplyProto.newBuilder()
-                .setRaftGroupId(asked.getRaftGroupId())
-                .setRequestorId(asked.getRequestorId())
-                .setReplyId(asked.getReplyId())
-                .setCallId(asked.getCallId())
+                .setRaftGroupId(header.getRaftGroupId())
+                .setRequestorId(header.getRequestorId())
+                .setReplyId(header.getReplyId())
+                .setCallId(header.getCallId())
                 .setSuccess(true))
         .setTerm(division.getInfo().getCurrentTerm())
         .build();
   }
 
-  /** By a heartbeat of the term that the request is about to end. */
-  private void becomeVoter(RaftRpcRequestProto asked, RaftPeerId leader) throws IOException {
+  /**
+   * Makes this master a voter with a synthetic heartbeat of the current term, which the vote
+   * request is about to end.
+   */
+  private void becomeVoter(RaftRpcRequestProto header, RaftPeerId leader) throws IOException {
     division
         .getRaftServer()
         .appendEntries(
             AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(asked.toBuilder().setRequestorId(leader.toByteString()))
+                .setServerRequest(header.toBuilder().setRequestorId(leader.toByteString()))
                 .setLeaderTerm(division.getInfo().getCurrentTerm())
                 .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
                 .build());

@@ -13,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A checkpoint in one file, {@code rows}: term, index, then for each row a byte 1, key and value,
- * then a byte 0.
+ * Stores a checkpoint in one file named {@code rows}. It holds the term and the index, then a byte
+ * 1, a key and a value for each row, and finally a byte 0.
  */
 final class MemoryCheckpoint {
   private static final String FILE = "rows";

@@ -15,7 +15,7 @@ final class MemoryRows implements ByteReader {
   private final NavigableMap<byte[], Row> map;
   private final AtomicInteger views = new AtomicInteger();
 
-  /** A value, and what its table's codec made of it when it was first asked. */
+  /** Holds a value, and caches its decoded form. */
   private static final class Row {
     private final byte[] bytes;
     private @Nullable Object decoded;
@@ -59,7 +59,7 @@ final class MemoryRows implements ByteReader {
     views.decrementAndGet();
   }
 
-  /** Sets or, with null, removes a row; returns what was there. */
+  /** Sets a row, or removes it if the value is null. Returns the previous value. */
   byte @Nullable [] set(byte[] key, byte @Nullable [] value) {
     Row before = value == null ? map.remove(key) : map.put(key.clone(), new Row(value.clone()));
     return before == null ? null : before.bytes;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Rows in a sorted map. A write changes the map in place and keeps what it needs to take that back;
- * a view that is open when a write begins keeps the map, and the write goes on with a copy.
+ * Stores rows in a sorted map. A write changes the map in place and keeps an undo log. If a view is
+ * open when a write begins, the view keeps the map and the write continues on a copy.
  */
 final class MemoryStore implements ByteStore {
   /** Held from begin to close of a write, so that views see committed rows only. */
@@ -53,7 +53,7 @@ final class MemoryStore implements ByteStore {
     }
   }
 
-  /** All rows, key and value, each behind its length. */
+  /** Returns all keys and values, each prefixed with its length. */
   byte[] image() {
     ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
     var image = new ByteArrayOutputStream();

@@ -6,8 +6,8 @@ import io.oncefs.master.tables.TypedTables;
 import java.util.function.Supplier;
 
 /**
- * Makes tables that live in memory and outlive a simulated crash: a restarted master is given the
- * same store.
+ * Creates tables in memory. They survive a simulated crash, because the restarted master is given
+ * the same store.
  */
 public final class MemoryTables {
   private static final long CACHED_BYTES = 64 << 10;
@@ -15,18 +15,20 @@ public final class MemoryTables {
   private MemoryTables() {}
 
   /**
-   * Tables, and all that is in them as bytes: equal rows have equal images, however they came
-   * about.
+   * Holds tables and a function that serializes their contents. Equal rows give equal images,
+   * however they were written.
    */
   public record Imaged(TableStore tables, Supplier<byte[]> image) {}
 
-  /** An empty store that can be compared with others. */
+  /** Returns an empty store that can be compared with others. */
   public static Imaged imaged() {
     MemoryStore store = new MemoryStore();
     return new Imaged(new TypedTables(store), store::image);
   }
 
-  /** An empty store, with a cache like a master's, but so small that rows have to leave it. */
+  /**
+   * Returns an empty store with a row cache like a master's, but so small that rows are evicted.
+   */
   public static TableStore create() {
     return new TypedTables(new CachedStore(new MemoryStore(), CACHED_BYTES));
   }

@@ -7,7 +7,7 @@ import io.oncefs.master.tables.Codec;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A version of the rows that no write changes as long as this is open. */
+/** Reads one version of the rows, which no write changes while the view is open. */
 final class MemoryView implements ByteView {
   private final MemoryRows rows;
   private final AppliedPosition position;

@@ -9,7 +9,7 @@ import java.util.Deque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes rows in place and undoes that, last change first, if it is not committed. */
+/** Changes rows in place, and undoes the changes in reverse order unless they are committed. */
 final class MemoryWrite implements ByteWrite {
   private final MemoryRows rows;
   private final Consumer<AppliedPosition> committed;

@@ -6,8 +6,8 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /**
- * How an iterator reads that stays between two keys. Without the bounds one that finds its range
- * empty goes on through all deleted rows behind it, of other tables too, before it says so.
+ * Holds the read options of an iterator with key bounds. Without bounds, an iterator over an empty
+ * range would scan all the tombstones after it, even those of other tables.
  */
 final class BoundedReads implements AutoCloseable {
   private final Slice lower;
@@ -15,7 +15,7 @@ final class BoundedReads implements AutoCloseable {
   private final ReadOptions options;
 
   /**
-   * @param snapshot null for what is there now
+   * @param snapshot the snapshot to read; null for the latest state
    */
   BoundedReads(byte[] lower, byte[] upper, @Nullable Snapshot snapshot) {
     this.lower = new Slice(lower);
@@ -31,7 +31,7 @@ final class BoundedReads implements AutoCloseable {
     return options;
   }
 
-  /** After the iterator. */
+  /** Frees the options. Close the iterator first. */
   @Override
   public void close() {
     options.close();

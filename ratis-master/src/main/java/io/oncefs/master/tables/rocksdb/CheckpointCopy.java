@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes a database out of a checkpoint without touching the checkpoint: table files never change,
- * so they are shared by hard links; the few others are copied. Files that are not RocksDB's
- * (checksums that came along with a transfer) stay behind.
+ * Creates a database from a checkpoint, which stays unchanged. Table files are immutable, so they
+ * are hard-linked, and the few others are copied. Files that are not RocksDB's, such as the
+ * checksums of a transfer, are skipped.
  */
 final class CheckpointCopy {
   private static final Pattern IMMUTABLE = Pattern.compile("[0-9]+\\.(sst|blob)");
@@ -24,15 +24,18 @@ final class CheckpointCopy {
     for (Path file : files(checkpoint)) {
       String name = file.getFileName().toString();
       if (IMMUTABLE.matcher(name).matches()) {
-        share(file, empty.resolve(name));
+        linkOrCopy(file, empty.resolve(name));
       } else if (OTHER.matcher(name).matches()) {
         Files.copy(file, empty.resolve(name));
       }
     }
   }
 
-  /** Not every file system has links. If something else is wrong, the copy says so. */
-  private static void share(Path file, Path name) throws IOException {
+  /**
+   * Links a file, or copies it if the file system has no hard links. Any other problem makes the
+   * copy fail too.
+   */
+  private static void linkOrCopy(Path file, Path name) throws IOException {
     try {
       Files.createLink(name, file);
     } catch (FileSystemException noLink) {

@@ -10,21 +10,22 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * What is wrong with a database's files. Opening reads few of their blocks, so who meets a bad one
- * later leaves a note: else each start would go as far as that block, and end there.
+ * Detects and records damage to a database's files. Opening a database reads few blocks, so a
+ * corrupt block that is found later is recorded in a marker file. Otherwise every start would run
+ * until it reached that block, and fail there.
  */
 final class Damage {
-  private static final String NOTE = "DAMAGED";
+  private static final String MARKER = "DAMAGED";
 
   private Damage() {}
 
-  static RocksDBException of(String what) {
+  static RocksDBException of(String message) {
     return new RocksDBException(
-        what, new Status(Status.Code.Corruption, Status.SubCode.None, what));
+        message, new Status(Status.Code.Corruption, Status.SubCode.None, message));
   }
 
-  /** Whether that is why a database did not open. */
-  static boolean prevented(RocksDBException failure) {
+  /** Whether damage is the reason why a database did not open. */
+  static boolean preventedOpen(RocksDBException failure) {
     return has(failure, Status.Code.Corruption) || has(failure, Status.Code.InvalidArgument);
   }
 
@@ -33,23 +34,27 @@ final class Damage {
     return status != null && status.getCode() == code;
   }
 
-  /** Leaves a note if that is what a database in use failed of. */
-  static void note(Path directory, RocksDBException failure) {
+  /** Writes the marker file if an open database has failed because of corruption. */
+  static void recordIfCorrupt(Path directory, RocksDBException failure) {
     if (has(failure, Status.Code.Corruption)) {
       try {
         DurableFiles.write(
-            directory.resolve(NOTE), failure.toString().getBytes(StandardCharsets.UTF_8));
-      } catch (IOException notNoted) {
-        failure.addSuppressed(notNoted);
+            directory.resolve(MARKER), failure.toString().getBytes(StandardCharsets.UTF_8));
+      } catch (IOException writeFailure) {
+        failure.addSuppressed(writeFailure);
       }
     }
   }
 
-  /** Before opening: there is no note, and {@link LogHeaders} finds nothing. */
+  /**
+   * Checks before opening that there is no marker file, and that {@link LogHeaders} finds no
+   * damage.
+   */
   static void requireNone(Path directory) throws RocksDBException {
-    Path note = directory.resolve(NOTE);
+    Path marker = directory.resolve(MARKER);
     try {
-      String damage = Files.exists(note) ? Files.readString(note) : LogHeaders.damage(directory);
+      String damage =
+          Files.exists(marker) ? Files.readString(marker) : LogHeaders.damage(directory);
       if (damage != null) {
         throw of(damage);
       }

@@ -12,9 +12,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The databases in the directory of the tables, one {@code generation-N} each. The highest is the
- * one in use; a restore makes the next one under a hidden name first, so a crash leaves either the
- * old or the new one in use, whole.
+ * Manages the databases in the tables' directory, each named {@code generation-N}. The highest one
+ * is in use. A restore builds the next one under a temporary name, so a crash leaves either the old
+ * or the new one in use and intact.
  */
 final class Generations {
   private static final Pattern NAME = Pattern.compile("generation-([0-9]{1,18})");
@@ -38,13 +38,13 @@ final class Generations {
   }
 
   /**
-   * Where the next generation is prepared, free to be filled; {@link #publish} makes it the current
+   * Returns the path at which to build the next generation. {@link #publish} makes it the current
    * one.
    */
   Path prepare() throws IOException {
-    Path hidden = directory.resolve("generation" + UNFINISHED);
-    DurableFiles.deleteTree(hidden);
-    return hidden;
+    Path temporary = directory.resolve("generation" + UNFINISHED);
+    DurableFiles.deleteTree(temporary);
+    return temporary;
   }
 
   Path publish(Path prepared) throws IOException {
@@ -54,7 +54,7 @@ final class Generations {
     return next;
   }
 
-  /** Takes a generation that cannot be opened out of use, keeping it for whoever wants to look. */
+  /** Takes a generation that cannot be opened out of use, and keeps it for inspection. */
   Path setAside(Path generation) throws IOException {
     Path aside = generation.resolveSibling(generation.getFileName() + DAMAGED);
     DurableFiles.deleteTree(aside);
@@ -62,7 +62,7 @@ final class Generations {
     return aside;
   }
 
-  /** Removes what a restore has replaced; the caller has closed it. */
+  /** Deletes the generations that a restore has replaced. They must be closed. */
   void deleteOlderThan(Path generation) throws IOException {
     long number = number(generation).orElseThrow();
     for (long older : numbers().filter(n -> n < number).toArray()) {

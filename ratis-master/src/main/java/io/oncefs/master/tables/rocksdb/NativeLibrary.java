@@ -7,10 +7,10 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /**
- * RocksDB's native code. Where the Java library path does not have it, it is unpacked from the jar
- * to the directory that the environment variable {@code ROCKSDB_SHAREDLIB_DIR} names, or else to
- * the tables' own one: under one name there, so that a master that is killed leaves no more than
- * one, which the next start replaces.
+ * Loads RocksDB's native library. If it is not on the Java library path, it is unpacked from the
+ * jar into the directory that {@code ROCKSDB_SHAREDLIB_DIR} names, or else into the tables'
+ * directory. It has a fixed name there, so a killed master leaves at most one copy, which the next
+ * start replaces.
  */
 final class NativeLibrary {
   private static final String DIRECTORY_VARIABLE = "ROCKSDB_SHAREDLIB_DIR";
@@ -18,9 +18,9 @@ final class NativeLibrary {
   private NativeLibrary() {}
 
   /**
-   * Before anything else of RocksDB is used.
+   * Loads the library. Call it before any other use of RocksDB.
    *
-   * @param directory of the tables; it exists
+   * @param directory the tables' directory, which must exist
    */
   static void load(Path directory) {
     try {

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** A native iterator that holds its database. */
+/** Wraps a native iterator, and keeps its database open. */
 final class RocksCursor implements ByteCursor {
   private final RocksDatabase database;
   private final RocksIterator iterator;
@@ -14,7 +14,8 @@ final class RocksCursor implements ByteCursor {
   private boolean closed;
 
   /**
-   * @param bounds what the iterator reads with, closed with it; null if that is somebody else's
+   * @param bounds the iterator's read options, which are closed with it; null if it does not own
+   *     its options
    */
   RocksCursor(RocksDatabase database, RocksIterator iterator, @Nullable BoundedReads bounds) {
     this.database = database.retained();
@@ -50,8 +51,8 @@ final class RocksCursor implements ByteCursor {
   }
 
   /**
-   * An iterator that hit an error looks as if it were at the end: asking for the status tells them
-   * apart.
+   * Whether the iterator is on a row. An iterator that hit an error looks exhausted, so its status
+   * is checked too.
    */
   private boolean onRow() {
     if (iterator.isValid()) {

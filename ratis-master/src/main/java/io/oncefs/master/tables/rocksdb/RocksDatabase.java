@@ -16,16 +16,16 @@ import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
 /**
- * Owns the native handles of one database, and closes them, in order, when the last user has
- * released it: the store, each view and each cursor hold it once.
+ * Owns the native handles of one database, and closes them in order when the last reference is
+ * released. The store, each view and each cursor hold one reference.
  */
 final class RocksDatabase {
   private final Path directory;
   private final RocksSettings settings;
   private final RocksDB database;
-  private final ReadOptions reading = new ReadOptions();
-  private final WriteOptions writing = new WriteOptions().setSync(false);
-  private final AtomicInteger users = new AtomicInteger(1);
+  private final ReadOptions readOptions = new ReadOptions();
+  private final WriteOptions writeOptions = new WriteOptions().setSync(false);
+  private final AtomicInteger references = new AtomicInteger(1);
   private volatile @Nullable Runnable whenClosed;
 
   private RocksDatabase(Path directory, RocksSettings settings, RocksDB database) {
@@ -34,17 +34,17 @@ final class RocksDatabase {
     this.database = database;
   }
 
-  /** Makes an empty database and closes it again. */
+  /** Creates an empty database, and closes it. */
   static void create(Path directory, RocksMemory memory) throws RocksDBException {
     open(directory, new RocksSettings(memory).createIfMissing()).release();
   }
 
-  /** Opens a database that exists, unless it is found {@link Damage damaged} or lacks entries. */
+  /** Opens an existing database, and fails if it is {@link Damage damaged} or lacks entries. */
   static RocksDatabase open(Path directory, RocksMemory memory) throws RocksDBException {
     Damage.requireNone(directory);
     RocksDatabase opened = open(directory, new RocksSettings(memory));
     try {
-      opened.requireAllSteps();
+      opened.requireNoGap();
       return opened;
     } catch (RocksDBException e) {
       opened.release();
@@ -52,19 +52,19 @@ final class RocksDatabase {
     }
   }
 
-  private void requireAllSteps() throws RocksDBException {
+  private void requireNoGap() throws RocksDBException {
     AppliedPosition position = StoredPosition.decode(database.get(StoredPosition.KEY));
-    byte[] all = StoredSteps.between(AppliedPosition.NOTHING, position);
+    byte[] expected = StoredSteps.between(AppliedPosition.NOTHING, position);
     byte[] found = database.get(StoredSteps.KEY);
     if (found == null) {
-      // New, or of a version that did not count.
-      database.put(writing, StoredSteps.KEY, all);
-    } else if (!Arrays.equals(all, found)) {
+      // The database is new, or comes from a version without this counter.
+      database.put(writeOptions, StoredSteps.KEY, expected);
+    } else if (!Arrays.equals(expected, found)) {
       throw Damage.of("entries before " + position + " are missing");
     }
   }
 
-  /** Reads every block of its table files. */
+  /** Verifies the checksum of every block of the table files, and releases one reference. */
   void verifyAndRelease() throws RocksDBException {
     try {
       database.verifyChecksum();
@@ -89,7 +89,7 @@ final class RocksDatabase {
   }
 
   RocksDatabase retained() {
-    int before = users.getAndUpdate(n -> n == 0 ? 0 : n + 1);
+    int before = references.getAndUpdate(n -> n == 0 ? 0 : n + 1);
     if (before == 0) {
       throw new IllegalStateException("the tables in " + directory + " are closed");
     }
@@ -97,9 +97,9 @@ final class RocksDatabase {
   }
 
   void release() {
-    if (users.decrementAndGet() == 0) {
-      writing.close();
-      reading.close();
+    if (references.decrementAndGet() == 0) {
+      writeOptions.close();
+      readOptions.close();
       database.close();
       settings.close();
       Runnable last = whenClosed;
@@ -115,16 +115,16 @@ final class RocksDatabase {
   }
 
   AppliedPosition position() {
-    return StoredPosition.decode(get(StoredPosition.KEY, reading));
+    return StoredPosition.decode(get(StoredPosition.KEY, readOptions));
   }
 
-  AppliedPosition position(ReadOptions at) {
-    return StoredPosition.decode(get(StoredPosition.KEY, at));
+  AppliedPosition position(ReadOptions options) {
+    return StoredPosition.decode(get(StoredPosition.KEY, options));
   }
 
-  byte @Nullable [] get(byte[] key, ReadOptions at) {
+  byte @Nullable [] get(byte[] key, ReadOptions options) {
     try {
-      return database.get(at, key);
+      return database.get(options, key);
     } catch (RocksDBException e) {
       throw unreadable(e);
     }
@@ -132,7 +132,7 @@ final class RocksDatabase {
 
   byte @Nullable [] get(WriteBatchWithIndex pending, byte[] key) {
     try {
-      return pending.getFromBatchAndDB(database, reading, key);
+      return pending.getFromBatchAndDB(database, readOptions, key);
     } catch (RocksDBException e) {
       throw unreadable(e);
     }
@@ -142,26 +142,26 @@ final class RocksDatabase {
     return failure("cannot read the tables", cause);
   }
 
-  /** If it is damage, the next start knows of it. */
-  synchronized TableStoreException failure(String what, RocksDBException cause) {
-    Damage.note(directory, cause);
-    return new TableStoreException(what, cause);
+  /** Wraps a failure. Corruption is also recorded for the next start. */
+  synchronized TableStoreException failure(String message, RocksDBException cause) {
+    Damage.recordIfCorrupt(directory, cause);
+    return new TableStoreException(message, cause);
   }
 
-  RocksIterator iterator(ReadOptions at) {
-    return database.newIterator(at);
+  RocksIterator iterator(ReadOptions options) {
+    return database.newIterator(options);
   }
 
   RocksIterator iterator(WriteBatchWithIndex pending) {
-    return iterator(pending, reading);
+    return iterator(pending, readOptions);
   }
 
-  RocksIterator iterator(WriteBatchWithIndex pending, ReadOptions at) {
-    return pending.newIteratorWithBase(database.newIterator(at));
+  RocksIterator iterator(WriteBatchWithIndex pending, ReadOptions options) {
+    return pending.newIteratorWithBase(database.newIterator(options));
   }
 
   void write(WriteBatchWithIndex batch) throws RocksDBException {
-    database.write(writing, batch);
+    database.write(writeOptions, batch);
   }
 
   Snapshot snapshot() {
@@ -172,7 +172,7 @@ final class RocksDatabase {
     database.releaseSnapshot(snapshot);
   }
 
-  /** Returns once every row is where it stays. */
+  /** Compacts the whole database, and waits for that to finish. */
   void compact() throws RocksDBException {
     database.compactRange();
   }

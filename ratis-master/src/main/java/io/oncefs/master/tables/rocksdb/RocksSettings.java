@@ -11,17 +11,23 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
-/** The options of the database, and the native objects they refer to. */
+/** Owns the options of the database, and the native objects that they refer to. */
 final class RocksSettings implements AutoCloseable {
   private static final int WRITE_BUFFERS_MAX = 2;
   private static final int OPEN_FILES_MAX = 128;
   private static final int BACKGROUND_JOBS_MAX = 2;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
-  /** Of a write buffer, for its filter: some ten bits for each row. */
+  /**
+   * The size of a write buffer's Bloom filter relative to the buffer, which gives about ten bits
+   * per row.
+   */
   private static final double BUFFER_FILTER_SHARE = 0.02;
 
-  /** Few threads read at a time; what is larger than a shard is never kept. */
+  /**
+   * The cache has few shards, because few threads read at a time and a block larger than a shard is
+   * never cached.
+   */
   private static final int CACHE_SHARD_BITS = 2;
 
   private static final long WAL_BUFFERS = 4;
@@ -41,8 +47,8 @@ final class RocksSettings implements AutoCloseable {
                 .setBlockCache(cache)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                // In small parts: the whole filter of a table file is as large as a shard of the
-                // cache, so with some million files each look at one would read it from the disk.
+                // Partition the filters. A whole file's filter is as large as a cache shard, so
+                // with millions of files every lookup would read it from disk.
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
@@ -50,14 +56,14 @@ final class RocksSettings implements AutoCloseable {
                 .setFilterPolicy(filter))
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setWriteBufferSize(memory.writeBufferBytes())
-        // Each change looks for rows that are not there: its request, a new name.
+        // Every change looks up rows that do not exist, such as its request id and a new name.
         .setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE)
         .setMemtableWholeKeyFiltering(true)
         .setMaxWriteBufferNumber(WRITE_BUFFERS_MAX)
         .setMaxTotalWalSize(WAL_BUFFERS * memory.writeBufferBytes())
         .setMaxOpenFiles(Math.min(OPEN_FILES_MAX, DescriptorBudget.ofProcess().tableFiles()))
         .setMaxBackgroundJobs(BACKGROUND_JOBS_MAX)
-        // The default drops whole records behind a flipped bit without a word; this one refuses to
+        // The default mode silently drops the records after a flipped bit. This one refuses to
         // open.
         .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
         .setParanoidChecks(true)

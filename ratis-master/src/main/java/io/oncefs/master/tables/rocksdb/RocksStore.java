@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current generation of the tables, and the change to the next one.
+ * Stores the tables in the current RocksDB generation, and switches to the next one on a restore.
  *
- * <p>Writes go through RocksDB's log without being forced: after a power loss a suffix of the
- * entries may be gone, and comes back from the replicated log. A checkpoint writes everything out
- * first, so nothing it held can be among them.
+ * <p>Writes go through RocksDB's write-ahead log without a sync. A power failure may lose a suffix
+ * of the entries, which the replicated log then applies again. A checkpoint flushes everything
+ * first, so no entry that it includes can be lost.
  */
 final class RocksStore implements ByteStore {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
@@ -54,7 +54,7 @@ final class RocksStore implements ByteStore {
     }
   }
 
-  static void settle(Path directory, RocksMemory memory) {
+  static void compact(Path directory, RocksMemory memory) {
     RocksStore store = open(directory, memory);
     try {
       store.current.compact();
@@ -72,7 +72,7 @@ final class RocksStore implements ByteStore {
     try {
       return RocksDatabase.open(generation, memory);
     } catch (RocksDBException e) {
-      if (!Damage.prevented(e)) {
+      if (!Damage.preventedOpen(e)) {
         throw e;
       }
       Path aside = generations.setAside(generation);
@@ -136,7 +136,7 @@ final class RocksStore implements ByteStore {
       Path prepared = generations.prepare();
       Files.createDirectory(prepared);
       CheckpointCopy.copy(checkpoint, prepared);
-      // Before it counts: a damaged one leaves the tables as they are.
+      // Verify it before publishing, so that a damaged checkpoint leaves the tables unchanged.
       RocksDatabase.open(prepared, memory).verifyAndRelease();
       RocksDatabase next = RocksDatabase.open(generations.publish(prepared), memory);
       replaceBy(next);

@@ -5,19 +5,19 @@ import io.oncefs.master.tables.TableStore;
 import io.oncefs.master.tables.TypedTables;
 import java.nio.file.Path;
 
-/** Opens tables that are kept in a directory. */
+/** Opens tables that RocksDB stores in a directory. */
 public final class RocksTables {
   private RocksTables() {}
 
   /**
-   * Opens the tables below the directory, or makes empty ones.
+   * Opens the tables in the directory, or creates empty ones.
    *
-   * <p>Tables that are damaged are set aside and empty ones opened in their place, at {@link
-   * io.oncefs.master.tables.AppliedPosition#NOTHING}: the caller restores them from a checkpoint
-   * and from the log.
+   * <p>Damaged tables are set aside and replaced by empty ones at {@link
+   * io.oncefs.master.tables.AppliedPosition#NOTHING}. The caller then restores them from a
+   * checkpoint and the log.
    *
    * @throws io.oncefs.master.tables.TableStoreException if the directory cannot be used, for
-   *     instance because another process has the tables open
+   *     example because another process has the tables open
    */
   public static TableStore open(Path directory, RocksMemory memory) {
     return new TypedTables(
@@ -25,11 +25,10 @@ public final class RocksTables {
   }
 
   /**
-   * Brings the tables below the directory, which nobody has open, to where RocksDB would have them
-   * in the end, and closes them: whoever opens them next finds nothing left to compact. After a
-   * great deal was written at once.
+   * Fully compacts the tables in the directory, which must not be open. Use it after a bulk load,
+   * so that the next user finds nothing left to compact.
    */
-  public static void settle(Path directory, RocksMemory memory) {
-    RocksStore.settle(directory, memory);
+  public static void compact(Path directory, RocksMemory memory) {
+    RocksStore.compact(directory, memory);
   }
 }

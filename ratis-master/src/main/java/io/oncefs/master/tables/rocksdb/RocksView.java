@@ -9,30 +9,30 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/** A RocksDB snapshot and the options to read at it. */
+/** Reads the database at a RocksDB snapshot. */
 final class RocksView implements ByteView {
   private final RocksDatabase database;
   private final Snapshot snapshot;
-  private final ReadOptions reading;
+  private final ReadOptions readOptions;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** Takes over the hold on the database. */
+  /** Takes over the caller's reference to the database. */
   RocksView(RocksDatabase retained) {
     this.database = retained;
     this.snapshot = retained.snapshot();
-    this.reading = new ReadOptions().setSnapshot(snapshot);
+    this.readOptions = new ReadOptions().setSnapshot(snapshot);
   }
 
   @Override
   public AppliedPosition position() {
     requireOpen();
-    return database.position(reading);
+    return database.position(readOptions);
   }
 
   @Override
   public byte @Nullable [] get(byte[] key) {
     requireOpen();
-    return database.get(key, reading);
+    return database.get(key, readOptions);
   }
 
   @Override
@@ -45,7 +45,7 @@ final class RocksView implements ByteView {
   @Override
   public ByteCursor cursor() {
     requireOpen();
-    return new RocksCursor(database, database.iterator(reading), null);
+    return new RocksCursor(database, database.iterator(readOptions), null);
   }
 
   @Override
@@ -64,7 +64,7 @@ final class RocksView implements ByteView {
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      reading.close();
+      readOptions.close();
       database.release(snapshot);
       database.release();
     }

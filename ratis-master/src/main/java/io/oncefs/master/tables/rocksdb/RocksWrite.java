@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatchWithIndex;
 
-/** An indexed batch over the database: read through, then written as one. */
+/** Collects writes in an indexed batch, which reads can see, and commits them atomically. */
 final class RocksWrite implements ByteWrite {
   private static final boolean OVERWRITE_KEYS = true;
 

@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The applied position as a row: key {@code 00 "applied"}, value term and index, eight bytes each.
+ * Stores the applied position as a row. The key is {@code 00 "applied"}, and the value is the term
+ * and the index, eight bytes each.
  */
 final class StoredPosition {
   static final byte[] KEY = "\0applied".getBytes(StandardCharsets.US_ASCII);

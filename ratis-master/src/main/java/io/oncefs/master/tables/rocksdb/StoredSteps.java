@@ -6,15 +6,15 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The steps from one position to the next, as a row that RocksDB adds up: key {@code 00 "steps"}.
- * Their sum is the position, unless entries in the middle are missing. RocksDB itself would not
- * tell: it takes a cut in any of its logs, or in its manifest, for the end that a crash has torn,
- * also if later files go on.
+ * Detects lost entries. Each write adds its advance of the index to the row {@code 00 "steps"},
+ * which RocksDB sums up. The sum matches the position unless entries in the middle are missing.
+ * RocksDB alone would not notice that, because it treats the truncation of any log or of its
+ * manifest as a torn end, even if later files continue.
  */
 final class StoredSteps {
   static final byte[] KEY = "\0steps".getBytes(StandardCharsets.US_ASCII);
 
-  /** Of RocksDB's merge operator. */
+  /** The name of RocksDB's merge operator. */
   static final String SUM = "uint64add";
 
   private StoredSteps() {}

@@ -8,47 +8,49 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks many rows up in one pass of a cursor. Each look of its own would go through the filters and
- * indexes of every table file that may have the row; neighbours are a step apart.
+ * Looks up many rows in one pass of a cursor. A separate lookup would consult the filters and
+ * indexes of every candidate table file, whereas neighbouring rows are one step apart.
  */
 final class Sweep {
-  /** Steps to the next row wanted before the way down the indexes is the shorter one. */
+  /** The most steps toward the next key, after which a seek is cheaper. */
   private static final int STEPS_MAX = 3;
 
   private final ByteCursor cursor;
-  private byte @Nullable [] at;
-  private boolean behindAll;
+  private byte @Nullable [] currentKey;
+  private boolean exhausted;
 
   private Sweep(ByteCursor cursor) {
     this.cursor = cursor;
   }
 
-  /** The values of these keys in their order; null where there is no row. */
+  /** Returns the values of these keys in their order, with null for a missing row. */
   static List<byte @Nullable []> over(ByteCursor cursor, List<byte[]> keys) {
     byte[][] values = new byte[keys.size()][];
     Sweep sweep = new Sweep(cursor);
     IntStream.range(0, keys.size())
         .boxed()
         .sorted(Comparator.comparing(keys::get, Arrays::compareUnsigned))
-        .forEach(i -> values[i] = sweep.isOn(keys.get(i)) ? cursor.value() : null);
+        .forEach(i -> values[i] = sweep.advanceTo(keys.get(i)) ? cursor.value() : null);
     return Arrays.asList(values);
   }
 
-  /** Goes on to this key, which is not before the last one; whether there is such a row. */
-  private boolean isOn(byte[] key) {
+  /**
+   * Advances to this key, which must not be below the previous one. Returns whether its row exists.
+   */
+  private boolean advanceTo(byte[] key) {
     int steps = 0;
-    while (at != null && steps < STEPS_MAX && Arrays.compareUnsigned(at, key) < 0) {
-      moved(cursor.next());
+    while (currentKey != null && steps < STEPS_MAX && Arrays.compareUnsigned(currentKey, key) < 0) {
+      afterMove(cursor.next());
       steps++;
     }
-    if (!behindAll && (at == null || Arrays.compareUnsigned(at, key) < 0)) {
-      moved(cursor.seek(key));
+    if (!exhausted && (currentKey == null || Arrays.compareUnsigned(currentKey, key) < 0)) {
+      afterMove(cursor.seek(key));
     }
-    return at != null && Arrays.equals(at, key);
+    return currentKey != null && Arrays.equals(currentKey, key);
   }
 
-  private void moved(boolean toRow) {
-    at = toRow ? cursor.key() : null;
-    behindAll = !toRow;
+  private void afterMove(boolean onRow) {
+    currentKey = onRow ? cursor.key() : null;
+    exhausted = !onRow;
   }
 }

@@ -42,8 +42,9 @@ class RequestsTest {
       requests = new Requests(store::table, counters, max);
     }
 
-    void remember(int number, long ledMillis) {
-      inAnEntry(() -> requests.remember(request(number), new Result.Cleared(number), ledMillis));
+    void remember(int number, long clusterTimeMillis) {
+      inAnEntry(
+          () -> requests.remember(request(number), new Result.Cleared(number), clusterTimeMillis));
     }
 
     void inAnEntry(Runnable body) {
@@ -61,7 +62,7 @@ class RequestsTest {
       kept.inAnEntry(
           () -> {
             long rows = kept.counters.get(Counter.REQUESTS);
-            assertTrue(rows < ROWS_MAX + Requests.PURGED_AT_ONCE, rows + " are kept");
+            assertTrue(rows < ROWS_MAX + Requests.PURGE_BATCH, rows + " are kept");
             if (number >= ROWS_MAX) {
               int oldest = number - ROWS_MAX + 1;
               assertEquals(new Result.Cleared(oldest), kept.requests.find(request(oldest)));
@@ -77,12 +78,13 @@ class RequestsTest {
     Kept one = new Kept(100_000);
     Kept other = new Kept(100_000);
     SplittableRandom random = new SplittableRandom(3);
-    long ledMillis = 0;
+    long clusterTimeMillis = 0;
     for (int i = 1; i <= 900; i++) {
-      ledMillis += i == 300 ? Limits.REQUEST_RETENTION_MILLIS - 80_000 : random.nextInt(400);
-      one.remember(i, ledMillis);
+      clusterTimeMillis +=
+          i == 300 ? Limits.REQUEST_RETENTION_MILLIS - 80_000 : random.nextInt(400);
+      one.remember(i, clusterTimeMillis);
       other.startAnew();
-      other.remember(i, ledMillis);
+      other.remember(i, clusterTimeMillis);
       long[] rows = new long[2];
       one.inAnEntry(() -> rows[0] = one.counters.get(Counter.REQUESTS));
       other.inAnEntry(() -> rows[1] = other.counters.get(Counter.REQUESTS));

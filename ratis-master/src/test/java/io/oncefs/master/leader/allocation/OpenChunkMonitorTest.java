@@ -42,7 +42,7 @@ class OpenChunkMonitorTest {
   void tenTails() {
     for (int number = 1; number <= 3; number++) {
       world.startServer(number, 1);
-      liveness.heard(
+      liveness.onHeartbeat(
           new HeartbeatReport(store(number), new Generation(1), 1L << 40, 1L << 39, 0, 4),
           host.clock().nanos());
     }
@@ -63,7 +63,7 @@ class OpenChunkMonitorTest {
   }
 
   private List<ChunkId> look(int max) {
-    return views.look(rows -> round.look(rows, PER_LOOK, max)).stream()
+    return views.read(rows -> round.scan(rows, PER_LOOK, max)).stream()
         .map(OverdueChunk::chunk)
         .toList();
   }
@@ -115,6 +115,6 @@ class OpenChunkMonitorTest {
   }
 
   private List<Integer> replicas() {
-    return views.look(sites::live).stream().map(Site::openChunks).toList();
+    return views.read(sites::live).stream().map(Site::openChunks).toList();
   }
 }

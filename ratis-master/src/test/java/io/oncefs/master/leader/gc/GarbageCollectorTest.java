@@ -21,7 +21,7 @@ class GarbageCollectorTest {
   private final World world = new World();
 
   private Counts counts() {
-    return new TableViews(world.members.get(0).tables()).look(Counts::of);
+    return new TableViews(world.members.get(0).tables()).read(Counts::of);
   }
 
   @Test

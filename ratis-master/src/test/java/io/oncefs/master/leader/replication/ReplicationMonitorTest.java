@@ -54,8 +54,8 @@ class ReplicationMonitorTest {
     }
 
     @Override
-    public LeaderInfo reigning() {
-      return other.reigning();
+    public LeaderInfo leaderInfo() {
+      return other.leaderInfo();
     }
 
     @Override
@@ -69,8 +69,8 @@ class ReplicationMonitorTest {
     }
 
     @Override
-    public PeerStatus standing() {
-      return PeerStatus.in(1);
+    public PeerStatus peerStatus() {
+      return PeerStatus.ofTerm(1);
     }
 
     @Override

@@ -19,7 +19,7 @@ class MasterQuorumTest {
     MasterQuorum one = MasterQuorum.of(CLUSTER, LINE);
     assertEquals(one, MasterQuorum.of(CLUSTER, LINE));
     assertEquals(one.group(), MasterQuorum.of(CLUSTER, List.of("b:9641")).group());
-    assertEquals("a:9641,b:9641,c:9641", one.line());
+    assertEquals("a:9641,b:9641,c:9641", one.addressList());
   }
 
   @Test

@@ -21,8 +21,8 @@ class VoterSetTest {
   void theOtherVotersAreNamedOnlyByAVoterAndWhileTheyAreNotBeingChanged() {
     assertEquals(
         List.of(new NodeId("b"), new NodeId("c")),
-        new VoterSet(peers("a", "b", "c"), peers()).settledBeside(SELF));
-    assertNull(new VoterSet(peers("b", "c", "d"), peers()).settledBeside(SELF));
-    assertNull(new VoterSet(peers("a", "b", "d"), peers("a", "b", "c")).settledBeside(SELF));
+        new VoterSet(peers("a", "b", "c"), peers()).othersIfStable(SELF));
+    assertNull(new VoterSet(peers("b", "c", "d"), peers()).othersIfStable(SELF));
+    assertNull(new VoterSet(peers("a", "b", "d"), peers("a", "b", "c")).othersIfStable(SELF));
   }
 }

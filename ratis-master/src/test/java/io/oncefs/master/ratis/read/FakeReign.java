@@ -4,7 +4,7 @@ import io.oncefs.master.log.NodeId;
 import java.util.List;
 
 /** In term 1, with ten entries committed and applied, until a test says otherwise. */
-final class FakeReign implements LeaderReads.Reign {
+final class FakeReign implements LeaderReads.Leadership {
   long term = 1;
   boolean ready = true;
   long committed = 10;

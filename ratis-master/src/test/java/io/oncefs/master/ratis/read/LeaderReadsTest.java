@@ -58,22 +58,22 @@ class LeaderReadsTest {
 
   @Test
   void onlyAReadyLeaderThatHasAppliedAllLeavesTheProofToAReader() {
-    assertEquals(new LeaderInfo(1, reign.others), reads.reigning());
+    assertEquals(new LeaderInfo(1, reign.others), reads.leaderInfo());
     reign.committed = 11;
-    assertNull(reads.reigning());
+    assertNull(reads.leaderInfo());
     reign.applied = 11;
     reign.ready = false;
-    assertNull(reads.reigning());
+    assertNull(reads.leaderInfo());
     reign.ready = true;
     reign.others = null;
-    assertNull(reads.reigning());
+    assertNull(reads.leaderInfo());
     assertEquals(List.of(), proofs);
   }
 
   @Test
   void whatWasSeenInTwoTermsIsNoReign() {
     reign.meanwhile = () -> reign.term = 3;
-    assertNull(reads.reigning());
+    assertNull(reads.leaderInfo());
   }
 
   @Test

@@ -223,15 +223,15 @@ class ReadIndexCheckTest {
 
     @Override
     public void ask(
-        NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Silence> silence) {
+        NodeId node, String logAddress, Consumer<PeerStatus> answer, Consumer<Failure> silence) {
       if (node.value().equals(unaskable)) {
         throw new IllegalStateException("on purpose");
       }
       questions.add(
           new Question(
               node.value(),
-              term -> answer.accept(PeerStatus.in(term)),
-              () -> silence.accept(Silence.NO_ANSWER)));
+              term -> answer.accept(PeerStatus.ofTerm(term)),
+              () -> silence.accept(Failure.NO_ANSWER)));
     }
 
     List<String> names() {

@@ -18,14 +18,14 @@ class SnapshotVerifierTest {
 
   @Test
   void aSenderDoesNotWaitForTheEndOfACheckWhichIsGoodForAMinute() {
-    assertFalse(tables.areSound());
-    assertFalse(tables.areSound());
+    assertFalse(tables.isVerified());
+    assertFalse(tables.isVerified());
     checks.remove().run();
     assertTrue(checks.isEmpty());
-    assertTrue(tables.areSound());
+    assertTrue(tables.isVerified());
     clock.advance(TimeUnit.MINUTES.toNanos(1));
-    assertFalse(tables.areSound());
+    assertFalse(tables.isVerified());
     checks.remove().run();
-    assertTrue(tables.areSound());
+    assertTrue(tables.isVerified());
   }
 }

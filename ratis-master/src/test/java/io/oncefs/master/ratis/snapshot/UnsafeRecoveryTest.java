@@ -54,7 +54,7 @@ class UnsafeRecoveryTest {
     }
     Path left = directory.resolve("m0");
     DurableFiles.deleteTree(left.resolve("tables"));
-    MasterStorage remains = UnsafeRecovery.remains(left);
+    MasterStorage remains = UnsafeRecovery.openCopy(left);
     try (TableStore tables = RocksTables.open(remains.tables(), RocksMemory.small())) {
       new UnsafeRecovery(remains, tables, TestNode.applier(tables, () -> {})).replay();
       assertEquals(commands, TestNode.commands(tables));
@@ -66,7 +66,7 @@ class UnsafeRecoveryTest {
     try (TestQuorum quorum = TestQuorum.start(1, directory, UnaryOperator.identity())) {
       quorum.submit("c");
     }
-    MasterStorage remains = UnsafeRecovery.remains(directory.resolve("m0"));
+    MasterStorage remains = UnsafeRecovery.openCopy(directory.resolve("m0"));
     Path current = remains.raftGroup().resolve("current");
     UnsyncedLog log = UnsyncedLog.behind(current, 2 * UnsyncedLog.PAGE);
     Files.write(LogRange.open(current).orElseThrow(), log.withoutLastPage().bytes());
@@ -141,9 +141,10 @@ class UnsafeRecoveryTest {
       new Random(1).nextBytes(command);
       tables.apply(position, () -> applier.apply(position, command));
       Id128 id = new Id128(1, 2);
-      UnsafeRecovery.found(master, TestQuorum.CLUSTER, "127.0.0.1:9641", id, id, tables);
+      UnsafeRecovery.formatFirstMaster(
+          master, TestQuorum.CLUSTER, "127.0.0.1:9641", id, id, tables);
     }
-    return UnsafeRecovery.remains(master);
+    return UnsafeRecovery.openCopy(master);
   }
 
   private static Path backUp(Path master, Path into) throws IOException {

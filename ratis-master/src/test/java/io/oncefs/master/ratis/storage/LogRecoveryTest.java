@@ -247,13 +247,13 @@ class LogRecoveryTest {
   void whoForgotItsVoteGoesOnInATermInWhichItNeverVoted() throws Exception {
     Path vote = raft().resolve("current").resolve("raft-meta");
     for (String text : List.of("", "votedFor=m1\n", "term=\nvotedFor=\n", "term=3", "\\u00zz")) {
-      long term = node.isRunning() ? node.log().standing().term() : 1;
+      long term = node.isRunning() ? node.log().peerStatus().term() : 1;
       node.close();
       Files.writeString(vote, text);
       node.start();
       assertTrue(
-          node.log().standing().term() > term + Integer.MAX_VALUE,
-          () -> "" + node.log().standing().term());
+          node.log().peerStatus().term() > term + Integer.MAX_VALUE,
+          () -> "" + node.log().peerStatus().term());
       TestQuorum.until(() -> node.log().isReadyLeader());
     }
     node.close();

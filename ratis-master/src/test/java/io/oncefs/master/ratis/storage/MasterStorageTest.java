@@ -162,7 +162,7 @@ class MasterStorageTest {
     assertEquals("m-abcd0000", identity.node().value());
     MasterStorage storage = open();
     assertEquals(new Member(identity.node(), SELF.host(), SELF.port()), storage.self());
-    assertEquals(List.of(), storage.firstVoters(QUORUM));
+    assertEquals(List.of(), storage.initialVoters(QUORUM));
   }
 
   @Test
@@ -170,7 +170,7 @@ class MasterStorageTest {
     format();
     MasterQuorum alone = MasterQuorum.of(CLUSTER, List.of(SELF.address()));
     MasterStorage storage = MasterStorage.open(directory(), alone, SELF);
-    assertEquals(QUORUM.members(), storage.firstVoters(alone));
+    assertEquals(QUORUM.members(), storage.initialVoters(alone));
   }
 
   @Test
@@ -182,7 +182,7 @@ class MasterStorageTest {
         meta,
         lines.stream().filter(l -> !l.startsWith("address") && !l.startsWith("origin")).toList());
     assertEquals(SELF, open().self());
-    assertEquals(QUORUM.members(), open().firstVoters(QUORUM));
+    assertEquals(QUORUM.members(), open().initialVoters(QUORUM));
     assertRefused(Reason.OTHER_NODE, () -> MasterStorage.open(directory(), QUORUM, OTHER));
   }
 

@@ -244,7 +244,7 @@ public class ReplacementTest {
     Path arriving = Files.createDirectories(directory.resolve("tmp").resolve("snapshot-new"));
     Path broken = Files.createDirectories(directory.resolve("tmp").resolve("snapshot-old"));
     Files.writeString(broken.resolve("table"), "half");
-    files.arrivingAs("new");
+    files.beginTransfer("new");
     assertTrue(Files.exists(arriving));
     assertFalse(Files.exists(broken));
   }

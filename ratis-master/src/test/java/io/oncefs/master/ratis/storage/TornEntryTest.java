@@ -41,16 +41,16 @@ class TornEntryTest {
     int all = (1 << SECTORS) - 1;
     for (int missing = 1; missing < all; missing++) {
       assertEquals(
-          OptionalInt.of(log.begin()), TornEntry.in(without(missing).bytes()), "" + missing);
+          OptionalInt.of(log.begin()), TornEntry.find(without(missing).bytes()), "" + missing);
     }
-    assertEquals(OptionalInt.empty(), TornEntry.in(without(all).bytes()));
-    assertEquals(OptionalInt.empty(), TornEntry.in(log.bytes()));
+    assertEquals(OptionalInt.empty(), TornEntry.find(without(all).bytes()));
+    assertEquals(OptionalInt.empty(), TornEntry.find(log.bytes()));
   }
 
   @Test
   void noFlippedBitMakesAnEntryATornOne() {
     for (int bit = 0; bit < log.end() * Byte.SIZE; bit++) {
-      assertEquals(OptionalInt.empty(), TornEntry.in(log.withAFlippedBit(bit).bytes()), "" + bit);
+      assertEquals(OptionalInt.empty(), TornEntry.find(log.withAFlippedBit(bit).bytes()), "" + bit);
     }
   }
 
@@ -60,7 +60,7 @@ class TornEntryTest {
     for (int sector = 1; sector < SECTORS - 1; sector++) {
       byte[] left = longer.bytes();
       Arrays.fill(left, sector * SECTOR, (sector + 1) * SECTOR, (byte) 0);
-      assertEquals(OptionalInt.empty(), TornEntry.in(left), "" + sector);
+      assertEquals(OptionalInt.empty(), TornEntry.find(left), "" + sector);
     }
   }
 
@@ -71,7 +71,7 @@ class TornEntryTest {
       byte[] left = batch.bytes();
       Arrays.fill(left, sector * SECTOR, left.length, (byte) 0);
       int begin = sector * SECTOR < batch.begin() ? log.begin() : batch.begin();
-      assertEquals(OptionalInt.of(begin), TornEntry.in(left), "" + sector);
+      assertEquals(OptionalInt.of(begin), TornEntry.find(left), "" + sector);
     }
   }
 }

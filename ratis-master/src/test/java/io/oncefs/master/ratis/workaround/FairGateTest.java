@@ -15,21 +15,21 @@ class FairGateTest {
   @Test
   void itIsTakenUntilWhatWasBegunHasEndedHoweverItEnds() throws IOException {
     CompletableFuture<String> syncing = new CompletableFuture<>();
-    var reply = turn.until(() -> syncing);
-    IOException late = assertThrows(IOException.class, () -> turn.during(() -> "too soon"));
+    var reply = turn.runAsync(() -> syncing);
+    IOException late = assertThrows(IOException.class, () -> turn.run(() -> "too soon"));
     assertTrue(String.valueOf(late.getMessage()).contains("20 ms"));
 
     syncing.completeExceptionally(new IOException("not ready"));
     assertTrue(reply.isCompletedExceptionally());
-    assertEquals("next", turn.during(() -> "next"));
+    assertEquals("next", turn.run(() -> "next"));
   }
 
   @Test
   void workThatThrowsGivesItBackOnce() throws IOException {
-    assertThrows(IOException.class, () -> turn.until(FairGateTest::refuse));
-    assertThrows(IOException.class, () -> turn.during(FairGateTest::refuse));
-    var unused = turn.until(CompletableFuture::new);
-    assertThrows(IOException.class, () -> turn.during(() -> "beside it"));
+    assertThrows(IOException.class, () -> turn.runAsync(FairGateTest::refuse));
+    assertThrows(IOException.class, () -> turn.run(FairGateTest::refuse));
+    var unused = turn.runAsync(CompletableFuture::new);
+    assertThrows(IOException.class, () -> turn.run(() -> "beside it"));
   }
 
   private static CompletableFuture<String> refuse() throws IOException {

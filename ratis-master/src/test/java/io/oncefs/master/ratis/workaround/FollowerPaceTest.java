@@ -30,8 +30,8 @@ class FollowerPaceTest {
     Future<Boolean> rested =
         sender.submit(
             () -> {
-              pace.restIfSpare(5, 5);
-              pace.restIfSpare(7, 5);
+              pace.pauseIfSpare(5, 5);
+              pace.pauseIfSpare(7, 5);
               return true;
             });
     until(() -> resting.availablePermits() == 0);
@@ -40,40 +40,40 @@ class FollowerPaceTest {
 
   @Test
   void oneThatHasAllThatIsCommittedMayBeNeeded() throws InterruptedException {
-    pace.restIfSpare(6, 6);
-    pace.restIfSpare(7, 7);
+    pace.pauseIfSpare(6, 6);
+    pace.pauseIfSpare(7, 7);
   }
 
   @Test
   void oneThatLagsWhileNothingIsCommittedMayBeNeeded() throws InterruptedException {
-    pace.restIfSpare(900, -1);
-    pace.restIfSpare(900, 7);
+    pace.pauseIfSpare(900, -1);
+    pace.pauseIfSpare(900, 7);
   }
 
   @Test
   void whileOneRestsNoOtherDoes() throws InterruptedException {
     var unused = rest();
     FollowerPace other = new FollowerPace(resting, Duration.ofDays(1));
-    other.restIfSpare(7, 7);
-    other.restIfSpare(8, 7);
+    other.pauseIfSpare(7, 7);
+    other.pauseIfSpare(8, 7);
   }
 
   @Test
   void aReaderEndsTheRestAndThereIsNoneUntilItHasWhatItWaitsFor() throws Exception {
     Future<Boolean> rested = rest();
-    pace.hurry(7);
+    pace.expedite(7);
     assertTrue(rested.get());
-    pace.restIfSpare(9, 6);
+    pace.pauseIfSpare(9, 6);
   }
 
   @Test
   void oneThatGotTheEntryAfterTheCommitIndexIsToldThatAgainOnce() {
-    pace.hurry(7);
-    assertFalse(pace.isToBeToldAgain(6, 6));
-    assertTrue(pace.isToBeToldAgain(7, 6));
-    assertFalse(pace.isToBeToldAgain(7, 6), "one that is down would be told without end");
-    pace.hurry(8);
-    assertFalse(pace.isToBeToldAgain(8, 8));
+    pace.expedite(7);
+    assertFalse(pace.shouldResendCommit(6, 6));
+    assertTrue(pace.shouldResendCommit(7, 6));
+    assertFalse(pace.shouldResendCommit(7, 6), "one that is down would be told without end");
+    pace.expedite(8);
+    assertFalse(pace.shouldResendCommit(8, 8));
   }
 
   @Test

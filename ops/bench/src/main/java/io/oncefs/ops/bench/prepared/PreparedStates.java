@@ -37,7 +37,7 @@ public final class PreparedStates {
         new PreparedTables(tables, population).write(progress);
       }
       // Masters would do it otherwise, each for itself and beside what is measured.
-      RocksTables.settle(unfinished, MEMORY);
+      RocksTables.compact(unfinished, MEMORY);
       DurableFiles.publish(unfinished, made);
     }
     TableStore tables = RocksTables.open(made, MEMORY);

@@ -6,8 +6,8 @@ import io.oncefs.common.Position;
 import io.oncefs.common.StoreId;
 import io.oncefs.master.core.MasterState;
 import io.oncefs.master.core.chunks.ChunkTables;
-import io.oncefs.master.core.chunks.ChunkTables.Copy;
-import io.oncefs.master.core.chunks.ChunkTables.Place;
+import io.oncefs.master.core.chunks.ChunkTables.ExtentKey;
+import io.oncefs.master.core.chunks.ChunkTables.ReplicaKey;
 import io.oncefs.master.core.namespace.NamespaceTables;
 import io.oncefs.master.core.namespace.NamespaceTables.ChildKey;
 import io.oncefs.master.core.rows.Counters;
@@ -45,8 +45,8 @@ public final class PreparedTables {
   private final Table<FileId, FileRow> files;
   private final Table<ChildKey, FileId> children;
   private final Table<ChunkId, ChunkRow> chunks;
-  private final Table<Place, ChunkSpan> places;
-  private final Table<Copy, Present> valid;
+  private final Table<ExtentKey, ChunkSpan> places;
+  private final Table<ReplicaKey, Present> valid;
   private long index;
 
   /** Into empty tables. */
@@ -57,7 +57,7 @@ public final class PreparedTables {
     this.files = tables.table(NamespaceTables.FILES);
     this.children = tables.table(NamespaceTables.CHILDREN);
     this.chunks = tables.table(ChunkTables.CHUNKS);
-    this.places = tables.table(ChunkTables.PLACES);
+    this.places = tables.table(ChunkTables.EXTENTS);
     this.valid = tables.table(ChunkTables.VALID);
   }
 
@@ -97,17 +97,18 @@ public final class PreparedTables {
   private void top() {
     String many = Population.ROOT.substring(1);
     MaxSubtreePath ofDirectory =
-        MaxSubtreePath.through(Population.fileName(0), MaxSubtreePath.NONE);
-    MaxSubtreePath ofMany = MaxSubtreePath.through(Population.directoryName(0), ofDirectory);
-    FileRow root = FileRow.fresh(FileRow.ROOT, null, "", true, FileOptions.DEFAULT, 0);
+        MaxSubtreePath.ofChild(Population.fileName(0), MaxSubtreePath.NONE);
+    MaxSubtreePath ofMany = MaxSubtreePath.ofChild(Population.directoryName(0), ofDirectory);
+    FileRow root = FileRow.empty(FileRow.ROOT, null, "", true, FileOptions.DEFAULT, 0);
     files.put(
         FileRow.ROOT,
-        root.modified(Population.MADE_MILLIS).reaching(MaxSubtreePath.through(many, ofMany)));
-    put(directory(Population.MANY, FileRow.ROOT, many).reaching(ofMany), FileRow.ROOT);
+        root.modified(Population.MADE_MILLIS)
+            .withSubtreeBound(MaxSubtreePath.ofChild(many, ofMany)));
+    put(directory(Population.MANY, FileRow.ROOT, many).withSubtreeBound(ofMany), FileRow.ROOT);
   }
 
   private static FileRow directory(FileId id, FileId parent, String name) {
-    return FileRow.fresh(id, parent, name, true, FileOptions.DEFAULT, Population.MADE_MILLIS);
+    return FileRow.empty(id, parent, name, true, FileOptions.DEFAULT, Population.MADE_MILLIS);
   }
 
   private void put(FileRow row, FileId parent) {
@@ -122,12 +123,13 @@ public final class PreparedTables {
       if (file % Population.FILES_PER_DIRECTORY == 0) {
         FileRow row = directory(parent, Population.MANY, Population.directoryName(directory));
         put(
-            row.reaching(MaxSubtreePath.through(Population.fileName(0), MaxSubtreePath.NONE)),
+            row.withSubtreeBound(
+                MaxSubtreePath.ofChild(Population.fileName(0), MaxSubtreePath.NONE)),
             Population.MANY);
       }
       ChunkRow chunk = chunk(file);
       FileRow row =
-          FileRow.fresh(
+          FileRow.empty(
               Population.fileId(file),
               parent,
               Population.fileName(file),
@@ -137,9 +139,9 @@ public final class PreparedTables {
       put(row.extended(chunk.id()).sealed(population.chunkBytes(), Population.MADE_MILLIS), parent);
       chunks.put(chunk.id(), chunk);
       for (Replica each : chunk.replicas()) {
-        valid.put(new Copy(each.store(), chunk.id().value()), Present.HERE);
+        valid.put(new ReplicaKey(each.store(), chunk.id().value()), Present.HERE);
       }
-      places.put(new Place(chunk.file(), chunk.start(), chunk.id().value()), ChunkSpan.WHOLE);
+      places.put(new ExtentKey(chunk.file(), chunk.start(), chunk.id().value()), ChunkSpan.WHOLE);
     }
   }
 

@@ -43,7 +43,7 @@ class PreparedTablesTest {
         rows(commanded, NamespaceTables.CHILDREN), rows(written, NamespaceTables.CHILDREN));
     assertEquals(rows(commanded, ChunkTables.CHUNKS), rows(written, ChunkTables.CHUNKS));
     assertEquals(rows(commanded, ChunkTables.VALID), rows(written, ChunkTables.VALID));
-    assertEquals(rows(commanded, ChunkTables.PLACES), rows(written, ChunkTables.PLACES));
+    assertEquals(rows(commanded, ChunkTables.EXTENTS), rows(written, ChunkTables.EXTENTS));
     assertEquals(counts(commanded), counts(written));
   }
 

@@ -48,7 +48,7 @@ class BackupCommandTest {
     try (TableStore tables = RocksTables.open(directory.resolve("tables"), RocksMemory.small())) {
       tables.apply(new AppliedPosition(1, 5), () -> {});
       String log = MasterPorts.raft(address);
-      UnsafeRecovery.found(
+      UnsafeRecovery.formatFirstMaster(
           directory.resolve("m"), cluster, log, new Id128(3, 4), new Id128(5, 6), tables);
     }
     return CommandResult.run(

@@ -164,7 +164,7 @@ class ConfigFileTest {
           file(CLEAN + "oncefs.master.trash = 2 Min\noncefs.chunkserver.memory = " + each.getKey());
       Settings settings = SettingsLoader.load(file, SERVERS, Map.of());
       assertEquals(each.getValue(), settings.chunkserver().store().memoryBytes());
-      assertEquals(120_000, settings.master().upkeep().trashMillis());
+      assertEquals(120_000, settings.master().maintenance().trashMillis());
     }
   }
 }

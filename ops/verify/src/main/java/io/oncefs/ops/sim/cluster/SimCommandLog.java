@@ -134,7 +134,7 @@ final class SimCommandLog implements CommandLog {
   }
 
   @Override
-  public @Nullable LeaderInfo reigning() {
+  public @Nullable LeaderInfo leaderInfo() {
     if (!isReadyLeader() || hasEntriesToApply()) {
       return null;
     }
@@ -271,8 +271,8 @@ final class SimCommandLog implements CommandLog {
   }
 
   @Override
-  public PeerStatus standing() {
-    return PeerStatus.in(raft.term());
+  public PeerStatus peerStatus() {
+    return PeerStatus.ofTerm(raft.term());
   }
 
   @Override

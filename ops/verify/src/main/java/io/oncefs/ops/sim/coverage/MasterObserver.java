@@ -97,7 +97,7 @@ final class MasterObserver {
 
   private void assigned(Command.AssignDuty assign) {
     leaving.remove(assign.store());
-    switch (assign.duty()) {
+    switch (assign.adminState()) {
       case IN_SERVICE -> {
         // Where everything begins.
       }
@@ -145,7 +145,7 @@ final class MasterObserver {
     ObservedChunk story = stories.of(confirmation.chunk());
     Position at = story.decidedAt;
     sightings.sawIf(
-        confirmation.kept()
+        confirmation.matches()
             && at != null
             && at.lsn() > 0
             && !story.valid.contains(confirmation.store()),

@@ -132,7 +132,7 @@ class RestoredMastersTest {
       TableStore tables = each.tables();
       tables.restore(directory.resolve("backup"));
       MasterState state = new MasterState(tables);
-      tables.apply(last, () -> state.leaveOutIds(1L << 32));
+      tables.apply(last, () -> state.skipIdsAfterRestore(1L << 32));
     }
     cluster.masters.forEach(SimNode::start);
     pass(5);

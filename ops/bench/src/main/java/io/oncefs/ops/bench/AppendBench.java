@@ -16,7 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Appends of one size in a closed loop, by one writer to one file or by many to many in turn. */
+/**
+ * Measures appends of one size in a closed loop, from one writer to one file or from many writers
+ * to many files.
+ */
 public final class AppendBench {
   private static final int WARM_UP_BYTES = 1 << 10;
   private static final int WARM_UP_OUTSTANDING = 64;
@@ -32,10 +35,11 @@ public final class AppendBench {
   }
 
   /**
-   * Runs it.
+   * Runs the benchmark.
    *
-   * @param starts is asked if the plan has chunks of its own size
-   * @return what was measured; behind it, if any met the end of such a chunk, how long those took
+   * @param starts used only if the plan sets its own chunk size
+   * @return the measurement of all appends, followed by one of the appends that crossed a chunk
+   *     boundary, if there were any
    */
   public static List<Figures> run(
       OnceFs fs, AppendPlan plan, Processes processes, ChunkStarts starts)
@@ -44,8 +48,8 @@ public final class AppendBench {
   }
 
   /**
-   * Appends for a while and deletes the file: what the peers' harness does before it measures
-   * anything, in the same way.
+   * Appends for the given time and deletes the file. The harness for other systems warms up in the
+   * same way.
    */
   public static void warmUp(OnceFs fs, String path, Duration time, Clock clock)
       throws IOException, InterruptedException {
@@ -59,20 +63,21 @@ public final class AppendBench {
   private List<Figures> run(OnceFs fs, Processes processes, ChunkStarts starts)
       throws IOException, InterruptedException {
     byte[] record = plan.record();
-    ClosedLoop loop = new ClosedLoop(clock, plan.outstanding(), this::note);
-    long begun = clock.nanos();
+    ClosedLoop loop = new ClosedLoop(clock, plan.outstanding(), this::onAcknowledged);
+    long startNanos = clock.nanos();
     try (OpenAppenders appenders = OpenAppenders.open(fs, plan)) {
       Map<String, Object> notes = new LinkedHashMap<>();
-      notes.put("openSeconds", (clock.nanos() - begun) / 1e9);
+      notes.put("openSeconds", (clock.nanos() - startNanos) / 1e9);
       loop.run(appenders.all(), record, plan.warmup());
       latencies.reset();
       ends.reset();
       Sample before = processes.sample();
       long appends = loop.run(appenders.all(), record, plan.measured());
       Sample after = processes.sample();
-      Figures all = Figures.ofOperations(plan.key(), appends, latencies, before, after).with(notes);
+      Figures all =
+          Figures.ofOperations(plan.key(), appends, latencies, before, after).withNotes(notes);
       List<Figures> measured = new ArrayList<>(List.of(all));
-      if (plan.watchesChunks()) {
+      if (plan.measuresRollover()) {
         long[] chunkStarts = starts.of(plan.path());
         ChunkEnds.Split split = ends.split(chunkStarts, (long) record.length * plan.outstanding());
         if (split.atEnds().count() > 0) {
@@ -83,9 +88,9 @@ public final class AppendBench {
     }
   }
 
-  private void note(AppendResult result, long nanos) {
+  private void onAcknowledged(AppendResult result, long nanos) {
     latencies.add(nanos);
-    if (plan.watchesChunks()) {
+    if (plan.measuresRollover()) {
       ends.add(result.offset(), nanos);
     }
   }
@@ -98,6 +103,6 @@ public final class AppendBench {
     notes.put("othersP99Micros", split.elsewhere().micros(99));
     notes.put("othersMaxMicros", split.elsewhere().maxMicros());
     return Figures.ofLatency("rollover of " + plan.key(), split.atEnds(), before, after)
-        .with(notes);
+        .withNotes(notes);
   }
 }

@@ -4,14 +4,14 @@ import io.oncefs.ops.history.NumberedRecord;
 import java.time.Duration;
 
 /**
- * Who appends what.
+ * The parameters of one append benchmark.
  *
- * @param path of the file; of several, the directory they are in
- * @param size bytes of one append
- * @param outstanding unacknowledged appends at any moment, of all writers together
- * @param writers of each file
- * @param named whether the writers have names, and so are opened and outlive their process
- * @param chunkBytes size at which a file goes on in a new chunk; 0 for the cluster's default
+ * @param path the file, or the parent directory if there are several files
+ * @param size the size of one append in bytes
+ * @param outstanding the number of unacknowledged appends across all writers
+ * @param writers the number of writers per file
+ * @param named whether the writers have names instead of random ids
+ * @param chunkBytes the chunk size, or 0 for the cluster's default
  */
 public record AppendPlan(
     String path,
@@ -24,23 +24,23 @@ public record AppendPlan(
     Duration warmup,
     Duration measured) {
 
-  /** By one writer without a name to one file. */
+  /** Returns a plan for one random-id writer and one file. */
   public static AppendPlan toOneFile(
       String path, int size, int outstanding, Duration warmup, Duration measured) {
     return new AppendPlan(path, size, outstanding, 1, 1, false, 0, warmup, measured);
   }
 
-  /** The work and its size. */
+  /** Returns the key that identifies the measurement in reports. */
   public String key() {
-    return work()
+    return workload()
         + (files == 1 ? "" : " files " + files)
         + (writers == 1 ? "" : " writers " + writers)
         + (named ? " named" : "")
         + (chunkBytes == 0 ? "" : " chunk " + chunkBytes);
   }
 
-  /** The work alone, whoever does it to how many files. */
-  String work() {
+  /** Returns the part of the key that does not depend on the files and writers. */
+  String workload() {
     return "append " + size + " x" + outstanding;
   }
 
@@ -48,23 +48,23 @@ public record AppendPlan(
     return files * writers;
   }
 
-  /** The file of one of the appenders: neighbours have different ones, if there are several. */
+  /** Returns an appender's file. Appenders are assigned to files round-robin. */
   String fileOf(int appender) {
     return files == 1 ? path : path + "/" + appender % files;
   }
 
-  /** The name of an appender that has one; those of a file differ. */
+  /** Returns an appender's writer name, which is unique within its file. */
   String nameOf(int appender) {
     return "bench-" + appender / files;
   }
 
-  /** What is appended each time. */
+  /** Returns the payload of every append. */
   byte[] record() {
     return new NumberedRecord(0, 1, Math.max(size, NumberedRecord.SIZE_MIN)).bytes();
   }
 
-  /** Whether it is worth knowing which appends met the end of a chunk. */
-  boolean watchesChunks() {
+  /** Whether appends that cross a chunk boundary are reported separately. */
+  boolean measuresRollover() {
     return chunkBytes > 0 && files == 1;
   }
 }

@@ -18,24 +18,24 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The least that a durable replica does: a thread takes bytes from a socket on loopback, writes
- * them with one synced direct write, and answers with one byte. No framing, checksum or index.
+ * The minimum work of a durable replica. A thread reads bytes from a loopback socket, stores them
+ * with one synced direct write, and replies with one byte. There is no framing, checksum or index.
  */
 final class BareReplica implements Closeable {
   private static final int HUGE_PAGE_BYTES = 2 << 20;
   private static final long OVERWRITTEN_BYTES = 16 << 20;
 
-  /** A file that grows begins anew at this size. */
+  /** A growing file is truncated when it reaches this size. */
   private static final long GROWN_BYTES_MAX = 1 << 30;
 
   private final Machine.Round round;
   private final SocketChannel caller;
   private final Thread thread;
   private final ByteBuffer request;
-  private final ByteBuffer answer = ByteBuffer.allocateDirect(1);
+  private final ByteBuffer reply = ByteBuffer.allocateDirect(1);
   private volatile @Nullable Exception failure;
 
-  /** Starts one. Its file in the directory is gone when it is closed, or the process ends. */
+  /** Starts the replica. Its file is unlinked at once, so nothing remains in the directory. */
   BareReplica(Path directory, Machine.Round round) throws IOException {
     this.round = round;
     this.request = randomBytes(round.bytes());
@@ -48,15 +48,15 @@ final class BareReplica implements Closeable {
     }
   }
 
-  /** Sends the bytes of one round. */
-  void ask() throws IOException {
+  /** Sends the request of one round. */
+  void send() throws IOException {
     caller.write(request.clear());
   }
 
-  /** Returns when they are durable. */
-  void awaitAnswer() throws IOException {
-    if (!fill(caller, answer)) {
-      throw new IOException("a replica has ended");
+  /** Waits until the request is durable. */
+  void awaitReply() throws IOException {
+    if (!fill(caller, reply)) {
+      throw new IOException("a replica closed its connection");
     }
   }
 
@@ -104,7 +104,7 @@ final class BareReplica implements Closeable {
     }
   }
 
-  /** False if the other end has closed. */
+  /** Fills the buffer, and returns false if the peer closed the connection first. */
   private static boolean fill(SocketChannel from, ByteBuffer to) throws IOException {
     to.clear();
     while (to.hasRemaining()) {
@@ -115,7 +115,7 @@ final class BareReplica implements Closeable {
     return true;
   }
 
-  /** In huge pages where there are any, as the buffers that a chunk store writes from. */
+  /** Returns a buffer that is aligned to a huge page, like those of the chunk store. */
   private static ByteBuffer randomBytes(int count) {
     byte[] bytes = new byte[count];
     new SplittableRandom(count).nextBytes(bytes);
@@ -125,18 +125,18 @@ final class BareReplica implements Closeable {
         .put(bytes);
   }
 
-  /** Ends the thread, and throws what it has failed with. */
+  /** Stops the thread, and rethrows its failure if it had one. */
   @Override
   public void close() throws IOException {
     caller.close();
     try {
       thread.join();
-    } catch (InterruptedException hurried) {
+    } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     Exception failed = failure;
     if (failed != null) {
-      throw new IOException("a replica's file fails: " + failed.getMessage(), failed);
+      throw new IOException("a replica cannot write its file: " + failed.getMessage(), failed);
     }
   }
 }

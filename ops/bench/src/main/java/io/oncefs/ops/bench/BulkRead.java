@@ -13,13 +13,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Reads one file from front to back. */
+/** Measures sequential reads of one file. */
 public final class BulkRead {
   private static final int READ_BYTES = 1 << 20;
 
   private BulkRead() {}
 
-  /** Reads for so long, nothing of it measured, and the file to its end at least once. */
+  /** Reads the file repeatedly for the given time, and at least once. */
   public static void warmUp(OnceFs fs, String path, Duration time, Processes processes)
       throws IOException {
     Clock clock = processes.clock();
@@ -29,21 +29,23 @@ public final class BulkRead {
     } while (clock.nanos() - end < 0);
   }
 
-  /** With the page cache as the last reading of the same file has left it. */
+  /** Reads the file once to fill the page cache, and measures a second read. */
   public static Figures warm(OnceFs fs, String path, Processes processes) throws IOException {
     read(fs, path);
-    return measured("read warm", fs, path, processes);
+    return measure("read warm", fs, path, processes);
   }
 
-  /** With an empty page cache; empty where this process may not empty it. */
+  /**
+   * Measures a read with an empty page cache. Returns empty if this process may not drop the cache.
+   */
   public static Optional<Figures> cold(OnceFs fs, String path, Processes processes)
       throws IOException, InterruptedException {
-    return emptiedPageCache()
-        ? Optional.of(measured("read cold", fs, path, processes))
+    return dropPageCache()
+        ? Optional.of(measure("read cold", fs, path, processes))
         : Optional.empty();
   }
 
-  private static Figures measured(String key, OnceFs fs, String path, Processes processes)
+  private static Figures measure(String key, OnceFs fs, String path, Processes processes)
       throws IOException {
     Sample before = processes.sample();
     long bytes = read(fs, path);
@@ -61,13 +63,13 @@ public final class BulkRead {
     return bytes;
   }
 
-  private static boolean emptiedPageCache() throws IOException, InterruptedException {
-    Path switching = Path.of("/proc/sys/vm/drop_caches");
-    if (!Files.isWritable(switching)) {
+  private static boolean dropPageCache() throws IOException, InterruptedException {
+    Path dropCaches = Path.of("/proc/sys/vm/drop_caches");
+    if (!Files.isWritable(dropCaches)) {
       return false;
     }
     new ProcessBuilder("sync").inheritIO().start().waitFor();
-    Files.writeString(switching, "3\n", StandardCharsets.US_ASCII);
+    Files.writeString(dropCaches, "3\n", StandardCharsets.US_ASCII);
     return true;
   }
 }

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
-/** Writes one file in appends of 1 MiB, as fast as the appender takes them; durable at the end. */
+/** Measures writing one file in pipelined appends of 1 MiB, up to the final flush. */
 public final class BulkWrite {
   private static final int APPEND_BYTES = 1 << 20;
 
   private BulkWrite() {}
 
-  /** Writes an eighth to a file of its own first, which is not measured. */
+  /** Warms up by writing an eighth of the size to a separate file, and then measures. */
   public static Figures run(OnceFs fs, String path, long bytes, Processes processes)
       throws IOException {
     String warm = path + "-warm";
@@ -26,13 +26,13 @@ public final class BulkWrite {
     return Figures.ofBytes("write", bytes, before, processes.sample());
   }
 
-  /** The same bytes each time; the file is created if it is missing. */
+  /** Appends the same block repeatedly. Creates the file if it is missing. */
   public static void write(OnceFs fs, String path, long bytes) throws IOException {
     byte[] content = new byte[APPEND_BYTES];
     new SplittableRandom(1).nextBytes(content);
     try (Appender appender = fs.appender(path).open()) {
       for (long done = 0; done < bytes; done += APPEND_BYTES) {
-        // The flush at the end throws what any of them fails with.
+        // The final flush throws if any append fails.
         CompletableFuture<?> unused = appender.appendAsync(content);
       }
       appender.flush();

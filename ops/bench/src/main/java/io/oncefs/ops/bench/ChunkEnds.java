@@ -4,15 +4,15 @@ import io.oncefs.ops.bench.measure.Latencies;
 import java.util.Arrays;
 
 /**
- * Which appends met the end of a chunk: those that were under way while the file went on in the
- * next one, which are the first that lie there, as many as may be outstanding.
+ * Separates the appends that waited for a chunk rollover from the others. Those that waited are the
+ * first appends in each new chunk, up to the number that may be outstanding.
  */
 final class ChunkEnds {
   private long[] offsets = new long[1 << 12];
   private long[] nanos = new long[1 << 12];
   private int count;
 
-  /** Takes note of an append, from any thread. */
+  /** Records an append. Thread-safe. */
   synchronized void add(long offset, long latencyNanos) {
     if (count == offsets.length) {
       offsets = Arrays.copyOf(offsets, 2 * count);
@@ -27,22 +27,23 @@ final class ChunkEnds {
     count = 0;
   }
 
-  /** The appends that met the end of a chunk, and the others. */
+  /** The latencies of the appends at a rollover, and of all others. */
   record Split(Latencies atEnds, Latencies elsewhere) {}
 
   /**
-   * Tells them apart.
+   * Splits the recorded appends.
    *
-   * @param starts of all chunks in the file, ascending; nothing ended where the first one begins
-   * @param withinBytes so far behind the start of a chunk lie those that were under way
+   * @param starts the start offsets of all chunks, ascending; the first is not a rollover
+   * @param withinBytes an append counts as at a rollover if it lies within this distance of a
+   *     chunk's start
    */
   synchronized Split split(long[] starts, long withinBytes) {
     Split split = new Split(new Latencies(), new Latencies());
     for (int i = 0; i < count; i++) {
       int at = Arrays.binarySearch(starts, offsets[i]);
       int chunk = at >= 0 ? at : -at - 2;
-      boolean met = chunk > 0 && offsets[i] - starts[chunk] < withinBytes;
-      (met ? split.atEnds : split.elsewhere).add(nanos[i]);
+      boolean atRollover = chunk > 0 && offsets[i] - starts[chunk] < withinBytes;
+      (atRollover ? split.atEnds : split.elsewhere).add(nanos[i]);
     }
     return split;
   }

@@ -2,8 +2,8 @@ package io.oncefs.ops.bench;
 
 import java.io.IOException;
 
-/** Where the chunks of a file begin. */
+/** Looks up where the chunks of a file begin. */
 public interface ChunkStarts {
-  /** In the file, ascending. */
+  /** Returns the file offset of each chunk, in ascending order. */
   long[] of(String path) throws IOException, InterruptedException;
 }

@@ -28,25 +28,25 @@ import java.util.List;
  * drifts.
  */
 public final class ExactlyOnceCost implements AutoCloseable {
-  /** The mutant without the records. */
+  /** The mutant that omits the idempotency records. */
   private static final String MUTANT = "one-record-a-batch";
 
   private static final String WITH = " with records";
   private static final String WITHOUT = " without records";
 
-  private final Side with;
-  private final Side without;
+  private final Side withRecords;
+  private final Side withoutRecords;
 
-  private ExactlyOnceCost(Side with, Side without) {
-    this.with = with;
-    this.without = without;
+  private ExactlyOnceCost(Side withRecords, Side withoutRecords) {
+    this.withRecords = withRecords;
+    this.withoutRecords = withoutRecords;
   }
 
-  /** One of the clusters. */
+  /** One of the two clusters. */
   private record Side(ProcessCluster cluster, OnceFs fs, Processes processes)
       implements AutoCloseable {
     static Side of(ProcessCluster cluster, Clock clock) {
-      Processes processes = new Processes(clock).and(cluster);
+      Processes processes = new Processes(clock).add(cluster);
       return new Side(cluster, OnceFs.connect(cluster.masters()), processes);
     }
 
@@ -60,8 +60,8 @@ public final class ExactlyOnceCost implements AutoCloseable {
   /**
    * Builds the mutant and starts both clusters.
    *
-   * @param directory empty
-   * @param sources the root of the sources
+   * @param directory an empty directory
+   * @param sources the root of the source tree
    */
   public static ExactlyOnceCost start(Path directory, Path sources, Clock clock)
       throws IOException, InterruptedException, TimedOut, MutantBroken {
@@ -69,42 +69,42 @@ public final class ExactlyOnceCost implements AutoCloseable {
     Path file = sources.resolve("ops").resolve("mutants").resolve(MUTANT + MutantFile.SUFFIX);
     new MutantBuild(sources, System.getProperty("java.class.path"))
         .build(MutantFile.read(file), classes);
-    // With another class path a process has no archive of classes: so neither side has one.
+    // A changed class path disables class data sharing, so change it on both sides for fairness.
     Path none = Files.createDirectories(directory.resolve("none"));
-    ProcessCluster asItIs =
+    ProcessCluster unpatched =
         ProcessCluster.start(
             directory.resolve("with"), new PatchedEnvironment(Loopback.of(3, 3), none));
     try {
       ProcessCluster patched =
           ProcessCluster.start(
               directory.resolve("without"), new PatchedEnvironment(Loopback.of(3, 3), classes));
-      return new ExactlyOnceCost(Side.of(asItIs, clock), Side.of(patched, clock));
+      return new ExactlyOnceCost(Side.of(unpatched, clock), Side.of(patched, clock));
     } catch (IOException | InterruptedException | TimedOut | RuntimeException failed) {
-      asItIs.close();
+      unpatched.close();
       throw failed;
     }
   }
 
-  /** Appends to one, then to the other, for so long each; nothing of it is measured. */
+  /** Appends to each cluster for the given time, without measuring. */
   public void warmUp(Duration time, Clock clock) throws IOException, InterruptedException {
-    AppendBench.warmUp(with.fs(), "/bench/warm", time, clock);
-    AppendBench.warmUp(without.fs(), "/bench/warm", time, clock);
+    AppendBench.warmUp(withRecords.fs(), "/bench/warm", time, clock);
+    AppendBench.warmUp(withoutRecords.fs(), "/bench/warm", time, clock);
   }
 
   /**
-   * Measures both so often in turn.
+   * Measures both clusters alternately.
    *
-   * @param plan to one file
-   * @return each measurement, and last what is left of the throughput with the records: the median
-   *     ratio
+   * @param plan a plan with one file
+   * @return each measurement, followed by the median ratio of the throughput with records to that
+   *     without
    */
   public List<Figures> measure(AppendPlan plan, int rounds)
       throws IOException, InterruptedException {
     List<Figures> all = new ArrayList<>();
     Ratios ratios = new Ratios();
-    Sample before = with.processes().sample();
+    Sample before = withRecords.processes().sample();
     for (int i = 0; i < rounds; i++) {
-      // Whoever is second has the other's leftovers on the disk: each is so every other time.
+      // The second run pays for the first one's background writes, so the order alternates.
       Figures first = measured(i % 2 == 0, plan);
       Figures second = measured(i % 2 != 0, plan);
       all.add(first);
@@ -114,25 +114,25 @@ public final class ExactlyOnceCost implements AutoCloseable {
     all.add(
         Figures.ofRatio(
             "exactly-once price " + plan.key(),
-            ratios.ofThroughput(),
+            ratios.medianThroughput(),
             before,
-            with.processes().sample(),
+            withRecords.processes().sample(),
             ratios.notes()));
     return all;
   }
 
   private Figures measured(boolean records, AppendPlan plan)
       throws IOException, InterruptedException {
-    Side side = records ? with : without;
+    Side side = records ? withRecords : withoutRecords;
     Figures figures =
         AppendBench.run(side.fs(), plan, side.processes(), path -> new long[0]).get(0);
     side.fs().delete(plan.path(), true);
-    return figures.as(plan.key() + (records ? WITH : WITHOUT));
+    return figures.withKey(plan.key() + (records ? WITH : WITHOUT));
   }
 
   @Override
   public void close() {
-    with.close();
-    without.close();
+    withRecords.close();
+    withoutRecords.close();
   }
 }

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Holds a cluster of processes to its promise: while several writers append, a server is killed
- * with {@code kill -9}; when all have been acknowledged, every record must be there once and in
- * order; then the server is started again and has to rejoin.
+ * Checks exactly-once appends on a cluster of processes. In each round, a server is killed with
+ * {@code kill -9} while several writers append. Every record must then be stored once and in order,
+ * and the server must rejoin after a restart.
  */
 public final class ExactlyOnceTrial {
   private static final String PATH = "/trial/numbered";
@@ -40,9 +40,9 @@ public final class ExactlyOnceTrial {
   }
 
   /**
-   * What to do in each round.
+   * The parameters of a trial.
    *
-   * @param records of all writers together, per round
+   * @param records the number of records per round, across all writers
    */
   public record Plan(int writers, long records, int size, List<Victim> victims) {
     public Plan {
@@ -50,7 +50,7 @@ public final class ExactlyOnceTrial {
     }
   }
 
-  /** What a round came to. */
+  /** The result of one round. */
   public record Round(
       Victim victim,
       String killed,
@@ -72,7 +72,7 @@ public final class ExactlyOnceTrial {
   /**
    * Runs all rounds.
    *
-   * @param progress hears one line for each thing that happens
+   * @param progress receives one line for each step
    */
   public List<Round> run(Plan plan, Consumer<String> progress)
       throws IOException, InterruptedException, TimedOut {

@@ -29,19 +29,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sixteen appends of 1 KiB outstanding, and one server is struck in the middle: the longest time
- * without an acknowledgement after it, the longest that a change of the namespace took, and whether
- * every record is there once.
+ * Measures a failover. It keeps 16 appends of 1 KiB outstanding and injects a fault into one
+ * server. It reports the longest time without an acknowledgement and the slowest namespace change,
+ * and checks that every record is stored once.
  */
 public final class Failover {
-  /** In the notes: the longest that a change of the namespace took. */
+  /** The key of the note that holds the latency of the slowest namespace change. */
   public static final String METADATA_MILLIS = "metadataMillis";
 
   /**
-   * In the notes: the longest time without an acknowledgement in the second half of the time before
-   * the strike.
+   * The key of the note that holds the longest time without an acknowledgement in the second half
+   * of the period before the fault.
    */
-  public static final String CALM_MILLIS = "calmMillis";
+  public static final String BASELINE_MILLIS = "calmMillis";
 
   private static final int OUTSTANDING = 16;
   private static final int SIZE = 1_024;
@@ -49,13 +49,13 @@ public final class Failover {
 
   private final Clock clock;
   private final String path;
-  private final Semaphore free = new Semaphore(OUTSTANDING);
+  private final Semaphore permits = new Semaphore(OUTSTANDING);
   private final List<Attempt> history = new ArrayList<>();
   private final AtomicReference<@Nullable Exception> failed = new AtomicReference<>();
-  private boolean struck;
+  private boolean faultInjected;
   private long lastNanos;
   private long longestNanos;
-  private long calmNanos;
+  private long baselineNanos;
 
   private Failover(Clock clock, String path) {
     this.clock = clock;
@@ -63,9 +63,9 @@ public final class Failover {
   }
 
   /**
-   * What came of it.
+   * The result of one failover.
    *
-   * @param anomalies each record that is not there once, or not where it was said to be
+   * @param anomalies the records that are missing, duplicated or not at their acknowledged offset
    */
   public record Result(Figures figures, List<Anomaly> anomalies) {
     public Result {
@@ -73,42 +73,42 @@ public final class Failover {
     }
   }
 
-  /** Runs it and says what was measured. */
+  /** Runs the benchmark. */
   public static Result run(
       OnceFs fs,
       String path,
       Duration before,
       Duration after,
       Processes processes,
-      InjectedFault strike)
+      InjectedFault fault)
       throws IOException, InterruptedException {
-    return new Failover(processes.clock(), path).run(fs, before, after, processes, strike);
+    return new Failover(processes.clock(), path).run(fs, before, after, processes, fault);
   }
 
   private Result run(
-      OnceFs fs, Duration before, Duration after, Processes processes, InjectedFault strike)
+      OnceFs fs, Duration before, Duration after, Processes processes, InjectedFault fault)
       throws IOException, InterruptedException {
-    Sample begun = processes.sample();
+    Sample startSample = processes.sample();
     MetadataProbe metadata = new MetadataProbe(fs, clock, path + "-names").start();
     Duration longestChange;
     try (Appender appender = fs.appender(path).open()) {
       begin();
       long warm = load(appender, 1, before.dividedBy(2));
-      forgetGaps();
+      resetGaps();
       long sent = load(appender, warm, before.dividedBy(2));
-      Thread striking = Threads.start("bench-strike", () -> strike(strike, metadata));
+      Thread injector = Threads.start("bench-strike", () -> inject(fault, metadata));
       load(appender, sent, after);
-      striking.join();
-      longestChange = metadata.end();
-      Exception survived = failed.get();
-      if (survived != null) {
-        throw new IOException("the fault hit no server", survived);
+      injector.join();
+      longestChange = metadata.finish();
+      Exception injectionFailure = failed.get();
+      if (injectionFailure != null) {
+        throw new IOException("the fault hit no server", injectionFailure);
       }
-      if (!free.tryAcquire(OUTSTANDING, SETTLE_SECONDS, TimeUnit.SECONDS)) {
+      if (!permits.tryAcquire(OUTSTANDING, SETTLE_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("appends have no outcome " + SETTLE_SECONDS + " s after the end");
       }
     }
-    Sample ended = processes.sample();
+    Sample endSample = processes.sample();
     List<Anomaly> anomalies;
     try (InputStream content = fs.open(path)) {
       anomalies = HistoryChecker.check(history, content);
@@ -117,10 +117,11 @@ public final class Failover {
     notes.put("attempts", history.size());
     notes.put("unknown", history.stream().filter(a -> a.outcome() == Outcome.UNKNOWN).count());
     notes.put("anomalies", anomalies.size());
-    notes.put(CALM_MILLIS, TimeUnit.NANOSECONDS.toMillis(calmNanos));
+    notes.put(BASELINE_MILLIS, TimeUnit.NANOSECONDS.toMillis(baselineNanos));
     notes.put(METADATA_MILLIS, longestChange.toMillis());
     return new Result(
-        Figures.ofPause("failover " + strike.what(), longestNanos / 1e6, begun, ended, notes),
+        Figures.ofPause(
+            "failover " + fault.name(), longestNanos / 1e6, startSample, endSample, notes),
         anomalies);
   }
 
@@ -128,20 +129,20 @@ public final class Failover {
     lastNanos = clock.nanos();
   }
 
-  /** Those of the first appends are of a tail that is opened. */
-  private synchronized void forgetGaps() {
-    calmNanos = 0;
+  /** Discards the gaps so far, which include the time to open the first chunk. */
+  private synchronized void resetGaps() {
+    baselineNanos = 0;
   }
 
-  /** While appends go on. */
-  private void strike(InjectedFault strike, MetadataProbe metadata) {
+  /** Injects the fault. Runs on its own thread while appends continue. */
+  private void inject(InjectedFault fault, MetadataProbe metadata) {
     try {
-      ServerProcess found = strike.victim().find();
+      ServerProcess found = fault.victim().find();
       synchronized (this) {
-        struck = true;
+        faultInjected = true;
       }
-      metadata.count();
-      strike.harm().to(found);
+      metadata.startMeasuring();
+      fault.action().apply(found);
     } catch (IOException | TimedOut failure) {
       failed.set(failure);
     } catch (InterruptedException stop) {
@@ -154,33 +155,34 @@ public final class Failover {
     long number = first;
     long end = clock.nanos() + time.toNanos();
     while (clock.nanos() - end < 0) {
-      if (free.tryAcquire(20, TimeUnit.MILLISECONDS)) {
+      if (permits.tryAcquire(20, TimeUnit.MILLISECONDS)) {
         NumberedRecord record = new NumberedRecord(0, number++, SIZE);
-        long asked = clock.nanos();
+        long startNanos = clock.nanos();
         CompletableFuture<Void> unused =
             appender
                 .appendAsync(record.bytes())
-                .handle((result, failure) -> note(record, asked, result));
+                .handle((result, failure) -> onCompleted(record, startNanos, result));
       }
     }
     return number;
   }
 
-  private synchronized @Nullable Void note(
-      NumberedRecord record, long asked, @Nullable AppendResult result) {
+  private synchronized @Nullable Void onCompleted(
+      NumberedRecord record, long startNanos, @Nullable AppendResult result) {
     long now = clock.nanos();
     if (result == null) {
-      history.add(new Attempt(path, record, asked, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
+      history.add(new Attempt(path, record, startNanos, Long.MAX_VALUE, Outcome.UNKNOWN, -1));
     } else {
-      history.add(new Attempt(path, record, asked, now, Outcome.ACKNOWLEDGED, result.offset()));
-      if (struck) {
+      history.add(
+          new Attempt(path, record, startNanos, now, Outcome.ACKNOWLEDGED, result.offset()));
+      if (faultInjected) {
         longestNanos = Math.max(longestNanos, now - lastNanos);
       } else {
-        calmNanos = Math.max(calmNanos, now - lastNanos);
+        baselineNanos = Math.max(baselineNanos, now - lastNanos);
       }
       lastNanos = now;
     }
-    free.release();
+    permits.release();
     return null;
   }
 }

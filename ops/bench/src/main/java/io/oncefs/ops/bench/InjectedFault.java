@@ -7,16 +7,16 @@ import java.io.IOException;
 /**
  * A fault that a benchmark injects into a server while appends continue.
  *
- * @param what it is called in the key of the figures
+ * @param name the fault's name in the key of the measurement
  */
-public record InjectedFault(String what, Victim victim, Harm harm) {
-  /** Chooses whom it hits, at that moment. */
+public record InjectedFault(String name, Victim victim, Action action) {
+  /** Chooses the server at the moment of injection. */
   public interface Victim {
     ServerProcess find() throws IOException, InterruptedException, TimedOut;
   }
 
-  /** Does it, and leaves it at that: whoever strikes mends it. */
-  public interface Harm {
-    void to(ServerProcess victim) throws IOException, InterruptedException;
+  /** Applies the fault. The caller must restore the server afterwards. */
+  public interface Action {
+    void apply(ServerProcess victim) throws IOException, InterruptedException;
   }
 }

@@ -15,21 +15,21 @@ import java.util.Map;
 
 /** Measures how long namespace changes stall after {@code kill -9} of the leading master. */
 final class LeaderFailover {
-  private static final Duration AFTER_STRIKE = Duration.ofSeconds(4);
+  private static final Duration AFTER_KILL = Duration.ofSeconds(4);
 
   private LeaderFailover() {}
 
-  /** The longest that a change takes; the master is started again. */
-  static Figures strike(String key, ProcessCluster cluster, OnceFs fs, Processes processes)
+  /** Kills the leader, measures the slowest namespace change, and restarts the killed master. */
+  static Figures measure(String key, ProcessCluster cluster, OnceFs fs, Processes processes)
       throws IOException, InterruptedException, TimedOut {
     Clock clock = processes.clock();
     ServerProcess leader = cluster.master(cluster.leader());
     MetadataProbe probe = new MetadataProbe(fs, clock, "/failover-" + clock.wallMillis()).start();
     Sample before = processes.sample();
-    probe.count();
+    probe.startMeasuring();
     leader.kill();
-    Threads.pause(AFTER_STRIKE);
-    Duration longest = probe.end();
+    Threads.pause(AFTER_KILL);
+    Duration longest = probe.finish();
     Sample after = processes.sample();
     long started = clock.nanos();
     leader.start();

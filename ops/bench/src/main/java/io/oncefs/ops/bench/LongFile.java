@@ -16,16 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One file that grows chunk by chunk, and at some sizes what it costs to open it, to ask how long
- * it is, to read from it and to append to it: none of it may depend on how many chunks it has.
+ * Grows one file chunk by chunk, and measures open, stat, read and append at several sizes. None of
+ * them should depend on the number of chunks.
  */
 public final class LongFile {
   private static final int READ_BYTES = 4 << 10;
-  private static final int FRONT_TO_BACK_BYTES = 1 << 20;
+  private static final int SEQUENTIAL_READ_BYTES = 1 << 20;
 
   private static final String WRITER = "bench";
 
-  /** Not more, so that the file is hardly longer afterwards. */
+  /** Keeps the measured appends from growing the file noticeably. */
   private static final byte[] ONE_BYTE = new byte[1];
 
   private final OnceFs fs;
@@ -34,14 +34,14 @@ public final class LongFile {
   private final Clock clock;
 
   /**
-   * What to do.
+   * The parameters of the benchmark.
    *
-   * @param chunkBytes size at which it goes on in a new chunk
-   * @param times of each measurement
+   * @param chunkBytes the chunk size
+   * @param times the duration of each measurement
    */
   public record Plan(String path, int chunkBytes, Schedule times) {}
 
-  /** An empty file. */
+  /** Creates the empty file. */
   public LongFile(OnceFs fs, Plan plan, Processes processes) throws IOException {
     this.fs = fs;
     this.plan = plan;
@@ -50,40 +50,40 @@ public final class LongFile {
     fs.create(plan.path(), new FileSettings(0, 0, plan.chunkBytes()));
   }
 
-  /** Appends until there are so many chunks; says how many it made in a second. */
+  /** Appends until the file has this many chunks, and reports the chunks created per second. */
   public Figures growTo(long chunks) throws IOException {
-    // Two are more than fits: with the second the chunk is due to end.
+    // Two records exceed the chunk size, so every second append ends a chunk.
     byte[] record = new byte[plan.chunkBytes() / 2 + 1];
     Latencies latencies = new Latencies();
     Sample before = processes.sample();
     long first = fs.stat(plan.path()).chunks();
-    long now = first;
+    long current = first;
     try (Appender appender = fs.appender(plan.path()).open()) {
-      while (now < chunks) {
-        long asked = clock.nanos();
+      while (current < chunks) {
+        long startNanos = clock.nanos();
         appender.append(record);
-        latencies.add(clock.nanos() - asked);
-        now = fs.stat(plan.path()).chunks();
+        latencies.add(clock.nanos() - startNanos);
+        current = fs.stat(plan.path()).chunks();
       }
     }
     return Figures.ofOperations(
-        key(chunks) + "grow", now - first, latencies, before, processes.sample());
+        key(chunks) + "grow", current - first, latencies, before, processes.sample());
   }
 
   private static String key(long chunks) {
     return "long " + chunks + " ";
   }
 
-  /** Measures it with so many chunks, as it has been grown to. */
+  /** Measures the file, which must have been grown to this many chunks. */
   public List<Figures> measure(long chunks) throws IOException, InterruptedException {
     String key = key(chunks);
     List<Figures> all = new ArrayList<>();
     all.add(repeat(key + "stat", () -> fs.stat(plan.path())));
     all.add(repeat(key + "open", this::readFirstByte));
-    RandomRead.Plan anywhere = new RandomRead.Plan(plan.path(), READ_BYTES, 1, 0);
-    Figures read = RandomRead.run(fs, anywhere, plan.times(), processes);
-    all.add(read.as(key + read.key()));
-    all.add(frontToBack(key + "read"));
+    RandomRead.Plan randomReads = new RandomRead.Plan(plan.path(), READ_BYTES, 1, 0);
+    Figures read = RandomRead.run(fs, randomReads, plan.times(), processes);
+    all.add(read.withKey(key + read.key()));
+    all.add(sequentialRead(key + "read"));
     try (Appender appender = fs.appender(plan.path()).open()) {
       all.add(repeat(key + "append 1", () -> appender.append(ONE_BYTE)));
     }
@@ -91,7 +91,7 @@ public final class LongFile {
     return all;
   }
 
-  /** Something that is done over and over. */
+  /** An operation that is measured repeatedly. */
   private interface Step {
     void run() throws IOException;
   }
@@ -108,22 +108,22 @@ public final class LongFile {
     }
   }
 
-  /** By a writer with a name: one without would leave another row each time. */
+  /** Uses a named writer, because each random-id writer would add a row to the writer table. */
   private void openAndAppend() throws IOException {
     try (Appender appender = fs.appender(plan.path()).writer(WRITER).open()) {
       appender.append(ONE_BYTE);
     }
   }
 
-  private Figures frontToBack(String key) throws IOException {
-    byte[] buffer = new byte[FRONT_TO_BACK_BYTES];
+  private Figures sequentialRead(String key) throws IOException {
+    byte[] buffer = new byte[SEQUENTIAL_READ_BYTES];
     readFor(plan.times().warmup().toNanos(), buffer);
     Sample before = processes.sample();
     long bytes = readFor(plan.times().measured().toNanos(), buffer);
     return Figures.ofBytes(key, bytes, before, processes.sample());
   }
 
-  /** Again from the front where it ends. */
+  /** Reads sequentially for the given time, and restarts at the end of the file. */
   private long readFor(long nanos, byte[] buffer) throws IOException {
     long end = clock.nanos() + nanos;
     long bytes = 0;

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What this machine allows without a file system on top: rounds in which three {@link BareReplica}s
- * get the same bytes and all answer. Measured beside a workload, it tells a slow machine from slow
- * code.
+ * Measures the hardware without OnceFS. In each round, three {@link BareReplica}s receive the same
+ * bytes and reply. Running it next to a benchmark distinguishes a slow machine from slow code.
  */
 public final class Machine {
-  /** No disk; then the bytes of 1, 16 and 256 appends of 1 KiB, and those of a bulk write. */
+  /**
+   * A round without disk writes, then rounds as large as 1, 16 and 256 appends of 1 KiB, then bulk
+   * writes.
+   */
   public static final List<Round> ROUNDS =
       List.of(
           new Round(Disk.NONE, 1 << 10),
@@ -27,19 +29,19 @@ public final class Machine {
 
   private Machine() {}
 
-  /** What a replica does with the bytes. */
+  /** How a replica stores the bytes. */
   public enum Disk {
     NONE,
-    /** Blocks that were written before, as in a journal. */
+    /** Overwrites allocated blocks, as a journal does. */
     OVERWRITE,
-    /** New blocks, which all that is to stay needs sooner or later. */
+    /** Allocates new blocks, as all permanent data eventually must. */
     GROW
   }
 
   /**
    * One kind of round.
    *
-   * @param bytes for each replica; whole blocks of 4 KiB if they go to the disk
+   * @param bytes the bytes sent to each replica; a multiple of 4 KiB if they are written to disk
    */
   public record Round(Disk disk, int bytes) {
     public String key() {
@@ -48,10 +50,10 @@ public final class Machine {
   }
 
   /**
-   * Makes one round after the other.
+   * Measures consecutive rounds.
    *
-   * @param directory on the disk to be measured, with up to 3 GiB free; nothing is left in it
-   * @throws IOException with what each replica has failed with as suppressed
+   * @param directory a directory on the disk to measure, with 3 GiB free; nothing is left in it
+   * @throws IOException with each replica's failure as a suppressed exception
    */
   public static Figures run(Path directory, Round round, Schedule times, Processes processes)
       throws IOException, InterruptedException {
@@ -59,18 +61,18 @@ public final class Machine {
         BareReplica second = new BareReplica(directory, round);
         BareReplica third = new BareReplica(directory, round)) {
       List<BareReplica> all = List.of(first, second, third);
-      // Waits until their files are made.
-      askAll(all);
-      return Operations.run(round.key(), 1, times, processes, (thread, random) -> askAll(all));
+      // Waits until the replicas have created their files.
+      roundTrip(all);
+      return Operations.run(round.key(), 1, times, processes, (thread, random) -> roundTrip(all));
     }
   }
 
-  private static void askAll(List<BareReplica> replicas) throws IOException {
+  private static void roundTrip(List<BareReplica> replicas) throws IOException {
     for (BareReplica each : replicas) {
-      each.ask();
+      each.send();
     }
     for (BareReplica each : replicas) {
-      each.awaitAnswer();
+      each.awaitReply();
     }
   }
 }

@@ -43,12 +43,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One chunkserver that has so many small sealed chunks: how long it takes to start, to list them
- * for a master, to check and to read one of them, and what memory it needs.
+ * Measures one chunkserver with many small sealed chunks: start-up, listing all replicas, verifying
+ * and reading one chunk, and memory use.
  */
 public final class ManyChunks {
   private static final int WARM_UP_THREADS = 16;
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final String STORE_KIND = "rocksdb";
   private static final StoreSettings STORE_SETTINGS = new StoreSettings(256L << 20, 64L << 20, 0);
   private static final ScrubSettings UNPACED = new ScrubSettings(Long.MAX_VALUE, 1);
@@ -62,7 +62,9 @@ public final class ManyChunks {
   private final Content content;
   private final AdminClient admin = new AdminClient();
 
-  /** Of a cluster whose one chunkserver has all chunks of this population. */
+  /**
+   * Creates the benchmark for a cluster whose only chunkserver holds all chunks of the population.
+   */
   public ManyChunks(ProcessCluster cluster, OnceFs fs, Population population, Processes processes) {
     this.cluster = cluster;
     this.fs = fs;
@@ -79,7 +81,9 @@ public final class ManyChunks {
     return "chunks " + population.files() + " " + work;
   }
 
-  /** From its start after a {@code kill -9} until it is registered and ready. */
+  /**
+   * Kills the chunkserver, and measures the time from its restart until it is registered and ready.
+   */
   public Figures start() throws IOException, InterruptedException, TimedOut {
     server.kill();
     Sample before = processes.sample();
@@ -89,10 +93,7 @@ public final class ManyChunks {
     return Figures.ofPause(key("start"), after.secondsSince(before) * 1e3, before, after, Map.of());
   }
 
-  /**
-   * Reads anywhere for so long, nothing of it measured: that warms masters, chunkserver and client,
-   * which the starts left cold.
-   */
+  /** Reads random files for the given time, to warm up the processes after the restarts. */
   public void warmUp(Duration time) throws IOException, InterruptedException {
     Figures unused =
         Operations.run(
@@ -103,21 +104,21 @@ public final class ManyChunks {
             (thread, random) -> read(random.nextLong(population.files())));
   }
 
-  /** What it is asked, by one thread. */
-  public List<Figures> work(Schedule times) throws IOException, InterruptedException {
+  /** Measures list, verify and read requests from one thread, and then memory use. */
+  public List<Figures> measureRequests(Schedule times) throws IOException, InterruptedException {
     List<Figures> all = new ArrayList<>();
-    try (ChunkInspector inquiry = ChunkInspector.connect(cluster.masterAddresses())) {
-      // Whatever connects and compiles does so before anything counts.
-      verify(inquiry, Population.chunk(0));
-      Figures unused = list(inquiry);
-      all.add(list(inquiry));
+    try (ChunkInspector inspector = ChunkInspector.connect(cluster.masterAddresses())) {
+      // Connect and warm up before measuring.
+      verify(inspector, Population.chunk(0));
+      Figures unused = list(inspector);
+      all.add(list(inspector));
       all.add(
           Operations.run(
               key("verify"),
               1,
               times,
               processes,
-              (thread, random) -> verify(inquiry, anywhere(random))));
+              (thread, random) -> verify(inspector, randomChunk(random))));
     }
     all.add(
         Operations.run(
@@ -130,22 +131,22 @@ public final class ManyChunks {
     return all;
   }
 
-  private ChunkId anywhere(SplittableRandom random) {
+  private ChunkId randomChunk(SplittableRandom random) {
     return Population.chunk(random.nextLong(population.files()));
   }
 
-  /** All pages as a master asks for them, one after the other. */
-  private Figures list(ChunkInspector inquiry) throws IOException, InterruptedException {
+  /** Lists all replicas page by page, as a master does. */
+  private Figures list(ChunkInspector inspector) throws IOException, InterruptedException {
     Sample before = processes.sample();
     Latencies latencies = new Latencies();
     long found = 0;
     ChunkId from = new ChunkId(1);
     boolean complete = false;
     while (!complete) {
-      long asked = processes.clock().nanos();
+      long startNanos = processes.clock().nanos();
       ChunkReply reply =
-          inquiry.call(location, new ChunkRequest.ListReplicas(from, Limits.PAGE_MAX));
-      latencies.add(processes.clock().nanos() - asked);
+          inspector.call(location, new ChunkRequest.ListReplicas(from, Limits.PAGE_MAX));
+      latencies.add(processes.clock().nanos() - startNanos);
       if (!(reply instanceof ChunkReply.Replicas page)) {
         throw new IOException("the replicas are not listed: " + reply);
       }
@@ -156,18 +157,18 @@ public final class ManyChunks {
       }
     }
     if (found != population.files()) {
-      throw new IOException(found + " chunks are there instead of " + population.files());
+      throw new IOException(found + " chunks were listed instead of " + population.files());
     }
     return Figures.ofOperations(
         key("list"), latencies.count(), latencies, before, processes.sample());
   }
 
-  private void verify(ChunkInspector inquiry, ChunkId chunk) throws IOException {
+  private void verify(ChunkInspector inspector, ChunkId chunk) throws IOException {
     try {
       ChunkReply reply =
-          inquiry.call(location, new ChunkRequest.Verify(chunk, content.sealedAt(chunk)));
+          inspector.call(location, new ChunkRequest.Verify(chunk, content.sealedAt(chunk)));
       if (!(reply instanceof ChunkReply.Done)) {
-        throw new IOException(chunk + " is not whole: " + reply);
+        throw new IOException(chunk + " failed verification: " + reply);
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
@@ -178,14 +179,14 @@ public final class ManyChunks {
   private void read(long file) throws IOException {
     try (InputStream in = fs.open(Population.path(file))) {
       if (in.readAllBytes().length != population.chunkBytes()) {
-        throw new IOException(Population.path(file) + " is not as long as it should be");
+        throw new IOException(Population.path(file) + " has the wrong length");
       }
     }
   }
 
   /**
-   * One round of the scrub over all replicas, in this process and as fast as it goes: a server
-   * waits after each step for as long as its setting says. The server is down for good.
+   * Measures one unthrottled scrub of all replicas. It kills the chunkserver permanently and opens
+   * its store in this process.
    */
   public Figures scrub() throws IOException, InterruptedException {
     server.kill();
@@ -197,7 +198,7 @@ public final class ManyChunks {
       Sample before = processes.sample();
       scrub.start(0);
       while (scrub.checked() < population.files() && damaged.get() == null) {
-        Threads.pause(LOOK);
+        Threads.pause(POLL_INTERVAL);
       }
       Sample after = processes.sample();
       CountDownLatch closed = new CountDownLatch(1);

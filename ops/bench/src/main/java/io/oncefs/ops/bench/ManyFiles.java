@@ -31,14 +31,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Masters that look after so many files: what they answer and how fast, how long they take to start
- * and to change their leader, and what memory they need. None of it may depend on how many there
- * are.
+ * Measures masters with many files: request latency, start-up, failover and memory use. None of
+ * them should depend on the number of files.
  */
 public final class ManyFiles {
   private static final int THREADS = 16;
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
-  private static final Duration AT_REST = Duration.ofSeconds(5);
+  private static final Duration IDLE_TIME = Duration.ofSeconds(5);
   private static final String TABLES = "tables";
   private static final int OK = 200;
 
@@ -48,9 +47,9 @@ public final class ManyFiles {
   private final Processes processes;
   private final Clock clock;
   private final AdminClient admin = new AdminClient();
-  private final AtomicLong made = new AtomicLong();
+  private final AtomicLong created = new AtomicLong();
 
-  /** Of a cluster whose masters began with this population. */
+  /** Creates the benchmark for a cluster whose masters started with this population. */
   public ManyFiles(ProcessCluster cluster, OnceFs fs, Population population, Processes processes) {
     this.cluster = cluster;
     this.fs = fs;
@@ -63,14 +62,14 @@ public final class ManyFiles {
     return "files " + population.files() + " " + work;
   }
 
-  /** What is asked and changed. */
-  public List<Figures> work(Duration warmup, Schedule times)
+  /** Measures stat, list and create. */
+  public List<Figures> measureRequests(Duration warmup, Schedule times)
       throws IOException, InterruptedException {
     if (!warmup.isZero()) {
       Metadata.warmUp(fs, "/warm", warmup.dividedBy(2), processes);
-      // Rows that are not in memory take other ways, which are compiled only when they are used.
-      Schedule uncounted = new Schedule(warmup.dividedBy(2), Duration.ZERO);
-      Figures unused = run("stat", THREADS, uncounted, this::stat);
+      // Reading uncached rows takes other code paths, which need their own warm-up.
+      Schedule warmUpOnly = new Schedule(warmup.dividedBy(2), Duration.ZERO);
+      Figures unused = run("stat", THREADS, warmUpOnly, this::stat);
     }
     List<Figures> all = new ArrayList<>();
     all.add(run("stat", THREADS, times, this::stat));
@@ -98,14 +97,14 @@ public final class ManyFiles {
   }
 
   private void create(int thread, SplittableRandom random) throws IOException {
-    fs.create("/made/" + thread + "/" + made.getAndIncrement());
+    fs.create("/made/" + thread + "/" + created.getAndIncrement());
   }
 
-  /** What the masters take of the machine: memory, and processor time while nobody asks. */
-  public List<Figures> rest() throws IOException, InterruptedException, TimedOut {
+  /** Measures the masters' memory use, and their CPU use while idle. */
+  public List<Figures> measureIdle() throws IOException, InterruptedException, TimedOut {
     int leader = cluster.leader();
     Sample before = processes.sample();
-    Threads.pause(AT_REST);
+    Threads.pause(IDLE_TIME);
     Sample after = processes.sample();
     double seconds = after.secondsSince(before);
     Map<String, Object> cores = new LinkedHashMap<>();
@@ -128,15 +127,15 @@ public final class ManyFiles {
         idle, Figures.ofAmount(key("memory"), largest, Figures.MEBIBYTES, before, after, memory));
   }
 
-  /** A snapshot of the leader, and the longest that a change took meanwhile. */
+  /** Measures a Raft snapshot on the leader, and the slowest namespace change during it. */
   public Figures snapshot() throws IOException, InterruptedException, TimedOut {
     String http = MasterPorts.http(cluster.masterAddresses().get(cluster.leader()));
     MetadataProbe probe = new MetadataProbe(fs, clock, "/during-snapshot").start();
     Sample before = processes.sample();
-    probe.count();
+    probe.startMeasuring();
     AdminClient.Reply reply = admin.post(http, "/v1/raft/snapshot", "");
     Sample after = processes.sample();
-    Duration longest = probe.end();
+    Duration longest = probe.finish();
     if (reply.status() != OK) {
       throw new IOException("no snapshot within some seconds: " + reply.body());
     }
@@ -148,15 +147,16 @@ public final class ManyFiles {
         Map.of("changeMaxMillis", longest.toMillis()));
   }
 
-  /** {@code kill -9} of the leader: the longest that a change of the namespace takes. */
+  /** Kills the leader and measures the slowest namespace change. */
   public Figures failover() throws IOException, InterruptedException, TimedOut {
-    return LeaderFailover.strike(key("failover"), cluster, fs, processes);
+    return LeaderFailover.measure(key("failover"), cluster, fs, processes);
   }
 
   /**
-   * From {@code kill -9} of all masters: the time from their start until one leads and answers.
+   * Kills all masters, and measures the time from their restart until a leader answers.
    *
-   * @param fromSnapshot whether they have lost their tables, and begin with their last snapshot
+   * @param fromSnapshot whether to delete their tables, so that they recover from their last
+   *     snapshot
    */
   public Figures start(boolean fromSnapshot) throws IOException, InterruptedException, TimedOut {
     for (int i = 0; i < cluster.masterAddresses().size(); i++) {
@@ -179,7 +179,7 @@ public final class ManyFiles {
             after,
             Map.of());
     cluster.awaitReady();
-    if (!isThere(Population.path(0))) {
+    if (!exists(Population.path(0))) {
       throw new IOException("files are missing after a start");
     }
     return figures;
@@ -188,17 +188,17 @@ public final class ManyFiles {
   private boolean isServed() throws IOException, InterruptedException {
     MasterRequest request = new MasterRequest.Stat(Population.path(population.files() - 1));
     for (String each : cluster.masterAddresses()) {
-      // Its channel would wait longer and longer after each refusal while a process begins.
-      if (leads(each)) {
-        try (MasterProbe ask = new MasterProbe()) {
-          return ask.ask(each, request).filter(MasterReply.Status.class::isInstance).isPresent();
+      // Poll over HTTP first, because a gRPC channel backs off after each refused connection.
+      if (isLeader(each)) {
+        try (MasterProbe probe = new MasterProbe()) {
+          return probe.ask(each, request).filter(MasterReply.Status.class::isInstance).isPresent();
         }
       }
     }
     return false;
   }
 
-  private boolean leads(String master) throws InterruptedException {
+  private boolean isLeader(String master) throws InterruptedException {
     try {
       return admin.get(MasterPorts.http(master), "/raft/is-leader").status() == OK;
     } catch (IOException notUp) {
@@ -206,7 +206,7 @@ public final class ManyFiles {
     }
   }
 
-  private boolean isThere(String path) throws OnceFsException {
+  private boolean exists(String path) throws OnceFsException {
     return fs.exists(path);
   }
 }

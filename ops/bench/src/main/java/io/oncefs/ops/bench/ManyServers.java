@@ -25,60 +25,62 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Masters that so many chunkservers report to: what a report costs, how long one takes, and what
- * clients get meanwhile.
+ * Measures masters with many chunkservers: the cost and latency of heartbeats, and the latency of
+ * client requests meanwhile.
  */
 public final class ManyServers {
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final String DIRECTORY = "/made";
 
   private final ProcessCluster cluster;
   private final OnceFs fs;
-  private final SimulatedServers crowd;
+  private final SimulatedServers simulated;
   private final Population population;
   private final Processes processes;
   private final Clock clock;
-  private final AtomicLong made = new AtomicLong();
+  private final AtomicLong created = new AtomicLong();
 
-  /** Of a cluster whose masters began with this population, held by that crowd. */
+  /**
+   * Creates the benchmark for a cluster whose masters started with this population, which the
+   * simulated servers hold.
+   */
   public ManyServers(
       ProcessCluster cluster,
       OnceFs fs,
-      SimulatedServers crowd,
+      SimulatedServers simulated,
       Population population,
       Processes processes) {
     this.cluster = cluster;
     this.fs = fs;
-    this.crowd = crowd;
+    this.simulated = simulated;
     this.population = population;
     this.processes = processes;
     this.clock = processes.clock();
   }
 
   private String key(String work) {
-    return "servers " + population.sites().size() + " " + work;
+    return "servers " + population.servers().size() + " " + work;
   }
 
   /**
-   * The crowd begins to report: how long it takes until the leader has compared what each of them
-   * says that it has with its tables. If that is not over in time, as long as it would take at that
-   * pace.
+   * Starts the heartbeats, and measures how long the leader takes for the census of all servers.
+   * Extrapolates if it has not finished within the limit.
    */
   public Figures census(Duration limit) throws IOException, InterruptedException, TimedOut {
-    try (MasterProbe ask = new MasterProbe()) {
+    try (MasterProbe probe = new MasterProbe()) {
       String leader = cluster.masterAddresses().get(cluster.leader());
       MasterReply.Identity identity =
-          ask.identify(leader).orElseThrow(() -> new IOException(leader + " does not answer"));
-      crowd.start(identity.cluster(), population, cluster.masterAddresses());
+          probe.identify(leader).orElseThrow(() -> new IOException(leader + " does not answer"));
+      simulated.start(identity.cluster(), population, cluster.masterAddresses());
     }
-    int servers = population.sites().size();
+    int servers = population.servers().size();
     Sample before = processes.sample();
     long end = clock.nanos() + limit.toNanos();
-    while (crowd.surveyed() < servers && clock.nanos() - end < 0) {
-      Threads.pause(LOOK);
+    while (simulated.surveyed() < servers && clock.nanos() - end < 0) {
+      Threads.pause(POLL_INTERVAL);
     }
     Sample after = processes.sample();
-    int surveyed = crowd.surveyed();
+    int surveyed = simulated.surveyed();
     double millis = after.secondsSince(before) * 1e3 * servers / Math.max(1, surveyed);
     return Figures.ofPause(
         key("census"),
@@ -88,14 +90,14 @@ public final class ManyServers {
         Map.of("surveyed", surveyed, "extrapolated", surveyed < servers));
   }
 
-  /** Reports alone, and beside work of clients. */
-  public List<Figures> work(Duration warmup, Schedule times)
+  /** Measures heartbeats alone, and then client requests while heartbeats continue. */
+  public List<Figures> measureRequests(Duration warmup, Schedule times)
       throws IOException, InterruptedException, TimedOut {
     if (!warmup.isZero()) {
       Metadata.warmUp(fs, "/warm", warmup.dividedBy(2), processes);
     }
     List<Figures> all = new ArrayList<>();
-    all.add(reports(times.measured()));
+    all.add(measureHeartbeats(times.measured()));
     all.add(
         Operations.run(
             key("stat"),
@@ -108,40 +110,42 @@ public final class ManyServers {
     return all;
   }
 
-  private Figures reports(Duration time) throws IOException, InterruptedException, TimedOut {
+  private Figures measureHeartbeats(Duration time)
+      throws IOException, InterruptedException, TimedOut {
     String leader = cluster.master(cluster.leader()).name();
-    crowd.count();
+    simulated.resetCounters();
     Sample before = processes.sample();
     Threads.pause(time);
     Sample after = processes.sample();
-    Latencies taken = crowd.latencies();
+    Latencies latencies = simulated.latencies();
     Map<String, Object> notes = new LinkedHashMap<>();
     after
         .cpuSince(before)
         .forEach((name, used) -> notes.put(name + "-cores", used / after.secondsSince(before)));
     notes.put("leader", leader);
-    notes.put("missed", crowd.missed());
-    return Figures.ofOperations(key("report"), taken.count(), taken, before, after).with(notes);
+    notes.put("missed", simulated.missed());
+    return Figures.ofOperations(key("report"), latencies.count(), latencies, before, after)
+        .withNotes(notes);
   }
 
   private void create(int thread, SplittableRandom random) throws IOException {
-    fs.create(DIRECTORY + "/" + made.getAndIncrement());
+    fs.create(DIRECTORY + "/" + created.getAndIncrement());
   }
 
-  /** A tail for each of the files that were just made: servers are chosen for each. */
+  /** Opens a tail chunk for each newly created file, which exercises placement. */
   private Figures openTails(Schedule times) throws IOException, InterruptedException, TimedOut {
     AtomicLong opened = new AtomicLong();
     String leader = cluster.masterAddresses().get(cluster.leader());
-    try (MasterProbe ask = new MasterProbe()) {
+    try (MasterProbe probe = new MasterProbe()) {
       return Operations.run(
           key("open-tail"),
           1,
           times,
           processes,
           (thread, random) -> {
-            String path = DIRECTORY + "/" + opened.getAndIncrement() % made.get();
+            String path = DIRECTORY + "/" + opened.getAndIncrement() % created.get();
             try {
-              openTail(ask, leader, path);
+              openTail(probe, leader, path);
             } catch (InterruptedException stop) {
               Thread.currentThread().interrupt();
               throw new IOException("interrupted while a tail was opened", stop);
@@ -150,23 +154,25 @@ public final class ManyServers {
     }
   }
 
-  private static void openTail(MasterProbe ask, String leader, String path)
+  private static void openTail(MasterProbe probe, String leader, String path)
       throws IOException, InterruptedException {
     MasterReply found =
-        ask.ask(leader, new MasterRequest.Stat(path))
+        probe
+            .ask(leader, new MasterRequest.Stat(path))
             .orElseThrow(() -> new IOException(leader + " does not answer"));
     if (found instanceof MasterReply.Status status) {
-      var opened = ask.ask(leader, new MasterRequest.OpenTail(status.status().file(), null, null));
+      var opened =
+          probe.ask(leader, new MasterRequest.OpenTail(status.status().file(), null, null));
       if (opened.filter(MasterReply.Chunk.class::isInstance).isPresent()) {
         return;
       }
       throw new IOException("no tail of " + path + ": " + opened);
     }
-    throw new IOException(path + " is not there: " + found);
+    throw new IOException(path + " was not found: " + found);
   }
 
-  /** {@code kill -9} of the leader: the longest that a change of the namespace takes. */
+  /** Kills the leader and measures the slowest namespace change. */
   public Figures failover() throws IOException, InterruptedException, TimedOut {
-    return LeaderFailover.strike(key("failover"), cluster, fs, processes);
+    return LeaderFailover.measure(key("failover"), cluster, fs, processes);
   }
 }

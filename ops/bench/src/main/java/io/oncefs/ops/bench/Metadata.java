@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Creates, stats and lists, each by so many threads that have a directory of their own. */
+/** Measures create, stat and list. Each thread creates its files in its own directory. */
 public final class Metadata {
   private static final int LISTED = 1_000;
   private static final int WARM_UP_THREADS = 64;
@@ -19,24 +19,24 @@ public final class Metadata {
   private Metadata() {}
 
   /**
-   * Creates for so long with many threads and as long with one, stats for half as long with each,
-   * and lists for half as long, nothing of it measured. What appends warm up is not what answers
-   * these; and many threads hardly warm what is done for one: they share entries of the log, and
-   * proofs that a master leads.
+   * Warms up the metadata paths, which appends do not exercise. Creates run for the given time, and
+   * stats and lists for half of it. Creates and stats run both with many threads and with one,
+   * because concurrent requests share log entries and leadership checks and so take other code
+   * paths.
    */
   public static void warmUp(OnceFs fs, String root, Duration time, Processes processes)
       throws IOException, InterruptedException {
-    Schedule uncounted = new Schedule(time, Duration.ZERO);
-    AtomicLong made = new AtomicLong();
+    Schedule warmUpOnly = new Schedule(time, Duration.ZERO);
+    AtomicLong created = new AtomicLong();
     Figures unused;
     for (int threads : List.of(WARM_UP_THREADS, 1)) {
       unused =
           Operations.run(
               "create",
               threads,
-              uncounted,
+              warmUpOnly,
               processes,
-              (thread, random) -> fs.create(root + "/" + thread + "/" + made.getAndIncrement()));
+              (thread, random) -> fs.create(root + "/" + thread + "/" + created.getAndIncrement()));
     }
     String listed = root + "/listed";
     fill(fs, listed);
@@ -52,12 +52,12 @@ public final class Metadata {
     unused = list(fs, listed, 1, new Schedule(time.dividedBy(2), Duration.ZERO), processes);
   }
 
-  /** Runs all three and says what was measured. */
+  /** Measures all three operations. */
   public static List<Figures> run(
       OnceFs fs, String root, int threads, Duration warmup, Duration measured, Processes processes)
       throws IOException, InterruptedException {
     Schedule times = new Schedule(warmup, measured);
-    AtomicLongArray made = new AtomicLongArray(threads);
+    AtomicLongArray created = new AtomicLongArray(threads);
     for (int i = 0; i < threads; i++) {
       fs.mkdirs(root + "/" + i);
     }
@@ -68,8 +68,8 @@ public final class Metadata {
             times,
             processes,
             (thread, random) -> {
-              fs.create(root + "/" + thread + "/" + made.get(thread));
-              made.incrementAndGet(thread);
+              fs.create(root + "/" + thread + "/" + created.get(thread));
+              created.incrementAndGet(thread);
             });
     Figures stat =
         Operations.run(
@@ -78,7 +78,7 @@ public final class Metadata {
             times,
             processes,
             (thread, random) ->
-                fs.stat(root + "/" + thread + "/" + random.nextLong(made.get(thread))));
+                fs.stat(root + "/" + thread + "/" + random.nextLong(created.get(thread))));
     String listed = root + "/listed";
     fill(fs, listed);
     return List.of(create, stat, list(fs, listed, threads, times, processes));

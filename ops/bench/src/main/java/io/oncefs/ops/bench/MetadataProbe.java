@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one directory after the other, and says how long the slowest took. */
+/** Creates directories one at a time in the background, and records the highest latency. */
 final class MetadataProbe {
-  private static final Duration BETWEEN = Duration.ofMillis(20);
+  private static final Duration INTERVAL = Duration.ofMillis(20);
 
   private final OnceFs fs;
   private final Clock clock;
@@ -23,9 +23,9 @@ final class MetadataProbe {
   private @Nullable Thread thread;
 
   /**
-   * Nothing happens yet.
+   * Creates a probe that is not started yet.
    *
-   * @param directory that nobody else writes to
+   * @param directory a directory that nothing else writes to
    */
   MetadataProbe(OnceFs fs, Clock clock, String directory) {
     this.fs = fs;
@@ -34,17 +34,17 @@ final class MetadataProbe {
   }
 
   MetadataProbe start() {
-    thread = Threads.start("bench-metadata", this::make);
+    thread = Threads.start("bench-metadata", this::createDirectories);
     return this;
   }
 
-  /** Counts from now on; what was asked for before counts for the time after. */
-  void count() {
+  /** Starts measuring. A request in flight counts only from now on. */
+  void startMeasuring() {
     sinceNanos = clock.nanos();
   }
 
-  /** Ends it, once what is under way has its outcome; the longest that counted. */
-  Duration end() throws IOException, InterruptedException {
+  /** Stops after the request in flight, and returns the highest latency. */
+  Duration finish() throws IOException, InterruptedException {
     stopping = true;
     Thread running = thread;
     if (running != null) {
@@ -57,14 +57,14 @@ final class MetadataProbe {
     return Duration.ofNanos(longestNanos);
   }
 
-  private void make() {
+  private void createDirectories() {
     try {
       for (int i = 0; !stopping; i++) {
-        long asked = clock.nanos();
+        long startNanos = clock.nanos();
         fs.mkdirs(directory + "/" + i);
-        long counted = clock.nanos() - Math.max(asked, sinceNanos);
+        long counted = clock.nanos() - Math.max(startNanos, sinceNanos);
         longestNanos = Math.max(longestNanos, counted);
-        Threads.pause(BETWEEN);
+        Threads.pause(INTERVAL);
       }
     } catch (OnceFsException failure) {
       failed.set(failure);

@@ -11,25 +11,26 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Appends to a file while others read anywhere in it, also what was just appended. Processor time
- * and flushes of both are in the figures of each: nobody can tell them apart.
+ * Measures appends to a file and concurrent random reads of it, including of new data. Both
+ * measurements include the CPU time and flushes of both workloads, which cannot be separated.
  */
 public final class MixedBench {
   private static final long FIRST_BYTES = 64 << 20;
-  private static final int LOOKS_EVERY = 256;
+  private static final int REFRESH_LENGTH_EVERY = 256;
 
   private MixedBench() {}
 
   /**
-   * Fills the file first, then runs both and says what was measured of each.
+   * Fills the file, and then runs both workloads.
    *
-   * @param appends to one file
+   * @param appends a plan with one file
    */
   public static List<Figures> run(
       OnceFs fs, AppendPlan appends, int readers, int readBytes, Processes processes)
       throws IOException, InterruptedException {
     BulkWrite.write(fs, appends.path(), FIRST_BYTES);
-    RandomRead.Plan reads = new RandomRead.Plan(appends.path(), readBytes, readers, LOOKS_EVERY);
+    RandomRead.Plan reads =
+        new RandomRead.Plan(appends.path(), readBytes, readers, REFRESH_LENGTH_EVERY);
     Schedule times = new Schedule(appends.warmup(), appends.measured());
     FutureTask<Figures> reading =
         new FutureTask<>(() -> RandomRead.run(fs, reads, times, processes));
@@ -38,8 +39,8 @@ public final class MixedBench {
     try {
       Figures read = reading.get();
       return List.of(
-          appended.as(appends.key() + " beside " + read.key()),
-          read.as(read.key() + " beside " + appends.key()));
+          appended.withKey(appends.key() + " beside " + read.key()),
+          read.withKey(read.key() + " beside " + appends.key()));
     } catch (ExecutionException failed) {
       throw new IOException("a read failed beside the appends", failed.getCause());
     }

@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** All appenders of a plan, each of which has appended once: files have tails, writers rows. */
+/**
+ * All appenders of a plan. Each has appended once, so its tail chunk and writer table row exist.
+ */
 final class OpenAppenders implements AutoCloseable {
   private final AtomicReferenceArray<@Nullable Appender> appenders;
 
@@ -19,12 +21,12 @@ final class OpenAppenders implements AutoCloseable {
     this.appenders = new AtomicReferenceArray<>(count);
   }
 
-  /** Creates the files and opens them, several at a time. */
+  /** Creates the files and opens the appenders in parallel. */
   static OpenAppenders open(OnceFs fs, AppendPlan plan) throws IOException, InterruptedException {
     OpenAppenders open = new OpenAppenders(plan.appenders());
     byte[] record = plan.record();
     try {
-      Parallel.each(
+      Parallel.forEach(
           plan.files(),
           file -> {
             if (plan.chunkBytes() > 0) {
@@ -33,7 +35,7 @@ final class OpenAppenders implements AutoCloseable {
             open.begin(file, fs, plan, record);
           });
       int others = plan.appenders() - plan.files();
-      Parallel.each(others, other -> open.begin(plan.files() + other, fs, plan, record));
+      Parallel.forEach(others, other -> open.begin(plan.files() + other, fs, plan, record));
       return open;
     } catch (IOException | InterruptedException | RuntimeException failed) {
       open.close();
@@ -48,7 +50,7 @@ final class OpenAppenders implements AutoCloseable {
     opened.append(record);
   }
 
-  /** In the order in which they take turns. */
+  /** Returns the appenders in round-robin order. */
   List<Appender> all() {
     return IntStream.range(0, appenders.length()).mapToObj(this::opened).toList();
   }
@@ -61,11 +63,11 @@ final class OpenAppenders implements AutoCloseable {
     return found;
   }
 
-  /** Ends all of them; what fails to be flushed is thrown. */
+  /** Closes all appenders, and throws if a flush fails. */
   @Override
   public void close() throws IOException {
     try {
-      Parallel.each(appenders.length(), this::close);
+      Parallel.forEach(appenders.length(), this::close);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

@@ -9,30 +9,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A server environment that puts extra classes first on the class path. */
-record PatchedEnvironment(ServerEnvironment premises, Path classes) implements ServerEnvironment {
+record PatchedEnvironment(ServerEnvironment delegate, Path classes) implements ServerEnvironment {
   @Override
   public List<String> masters() {
-    return premises.masters();
+    return delegate.masters();
   }
 
   @Override
   public List<String> chunkservers() {
-    return premises.chunkservers();
+    return delegate.chunkservers();
   }
 
   @Override
   public void prepareDirectory(String server, Path data) throws IOException, InterruptedException {
-    premises.prepareDirectory(server, data);
+    delegate.prepareDirectory(server, data);
   }
 
   @Override
   public List<String> settings(String server) {
-    return premises.settings(server);
+    return delegate.settings(server);
   }
 
   @Override
   public String flags(String server) {
-    return premises.flags(server);
+    return delegate.flags(server);
   }
 
   @Override
@@ -41,6 +41,6 @@ record PatchedEnvironment(ServerEnvironment premises, Path classes) implements S
         JavaCommand.isInstalled(), "only the launcher puts classes in front of others");
     List<String> patched = new ArrayList<>(List.of("env", "ONCEFS_CLASSPATH=" + classes));
     patched.addAll(start);
-    return premises.command(server, patched);
+    return delegate.command(server, patched);
   }
 }

@@ -12,20 +12,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Reads of one size anywhere in a file, by threads with a channel each. */
+/** Measures reads of one size at random offsets of a file. Each thread has its own channel. */
 public final class RandomRead {
   private final Plan plan;
   private final List<Reader> readers = new ArrayList<>();
 
   /**
-   * What to read.
+   * The parameters of the benchmark.
    *
-   * @param size bytes of one read; the file has at least as many
-   * @param looksEvery after so many reads a thread asks how long the file is, as part of a read; 0
-   *     for never: the file does not grow
+   * @param size the size of one read in bytes, at most the file's length
+   * @param refreshLengthEvery the number of reads after which a thread fetches the file's length
+   *     again, as part of a read; 0 if the file does not grow
    */
-  public record Plan(String path, int size, int threads, int looksEvery) {
-    /** The work and its size. */
+  public record Plan(String path, int size, int threads, int refreshLengthEvery) {
+    /** Returns the key that identifies the measurement in reports. */
     String key() {
       return "random-read " + size;
     }
@@ -35,7 +35,7 @@ public final class RandomRead {
     this.plan = plan;
   }
 
-  /** Runs it and says what was measured. */
+  /** Runs the benchmark. */
   public static Figures run(OnceFs fs, Plan plan, Schedule times, Processes processes)
       throws IOException, InterruptedException {
     return new RandomRead(plan).run(fs, times, processes);
@@ -48,8 +48,8 @@ public final class RandomRead {
         readers.add(new Reader(fs.channel(plan.path()), ByteBuffer.allocate(plan.size())));
       }
       for (Reader each : readers) {
-        // So that its channel knows how far it may read without asking.
-        each.look();
+        // Fetch the length now, so that the measured reads need not.
+        each.refreshLength();
       }
       return Operations.run(
           plan.key(),
@@ -64,11 +64,11 @@ public final class RandomRead {
     }
   }
 
-  /** One thread's. */
+  /** The state of one reading thread. */
   private final class Reader {
     private final SeekableByteChannel channel;
     private final ByteBuffer buffer;
-    private long last;
+    private long maxOffset;
     private long reads;
 
     Reader(SeekableByteChannel channel, ByteBuffer buffer) {
@@ -76,19 +76,19 @@ public final class RandomRead {
       this.buffer = buffer;
     }
 
-    void look() throws IOException {
-      last = channel.size() - plan.size();
-      if (last < 0) {
+    void refreshLength() throws IOException {
+      maxOffset = channel.size() - plan.size();
+      if (maxOffset < 0) {
         throw new IOException(plan.path() + " is shorter than a read of " + plan.size());
       }
     }
 
     void read(SplittableRandom random) throws IOException {
       reads++;
-      if (plan.looksEvery() > 0 && reads % plan.looksEvery() == 0) {
-        look();
+      if (plan.refreshLengthEvery() > 0 && reads % plan.refreshLengthEvery() == 0) {
+        refreshLength();
       }
-      channel.position(random.nextLong(last + 1));
+      channel.position(random.nextLong(maxOffset + 1));
       buffer.clear();
       while (buffer.hasRemaining()) {
         if (channel.read(buffer) < 0) {

@@ -40,20 +40,20 @@ public final class RetainedLog {
     fs.create(path);
     fs.setRetention(path, Retention.ofBytes((long) keptMebibytes * MIB));
     // The writer stays close enough to the tailer that retention cannot overtake it.
-    Semaphore lead = new Semaphore(Math.max(1, keptMebibytes / 2));
+    Semaphore permits = new Semaphore(Math.max(1, keptMebibytes / 2));
     double[] largest = new double[4];
     Sample before = processes.sample();
-    Parallel.each(
+    Parallel.forEach(
         2,
         role -> {
           try {
             if (role == 0) {
-              write(fs, path, mebibytes, lead, store, largest);
+              write(fs, path, mebibytes, permits, store, largest);
             } else {
-              follow(fs, path, mebibytes, lead);
+              follow(fs, path, mebibytes, permits);
             }
           } finally {
-            lead.release(mebibytes);
+            permits.release(mebibytes);
           }
         });
     return Figures.ofAmount(
@@ -66,12 +66,12 @@ public final class RetainedLog {
   }
 
   private static void write(
-      OnceFs fs, String path, int records, Semaphore lead, Path store, double[] largest)
+      OnceFs fs, String path, int records, Semaphore permits, Path store, double[] largest)
       throws IOException {
     byte[] record = new byte[MIB];
     try (Appender appender = fs.appender(path).open()) {
       for (int i = 0; i < records; i++) {
-        lead.acquireUninterruptibly();
+        permits.acquireUninterruptibly();
         CompletableFuture<AppendResult> unused = appender.appendAsync(fill(record, i));
         if (i % Math.max(1, records / (largest.length * SAMPLES)) == 0) {
           int quarter = (int) ((long) i * largest.length / records);
@@ -83,16 +83,16 @@ public final class RetainedLog {
     }
   }
 
-  private static void follow(OnceFs fs, String path, int records, Semaphore lead)
+  private static void follow(OnceFs fs, String path, int records, Semaphore permits)
       throws IOException {
     byte[] expected = new byte[MIB];
-    byte[] got = new byte[MIB];
+    byte[] actual = new byte[MIB];
     try (InputStream tail = fs.tail(path, 0)) {
       for (int i = 0; i < records; i++) {
-        if (tail.readNBytes(got, 0, MIB) != MIB || !Arrays.equals(got, fill(expected, i))) {
+        if (tail.readNBytes(actual, 0, MIB) != MIB || !Arrays.equals(actual, fill(expected, i))) {
           throw new IOException("the tailer got wrong bytes in record " + i);
         }
-        lead.release();
+        permits.release();
       }
       if (tail.read() != -1) {
         throw new IOException("the tailer got more bytes than were appended");

@@ -58,7 +58,7 @@ public final class SharedChunks {
    * same ones repeatedly.
    */
   public List<Figures> manyChunks(int chunks) throws IOException, InterruptedException {
-    String path = fresh();
+    String path = newPath();
     fs.create(path, new FileSettings(0, 0, SMALL_CHUNK_BYTES));
     int real = Math.min(chunks, REAL_CHUNKS_MAX);
     try (Appender appender = fs.appender(path).open()) {
@@ -71,27 +71,28 @@ public final class SharedChunks {
 
   /** Takes a snapshot of this many files, each with one extent. */
   public Figures snapshot(int files) throws IOException, InterruptedException {
-    String original = fresh();
+    String original = newPath();
     fs.append(original, new byte[1]);
-    String tree = fresh();
-    Parallel.each(
+    String tree = newPath();
+    Parallel.forEach(
         (files + FILES_PER_DIRECTORY - 1) / FILES_PER_DIRECTORY, i -> fs.mkdirs(tree + "/" + i));
-    Parallel.each(files, i -> fs.clone(original, tree + "/" + i / FILES_PER_DIRECTORY + "/" + i));
-    return measure("snapshot " + files + " files", () -> fs.createSnapshot(tree, fresh()));
+    Parallel.forEach(
+        files, i -> fs.clone(original, tree + "/" + i / FILES_PER_DIRECTORY + "/" + i));
+    return measure("snapshot " + files + " files", () -> fs.createSnapshot(tree, newPath()));
   }
 
   private String repeated(String part, int times) throws IOException {
     List<String> copies = new ArrayList<>();
     for (int i = 0; i < times; i++) {
-      copies.add(fs.clone(part, fresh()).path());
+      copies.add(fs.clone(part, newPath()).path());
     }
-    return fs.concat(fs.newFile(fresh()).create().path(), copies).path();
+    return fs.concat(fs.newFile(newPath()).create().path(), copies).path();
   }
 
   private List<Figures> operations(String size, String file)
       throws IOException, InterruptedException {
-    String clone = fresh();
-    String target = fs.newFile(fresh()).create().path();
+    String clone = newPath();
+    String target = fs.newFile(newPath()).create().path();
     return List.of(
         measure("clone " + size, () -> fs.clone(file, clone)),
         measure("concat " + size, () -> fs.concat(target, List.of(clone))),
@@ -100,14 +101,14 @@ public final class SharedChunks {
 
   private Figures measure(String key, Operation operation)
       throws IOException, InterruptedException {
-    MetadataProbe probe = new MetadataProbe(fs, processes.clock(), fresh()).start();
+    MetadataProbe probe = new MetadataProbe(fs, processes.clock(), newPath()).start();
     Path store = cluster.data(cluster.chunkserver(0));
     double diskBefore = Footprint.diskMib(store);
     Sample before = processes.sample();
-    probe.count();
-    long began = processes.clock().nanos();
+    probe.startMeasuring();
+    long startNanos = processes.clock().nanos();
     operation.run();
-    double millis = (processes.clock().nanos() - began) / 1e6;
+    double millis = (processes.clock().nanos() - startNanos) / 1e6;
     Sample after = processes.sample();
     return Figures.ofPause(
         key,
@@ -115,12 +116,12 @@ public final class SharedChunks {
         before,
         after,
         Map.of(
-            "changeMaxMillis", probe.end().toMillis(),
+            "changeMaxMillis", probe.finish().toMillis(),
             "diskGrowthMib", Math.round(Footprint.diskMib(store) - diskBefore),
             "masterResidentMib", Math.round(Footprint.residentMib(cluster.master(0).pid()))));
   }
 
-  private String fresh() {
+  private String newPath() {
     return root + "/" + names++;
   }
 }

@@ -58,70 +58,70 @@ public final class SimulatedServers implements AutoCloseable {
 
   private SimulatedServers() {}
 
-  /** So many, at free ports of the loopback address. */
+  /** Starts this many servers on free loopback ports. */
   public static SimulatedServers of(int count) throws IOException {
-    SimulatedServers crowd = new SimulatedServers();
+    SimulatedServers simulated = new SimulatedServers();
     try {
       for (int i = 0; i < count; i++) {
-        BindAddress any = new BindAddress(HOST, 0, "a port for each server of the crowd");
-        crowd.servers.add(GrpcServer.forChunks(crowd.network, any, crowd::answer));
+        BindAddress any = new BindAddress(HOST, 0, "a port for each simulated server");
+        simulated.servers.add(GrpcServer.forChunks(simulated.network, any, simulated::answer));
       }
-      return crowd;
+      return simulated;
     } catch (IOException | RuntimeException failed) {
-      crowd.close();
+      simulated.close();
       throw failed;
     }
   }
 
-  /** host:port of each. */
+  /** Returns each server's host:port. */
   public List<String> addresses() {
     return servers.stream().map(each -> HOST + ":" + each.port()).toList();
   }
 
-  /** Begins to report to these masters. */
+  /** Starts sending heartbeats to these masters. */
   public void start(ClusterId cluster, Population held, List<String> masters) {
     population = held;
     content = new Content(held.chunkBytes());
     int beats = servers.size() * masters.size();
     for (int i = 0; i < beats; i++) {
-      Reports each = new Reports(cluster, i / masters.size(), masters.get(i % masters.size()));
-      loop.after(PERIOD_NANOS * i / beats, each::report);
+      HeartbeatSender each =
+          new HeartbeatSender(cluster, i / masters.size(), masters.get(i % masters.size()));
+      loop.after(PERIOD_NANOS * i / beats, each::send);
     }
   }
 
-  /** How long reports took since the last call of {@link #count}. */
+  /** Returns the heartbeat latencies since the last {@link #resetCounters}. */
   Latencies latencies() {
-    return latencies.soFar();
+    return latencies.snapshot();
   }
 
-  /** Counts from now on. */
-  void count() {
+  void resetCounters() {
     latencies.reset();
     missed.reset();
   }
 
-  /** Reports without an answer in time. */
+  /** Returns the number of heartbeats that failed or timed out. */
   long missed() {
     return missed.sum();
   }
 
-  /** Servers that were asked for the last of what they have. */
+  /** Returns the number of servers whose last page of replicas has been listed. */
   int surveyed() {
     return surveyed.size();
   }
 
-  /** The reports of one server to one master. */
-  private final class Reports {
+  /** Sends the heartbeats of one server to one master. */
+  private final class HeartbeatSender {
     private final MasterRequest.Heartbeat heartbeat;
     private final String master;
 
-    Reports(ClusterId cluster, int site, String master) {
+    HeartbeatSender(ClusterId cluster, int serverIndex, String master) {
       this.master = master;
-      long chunks = population.chunksOn(site);
+      long chunks = population.chunksOn(serverIndex);
       this.heartbeat =
           new MasterRequest.Heartbeat(
               cluster,
-              Population.store(site),
+              Population.store(serverIndex),
               Population.GENERATION,
               CAPACITY_BYTES,
               CAPACITY_BYTES / 2,
@@ -129,9 +129,9 @@ public final class SimulatedServers implements AutoCloseable {
               List.of());
     }
 
-    void report() {
+    void send() {
       long sent = clock.nanos();
-      loop.after(PERIOD_NANOS, this::report);
+      loop.after(PERIOD_NANOS, this::send);
       calls.call(
           master,
           heartbeat,
@@ -153,14 +153,15 @@ public final class SimulatedServers implements AutoCloseable {
     if (request instanceof ChunkRequest.ListReplicas list) {
       answer.accept(page(target, list));
     } else {
-      answer.accept(new Refused(Refused.Code.UNAVAILABLE, 0, "nothing is done here"));
+      answer.accept(
+          new Refused(Refused.Code.UNAVAILABLE, 0, "a simulated server only lists replicas"));
     }
   }
 
   private ChunkReply page(StoreId store, ChunkRequest.ListReplicas list) {
-    int site = population.siteOf(store);
+    int serverIndex = population.serverIndexOf(store);
     List<ReplicaSummary> page = new ArrayList<>();
-    long file = population.nextOn(site, list.chunk().value() - 1);
+    long file = population.nextOn(serverIndex, list.chunk().value() - 1);
     while (file < population.files() && page.size() < list.max()) {
       page.add(
           new ReplicaSummary(
@@ -168,7 +169,7 @@ public final class SimulatedServers implements AutoCloseable {
               ReplicaState.SEALED,
               content.sealedAt(Population.chunk(file)),
               true));
-      file = population.nextOn(site, file + 1);
+      file = population.nextOn(serverIndex, file + 1);
     }
     boolean complete = file >= population.files();
     if (complete) {

@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long it takes from asking for an append until a reader who follows the file has its last
- * byte. Closed loop: an append goes out when one has been seen.
+ * Measures the time from submitting an append until a tailing reader has its last byte. A new
+ * append is sent whenever the reader has seen one.
  */
 public final class TailBench {
   private static final int READ_BYTES = 1 << 20;
@@ -31,21 +31,21 @@ public final class TailBench {
 
   private final Clock clock;
   private final Plan plan;
-  private final UnreadRecords unseen;
-  private final Semaphore free;
+  private final UnreadRecords unread;
+  private final Semaphore permits;
   private final Latencies untilSeen = new Latencies();
   private final Latencies untilAcknowledged = new Latencies();
-  private final LongAdder looks = new LongAdder();
+  private final LongAdder reads = new LongAdder();
   private final AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
   private volatile boolean ended;
 
   /**
-   * What to append.
+   * The parameters of the benchmark.
    *
-   * @param outstanding appends that the reader has not seen, at any moment
+   * @param outstanding the number of appends that the reader has not seen yet
    */
   public record Plan(String path, int size, int outstanding, Duration warmup, Duration measured) {
-    /** The work and its size. */
+    /** Returns the key that identifies the measurement in reports. */
     public String key() {
       return "tail " + size + " x" + outstanding;
     }
@@ -54,11 +54,11 @@ public final class TailBench {
   private TailBench(Clock clock, Plan plan) {
     this.clock = clock;
     this.plan = plan;
-    this.unseen = new UnreadRecords(plan.outstanding(), plan.size());
-    this.free = new Semaphore(plan.outstanding());
+    this.unread = new UnreadRecords(plan.outstanding(), plan.size());
+    this.permits = new Semaphore(plan.outstanding());
   }
 
-  /** Runs it and says what was measured. */
+  /** Runs the benchmark. */
   public static Figures run(OnceFs fs, Plan plan, Processes processes)
       throws IOException, InterruptedException {
     return new TailBench(processes.clock(), plan).run(fs, processes);
@@ -83,7 +83,7 @@ public final class TailBench {
       load(appender, plan.warmup());
       untilSeen.reset();
       untilAcknowledged.reset();
-      looks.reset();
+      reads.reset();
       Sample before = processes.sample();
       load(appender, plan.measured());
       Sample after = processes.sample();
@@ -91,32 +91,32 @@ public final class TailBench {
       notes.put("acknowledgedP50Micros", untilAcknowledged.micros(50));
       notes.put("acknowledgedP99Micros", untilAcknowledged.micros(99));
       notes.put("seenPerSecond", untilSeen.count() / after.secondsSince(before));
-      notes.put("looks", looks.sum());
-      return Figures.ofLatency(plan.key(), untilSeen, before, after).with(notes);
+      notes.put("looks", reads.sum());
+      return Figures.ofLatency(plan.key(), untilSeen, before, after).withNotes(notes);
     } finally {
       ended = true;
     }
   }
 
-  /** Appends for a while, then waits until all has been seen. */
+  /** Appends for the given time, then waits until the reader has seen every record. */
   private void load(Appender appender, Duration time) throws IOException, InterruptedException {
     byte[] record = new byte[plan.size()];
     long end = clock.nanos() + time.toNanos();
     while (clock.nanos() - end < 0) {
       awaitSeen(1);
-      long asked = clock.nanos();
-      unseen.asked(asked);
+      long startNanos = clock.nanos();
+      unread.submitted(startNanos);
       CompletableFuture<Void> unused =
           appender
               .appendAsync(record)
-              .handle((result, failure) -> acknowledged(asked, result, failure));
+              .handle((result, failure) -> acknowledged(startNanos, result, failure));
     }
     awaitSeen(plan.outstanding());
-    free.release(plan.outstanding());
+    permits.release(plan.outstanding());
   }
 
   private void awaitSeen(int records) throws IOException, InterruptedException {
-    boolean seen = free.tryAcquire(records, SEEN_LIMIT_SECONDS, TimeUnit.SECONDS);
+    boolean seen = permits.tryAcquire(records, SEEN_LIMIT_SECONDS, TimeUnit.SECONDS);
     Throwable failure = failed.get();
     if (failure != null) {
       throw new IOException("an append or the reader failed: " + failure.getMessage(), failure);
@@ -127,18 +127,18 @@ public final class TailBench {
   }
 
   private @Nullable Void acknowledged(
-      long asked, @Nullable AppendResult result, @Nullable Throwable failure) {
+      long startNanos, @Nullable AppendResult result, @Nullable Throwable failure) {
     if (result == null) {
       fail(failure);
     } else {
-      untilAcknowledged.add(clock.nanos() - asked);
+      untilAcknowledged.add(clock.nanos() - startNanos);
     }
     return null;
   }
 
   private void fail(@Nullable Throwable failure) {
     failed.compareAndSet(null, failure);
-    free.release(plan.outstanding());
+    permits.release(plan.outstanding());
   }
 
   private void follow(InputStream tail) {
@@ -147,8 +147,8 @@ public final class TailBench {
     try {
       while (!ended) {
         length += tail.read(buffer);
-        looks.increment();
-        free.release(unseen.seen(length, clock.nanos(), untilSeen::add));
+        reads.increment();
+        permits.release(unread.seen(length, clock.nanos(), untilSeen::add));
       }
     } catch (IOException | RuntimeException failure) {
       if (!ended) {

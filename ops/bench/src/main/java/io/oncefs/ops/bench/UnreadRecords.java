@@ -8,39 +8,39 @@ import java.util.function.LongConsumer;
  * reads.
  */
 final class UnreadRecords {
-  private final AtomicLongArray askedNanos;
+  private final AtomicLongArray submittedNanos;
   private final int size;
-  private long asked;
+  private long submitted;
   private long seen;
 
   /**
-   * @param max at any moment; whoever asks waits before there are more
-   * @param size bytes of each
+   * @param max the maximum number of unread records, which the caller must enforce
+   * @param size the size of each record in bytes
    */
   UnreadRecords(int max, int size) {
-    this.askedNanos = new AtomicLongArray(max);
+    this.submittedNanos = new AtomicLongArray(max);
     this.size = size;
   }
 
-  /** By the thread that asks, before it does. */
-  void asked(long now) {
-    askedNanos.set((int) (asked % askedNanos.length()), now);
-    asked++;
+  /** Records a new append. The appending thread calls this before it appends. */
+  void submitted(long now) {
+    submittedNanos.set((int) (submitted % submittedNanos.length()), now);
+    submitted++;
   }
 
   /**
-   * By the thread that sees.
+   * Marks records as read. Only the reading thread calls this.
    *
-   * @param length of the file so far: a record is seen with its last byte
-   * @param latencies hears of each record that is seen now for how long it was not
-   * @return how many those are
+   * @param length the bytes read so far; a record is read once its last byte is
+   * @param latencies receives the latency of each newly read record
+   * @return the number of newly read records
    */
   int seen(long length, long now, LongConsumer latencies) {
-    int more = (int) (length / size - seen);
-    for (int i = 0; i < more; i++) {
-      latencies.accept(now - askedNanos.get((int) (seen % askedNanos.length())));
+    int newlyRead = (int) (length / size - seen);
+    for (int i = 0; i < newlyRead; i++) {
+      latencies.accept(now - submittedNanos.get((int) (seen % submittedNanos.length())));
       seen++;
     }
-    return more;
+    return newlyRead;
   }
 }

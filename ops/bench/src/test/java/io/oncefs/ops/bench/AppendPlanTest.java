@@ -16,20 +16,20 @@ class AppendPlanTest {
   }
 
   @Test
-  void theKeySaysOnlyWhatIsNotUsual() {
+  void keyOmitsDefaults() {
     assertEquals("append 1024 x16", plan(1, 1, false, 0).key());
     assertEquals(
         "append 1024 x16 files 3 writers 2 named chunk 65536", plan(3, 2, true, 65_536).key());
   }
 
   @Test
-  void oneFileIsThePathItself() {
+  void usesThePathItselfForASingleFile() {
     assertEquals("/x", plan(1, 5, false, 0).fileOf(4));
     assertEquals("/x/1", plan(3, 2, false, 0).fileOf(4));
   }
 
   @Test
-  void theFirstAppendersHaveAFileEach() {
+  void assignsTheFirstAppendersToDifferentFiles() {
     AppendPlan plan = plan(3, 4, false, 0);
     Set<String> files = new HashSet<>();
     for (int i = 0; i < plan.files(); i++) {
@@ -49,14 +49,14 @@ class AppendPlanTest {
   }
 
   @Test
-  void chunksAreWatchedInOneFileAlone() {
-    assertTrue(plan(1, 4, false, 65_536).watchesChunks());
-    assertFalse(plan(2, 1, false, 65_536).watchesChunks());
-    assertFalse(plan(1, 1, false, 0).watchesChunks());
+  void measuresRolloverOnlyForOneFileWithAChunkSize() {
+    assertTrue(plan(1, 4, false, 65_536).measuresRollover());
+    assertFalse(plan(2, 1, false, 65_536).measuresRollover());
+    assertFalse(plan(1, 1, false, 0).measuresRollover());
   }
 
   @Test
-  void aRecordHasTheSizeThatWasAskedFor() {
+  void recordHasTheRequestedSize() {
     assertEquals(1024, plan(1, 1, false, 0).record().length);
   }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.oncefs.ops.bench.ChunkEnds.Split;
 import org.junit.jupiter.api.Test;
 
-/** Chunks begin at 0, 100 and 250; an append has 10 bytes. */
+/** Chunks begin at offsets 0, 100 and 250. Each append has 10 bytes. */
 class ChunkEndsTest {
   private static final long[] STARTS = {0, 100, 250};
 
@@ -18,7 +18,7 @@ class ChunkEndsTest {
   }
 
   @Test
-  void theFirstOfAChunkMetTheEndOfTheOneBefore() {
+  void countsTheFirstAppendOfAChunkAsARollover() {
     appendUpTo(400);
     Split split = ends.split(STARTS, 10);
     assertEquals(2, split.atEnds().count());
@@ -26,19 +26,19 @@ class ChunkEndsTest {
   }
 
   @Test
-  void asManyMetItAsWereUnderWay() {
+  void countsAllOutstandingAppendsAtARollover() {
     appendUpTo(400);
     assertEquals(2 * 4, ends.split(STARTS, 4 * 10).atEnds().count());
   }
 
   @Test
-  void nothingEndedWhereTheFileBegins() {
+  void theFirstChunkIsNotARollover() {
     appendUpTo(100);
     assertEquals(0, ends.split(STARTS, 10).atEnds().count());
   }
 
   @Test
-  void eachKeepsItsOwnLatencies() {
+  void separatesTheLatencies() {
     ends.add(90, 1_000_000);
     ends.add(100, 50_000_000);
     ends.add(110, 2_000_000);
@@ -48,7 +48,7 @@ class ChunkEndsTest {
   }
 
   @Test
-  void whatWasBeforeAResetIsForgotten() {
+  void resetDiscardsEarlierAppends() {
     appendUpTo(400);
     ends.reset();
     ends.add(100, 1);
@@ -58,7 +58,7 @@ class ChunkEndsTest {
   }
 
   @Test
-  void manyAreKept() {
+  void growsBeyondItsInitialCapacity() {
     appendUpTo(200_000);
     assertEquals(20_000 - 2, ends.split(STARTS, 10).elsewhere().count());
   }

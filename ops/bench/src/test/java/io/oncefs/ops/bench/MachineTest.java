@@ -20,17 +20,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class MachineTest {
-  private static final Schedule BRIEFLY = new Schedule(Duration.ZERO, Duration.ofMillis(300));
+  private static final Schedule SHORT_RUN = new Schedule(Duration.ZERO, Duration.ofMillis(300));
 
   @TempDir private Path directory;
   private final Processes processes = new Processes(new RealHost(new HaltOnFault()).clock());
 
   @ParameterizedTest
   @EnumSource
-  void roundsAreMadeAndLeaveNothing(Machine.Disk disk) throws Exception {
+  void runsRoundsAndLeavesNoFiles(Machine.Disk disk) throws Exception {
     Machine.Round round = new Machine.Round(disk, 4 << 10);
 
-    assertEquals(round.key() + " x1", Machine.run(directory, round, BRIEFLY, processes).key());
+    assertEquals(round.key() + " x1", Machine.run(directory, round, SHORT_RUN, processes).key());
 
     try (Stream<Path> left = Files.list(directory)) {
       assertEquals(List.of(), left.toList());
@@ -38,14 +38,14 @@ class MachineTest {
   }
 
   @Test
-  void whatKeepsReplicasFromWritingIsTold() {
+  void reportsWhyTheReplicasCannotWrite() {
     Machine.Round round = new Machine.Round(Machine.Disk.GROW, 4 << 10);
     Path missing = directory.resolve("missing");
 
     IOException failed =
-        assertThrows(IOException.class, () -> Machine.run(missing, round, BRIEFLY, processes));
+        assertThrows(IOException.class, () -> Machine.run(missing, round, SHORT_RUN, processes));
 
-    String why = failed.getSuppressed()[0].getMessage();
-    assertTrue(why.contains(missing.toString()), why);
+    String reason = failed.getSuppressed()[0].getMessage();
+    assertTrue(reason.contains(missing.toString()), reason);
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What no run could do anything with is refused before a cluster is started for it. */
+/** Checks that invalid options are rejected before a cluster is started. */
 class BenchOptionsTest {
   @TempDir private Path directory;
 
@@ -55,26 +55,26 @@ class BenchOptionsTest {
         "failover --times 0|--times must be 1 to 1000, not 0",
         "failover --chunk-bytes 1|--chunk-bytes must be 65536 to 1073741824, not 1",
       })
-  void itIsNamedWithItsLimits(String line, String says) {
+  void namesTheInvalidOptionAndItsLimits(String line, String expected) {
     Path cluster = directory.resolve("cluster");
     CommandResult ran = CommandResult.run(("bench " + line + " --local " + cluster).split(" ", -1));
     assertEquals(2, ran.exit(), ran.err());
     assertTrue(ran.err().startsWith("oncefs: "), ran.err());
-    assertTrue(ran.err().contains(says), ran.err());
+    assertTrue(ran.err().contains(expected), ran.err());
     assertEquals("", ran.out());
     assertFalse(Files.exists(cluster), "something was started");
   }
 
-  /** Nothing listens there: whoever asks has to wait before it says anything else. */
+  /** Nothing listens at that address, so any attempt to connect would delay the error. */
   @Test
-  void nobodyIsKilledInAClusterThatIsThereNorIsItWarmedUp() {
+  void failoverRejectsAnExistingClusterBeforeConnecting() {
     CommandResult ran = CommandResult.run("bench", "failover", "--masters", "127.0.0.1:1");
     assertEquals(2, ran.exit(), ran.err());
     assertTrue(ran.err().contains("add --local DIR"), ran.err());
   }
 
   @Test
-  void thePriceNeedsTheSources() {
+  void priceRequiresTheSources() {
     CommandResult ran =
         CommandResult.run(
             "bench",

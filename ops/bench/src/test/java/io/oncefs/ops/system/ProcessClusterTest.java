@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that are killed with {@code kill -9}; the full size is {@code oncefs bench verify}. */
+/**
+ * Kills server processes with {@code kill -9} during appends. This is a smaller {@code oncefs bench
+ * verify}.
+ */
 @Tag("long")
 class ProcessClusterTest {
   private static final int WRITERS = 4;
@@ -26,7 +29,7 @@ class ProcessClusterTest {
 
   @Test
   @Timeout(300)
-  void everyRecordIsThereOnceAndInOrderWhoeverIsKilled() throws Exception {
+  void storesEveryRecordOnceAndInOrderWhicheverServerIsKilled() throws Exception {
     try (ProcessCluster cluster = ProcessCluster.start(directory, 3, 3);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
       List<Round> rounds =

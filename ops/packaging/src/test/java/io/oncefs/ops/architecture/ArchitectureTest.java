@@ -10,13 +10,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Who may use whom. The tables are {@link Layer} and {@link Library}. */
+/** Checks dependencies against the tables in {@link Layer} and {@link Library}. */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
 class ArchitectureTest {
 
   @ArchTest
-  static final ArchRule everyClassLiesInAKnownLayer =
-      classes().should(Conditions.lieInAKnownLayer());
+  static final ArchRule everyClassBelongsToALayer = classes().should(Conditions.belongToALayer());
 
   @ArchTest
   static final ArchRule layersAreUsedDownwardsOnly =
@@ -27,14 +26,14 @@ class ArchitectureTest {
       slices().matching(Layer.ROOT + ".(**)").should().beFreeOfCycles();
 
   @ArchTest
-  static final ArchRule foreignLibrariesAreConfined =
-      classes().should(Conditions.useForeignLibrariesOnlyWhereAllowed());
+  static final ArchRule thirdPartyLibrariesAreConfined =
+      classes().should(Conditions.useLibrariesOnlyWhereAllowed());
 
   @ArchTest
-  static void theWholeProductIsSeen(JavaClasses classes) {
+  static void importsAllModules(JavaClasses classes) {
     for (Layer layer : new Layer[] {Layer.COMMON, Layer.MASTER_LOG, Layer.OPS_CLI}) {
       assertTrue(
-          classes.stream().map(JavaClass::getPackageName).anyMatch(layer::holds),
+          classes.stream().map(JavaClass::getPackageName).anyMatch(layer::contains),
           () -> "no class of " + layer.path() + " was imported: this test would prove nothing");
     }
   }

@@ -33,7 +33,7 @@ class CompilerCommandsTest {
     assertEquals(List.of(), named.stream().filter(pattern -> !exists(pattern)).toList());
   }
 
-  /** A complaint would go to standard output, before what {@code oncefs cat} writes. */
+  /** A JVM warning would go to standard output and corrupt the output of {@code oncefs cat}. */
   @Test
   void theJvmAcceptsThemSilently() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -57,7 +57,7 @@ class CompilerCommandsTest {
     try {
       ClassLoader loader = CompilerCommandsTest.class.getClassLoader();
       return Arrays.stream(Class.forName(type, false, loader).getDeclaredMethods());
-    } catch (ClassNotFoundException notThere) {
+    } catch (ClassNotFoundException notFound) {
       return Stream.empty();
     }
   }

@@ -8,17 +8,17 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The conditions behind the rules: each looks up the tables and says what was broken and where. */
+/** The ArchUnit conditions that check classes against {@link Layer} and {@link Library}. */
 final class Conditions {
 
   private Conditions() {}
 
-  static ArchCondition<JavaClass> lieInAKnownLayer() {
+  static ArchCondition<JavaClass> belongToALayer() {
     return condition(
         "lie in a package that " + Layer.class.getSimpleName() + " lists",
         (type, events) -> {
           if (Layer.of(type).isEmpty()) {
-            broken(events, type, type.getDescription() + " lies in no known layer");
+            addViolation(events, type, type.getDescription() + " lies in no known layer");
           }
         });
   }
@@ -32,27 +32,27 @@ final class Conditions {
             Optional<Layer> target = Layer.of(dependency.getTargetClass().getBaseComponentType());
             if (origin.isPresent() && target.isPresent() && !origin.get().mayUse(target.get())) {
               String direction = origin.get().path() + " may not use " + target.get().path();
-              broken(events, dependency, direction + ": " + dependency.getDescription());
+              addViolation(events, dependency, direction + ": " + dependency.getDescription());
             }
           }
         });
   }
 
-  static ArchCondition<JavaClass> useForeignLibrariesOnlyWhereAllowed() {
+  static ArchCondition<JavaClass> useLibrariesOnlyWhereAllowed() {
     return condition(
         "use foreign libraries only where " + Library.class.getSimpleName() + " allows it",
         (type, events) -> {
           for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
             JavaClass target = dependency.getTargetClass().getBaseComponentType();
-            if (isForeign(target)
+            if (isThirdParty(target)
                 && Library.of(target).filter(library -> library.mayBeUsedBy(type)).isEmpty()) {
-              broken(events, dependency, dependency.getDescription());
+              addViolation(events, dependency, dependency.getDescription());
             }
           }
         });
   }
 
-  private static boolean isForeign(JavaClass type) {
+  private static boolean isThirdParty(JavaClass type) {
     return !type.isPrimitive() && !Layer.isOurs(type) && !type.getName().matches("javax?\\..*");
   }
 
@@ -66,7 +66,7 @@ final class Conditions {
     };
   }
 
-  static void broken(ConditionEvents events, Object where, String message) {
+  static void addViolation(ConditionEvents events, Object where, String message) {
     events.add(SimpleConditionEvent.violated(where, message));
   }
 }

@@ -10,32 +10,32 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import org.jspecify.annotations.NullMarked;
 
-/** What a reader may count on in every package. */
+/** Checks the conventions that apply to every package. */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
 class ConventionsTest {
 
-  /** The packages that hold only what the Protobuf compiler wrote. */
+  /** The packages that contain only generated Protobuf code. */
   private static final String GENERATED = "io.oncefs..proto";
 
   @ArchTest
-  static final ArchRule everyPackageSaysWhatItIsAndThatNullIsTheException =
-      classes().that().resideOutsideOfPackage(GENERATED).should(lieInANullMarkedPackage());
+  static final ArchRule everyPackageIsNullMarked =
+      classes().that().resideOutsideOfPackage(GENERATED).should(resideInANullMarkedPackage());
 
   @ArchTest
-  static final ArchRule namesCanBeSaidAloud =
+  static final ArchRule classNamesAvoidVaguePrefixesAndSuffixes =
       noClasses()
           .that()
           .resideOutsideOfPackage(GENERATED)
           .should()
           .haveNameMatching(".*[.$](Base[A-Z]\\w*|\\w*(Impl|Utils?|Helper|Manager))");
 
-  private static ArchCondition<JavaClass> lieInANullMarkedPackage() {
+  private static ArchCondition<JavaClass> resideInANullMarkedPackage() {
     return Conditions.condition(
         "lie in a package whose package-info.java is @NullMarked",
         (type, events) -> {
           if (!type.getPackage().isAnnotatedWith(NullMarked.class)) {
             String message = type.getPackageName() + " has no package-info.java with @NullMarked";
-            Conditions.broken(events, type, message);
+            Conditions.addViolation(events, type, message);
           }
         });
   }

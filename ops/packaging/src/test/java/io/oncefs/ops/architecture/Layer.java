@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The packages of OnceFS, lowest first, each with the ones it may use. A layer is a package and the
- * packages under it that have no layer of their own; it may always use itself. Whoever adds a
- * package adds its line here, and says by it where the package stands.
+ * The layers of OnceFS, lowest first, each with the layers that it may use. A layer is a package
+ * together with those of its subpackages that are not layers themselves. A layer may always use
+ * itself. A new package outside these layers needs an entry here.
  */
 enum Layer {
   COMMON(),
@@ -124,12 +124,10 @@ enum Layer {
     this.uses = Set.of(uses);
   }
 
-  /**
-   * The layer a class of ours belongs to: the one with the longest name that its package lies in.
-   */
+  /** Returns the most specific layer that contains the class. */
   static Optional<Layer> of(JavaClass type) {
     return Arrays.stream(values())
-        .filter(layer -> layer.holds(type.getPackageName()))
+        .filter(layer -> layer.contains(type.getPackageName()))
         .max(comparingInt(layer -> layer.path().length()));
   }
 
@@ -137,12 +135,12 @@ enum Layer {
     return isWithin(type.getPackageName(), ROOT);
   }
 
-  /** The name as the table above writes it, such as {@code master.core}. */
+  /** Returns the name in the form that the constants use, such as {@code master.core}. */
   String path() {
     return name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
-  boolean holds(String packageName) {
+  boolean contains(String packageName) {
     return isWithin(packageName, ROOT + "." + path());
   }
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The foreign libraries and the packages that may import each. A library that is not here may be
- * imported nowhere: adding one is a decision, and its line says how far it reaches.
+ * The third-party libraries, each with the packages that may import it. A library that is not
+ * listed may not be imported at all.
  */
 enum Library {
   JSPECIFY("org.jspecify", ""),
@@ -43,7 +43,7 @@ enum Library {
   JDK_HTTP_SERVER("com.sun.net.httpserver", "ops.http"),
   JDK_MANAGEMENT("com.sun.management", "common"),
   JDK_DIRECT_FILES("com.sun.nio.file", "storage.rocksdb", "ops.bench"),
-  /** Read in one place of each module, where text becomes a typed value. */
+  /** Only the classes that parse configuration into typed values may use it. */
   TYPESAFE_CONFIG("com.typesafe.config", "") {
     @Override
     boolean mayBeUsedBy(JavaClass type) {

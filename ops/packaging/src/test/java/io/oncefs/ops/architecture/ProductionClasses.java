@@ -3,9 +3,7 @@ package io.oncefs.ops.architecture;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 
-/**
- * Leaves out test classes, whether they lie in a directory or in the test-jar of another module.
- */
+/** Excludes test classes, both in directories and in the test jars of other modules. */
 final class ProductionClasses implements ImportOption {
 
   @Override

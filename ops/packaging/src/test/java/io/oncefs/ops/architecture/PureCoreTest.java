@@ -16,9 +16,9 @@ import java.util.Random;
 import java.util.random.RandomGenerator;
 
 /**
- * A core is a function of its inputs: what it cannot name it cannot do. Values ({@code ByteBuffer},
- * {@code Duration}) are fine; anything that waits, reads a clock, draws, logs or touches a file is
- * not.
+ * Checks that cores are functions of their inputs. They may use value types such as {@code
+ * ByteBuffer} and {@code Duration}, but nothing that blocks, reads a clock, draws random numbers,
+ * logs or does I/O.
  */
 @AnalyzeClasses(packages = Layer.ROOT, importOptions = ProductionClasses.class)
 class PureCoreTest {

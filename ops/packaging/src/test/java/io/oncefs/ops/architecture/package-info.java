@@ -1,7 +1,4 @@
-/**
- * What the compiler cannot say about the shape of the code: who may use whom, and what a pure core
- * may touch.
- */
+/** Architecture tests, which check the dependencies between packages and the purity of cores. */
 @NullMarked
 package io.oncefs.ops.architecture;
 

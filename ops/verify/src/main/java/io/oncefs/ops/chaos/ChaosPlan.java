@@ -13,15 +13,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a run does.
+ * The parameters of a chaos run.
  *
  * @param work an empty directory for the cluster
  * @param report a directory for the report and the history
- * @param time all of it, the start of the cluster and the check included
- * @param named only these faults; empty for all that fit
- * @param times how often each named fault
- * @param seed chooses the order of a long run, and what single faults leave to chance
- * @param syncing false for the control run that must lose data
+ * @param time the total duration, including start-up and the final check
+ * @param named the faults to inject; empty for all that fit into the time
+ * @param times how often to inject each named fault
+ * @param seed determines the order of a long run and the random choices within faults
+ * @param syncing false for the control run, which must lose data
  */
 public record ChaosPlan(
     Path work,
@@ -33,7 +33,7 @@ public record ChaosPlan(
     boolean syncing) {
   private static final Duration LONG = Duration.ofMinutes(5);
 
-  /** Of a short run, for the check at its end. */
+  /** The time that is reserved for the final check. */
   private static final Duration CHECK = Duration.ofSeconds(14);
 
   private static final int FILES_MAX = 2;
@@ -44,7 +44,7 @@ public record ChaosPlan(
     named = List.copyOf(named);
   }
 
-  /** The faults in the order they are tried; a run ends when its time is over. */
+  /** Returns the faults in the order of injection. The run stops early when its time is up. */
   List<ChaosFault> schedule() {
     List<ChaosFault> schedule = new ArrayList<>();
     if (!named.isEmpty()) {
@@ -52,28 +52,28 @@ public record ChaosPlan(
         schedule.addAll(named);
       }
     } else if (time.compareTo(LONG) < 0) {
-      schedule.addAll(FaultCatalogue.brief());
+      schedule.addAll(FaultCatalogue.forShortRun());
     } else {
       SplittableRandom random = new SplittableRandom(seed);
       for (int i = 0; i < CYCLES_MAX; i++) {
-        schedule.addAll(shuffled(FaultCatalogue.drawn(), random));
+        schedule.addAll(shuffled(FaultCatalogue.forLongRun(), random));
       }
     }
     return schedule;
   }
 
-  /** How many faults there are to try. */
+  /** Returns the number of distinct faults in the schedule. */
   int kinds() {
     return (int) schedule().stream().map(ChaosFault::name).distinct().count();
   }
 
   /**
-   * Why a fault is not tried; empty if it is. A control run shows what power cuts do to servers
-   * whose syncs do nothing: without either it would prove nothing.
+   * Returns why a fault must be skipped, or empty if it can run. A control run needs both power
+   * cuts and disabled syncs to prove anything.
    *
-   * @param missing why something cannot be had here; empty if it can
+   * @param missing returns why a requirement is unavailable, or empty if it is met
    */
-  Optional<String> obstacle(ChaosFault fault, Function<Requirement, Optional<String>> missing) {
+  Optional<String> skipReason(ChaosFault fault, Function<Requirement, Optional<String>> missing) {
     if (!syncing && !fault.needs().contains(Requirement.POWER)) {
       return Optional.of("a control run cuts power");
     }
@@ -84,36 +84,39 @@ public record ChaosPlan(
   }
 
   private static List<ChaosFault> shuffled(List<ChaosFault> faults, SplittableRandom random) {
-    List<ChaosFault> left = new ArrayList<>(faults);
+    List<ChaosFault> remaining = new ArrayList<>(faults);
     List<ChaosFault> shuffled = new ArrayList<>();
-    while (!left.isEmpty()) {
-      shuffled.add(left.remove(random.nextInt(left.size())));
+    while (!remaining.isEmpty()) {
+      shuffled.add(remaining.remove(random.nextInt(remaining.size())));
     }
     return shuffled;
   }
 
-  /** When no fault may begin any more, counted from the start. */
-  Duration lastFault() {
+  /** Returns the time since the start after which no fault may begin. */
+  Duration faultDeadline() {
     return time.minus(CHECK);
   }
 
-  /** How long the check waits for a file's replicas to be made again. */
-  Duration repair() {
+  /** Returns how long the final check waits for a file to be re-replicated. */
+  Duration repairTimeout() {
     return Duration.ofSeconds(time.compareTo(LONG) < 0 ? 10 : 120);
   }
 
-  /** How long the whole check may take, that wait included. */
-  Duration check() {
-    return repair().multipliedBy(FILES_MAX).plusSeconds(CHECK_LIMIT_SECONDS);
+  /** Returns the time limit of the final check, including the waits for repair. */
+  Duration checkTimeout() {
+    return repairTimeout().multipliedBy(FILES_MAX).plusSeconds(CHECK_LIMIT_SECONDS);
   }
 
-  /** Between two appends of one writer: a long run has a long history to check. */
-  Duration pace() {
+  /**
+   * Returns the interval between a writer's appends. A long run appends more slowly, to limit its
+   * history.
+   */
+  Duration appendInterval() {
     return Duration.ofMillis(time.compareTo(LONG) < 0 ? 12 : 30);
   }
 
-  /** The line that does the same fault again. */
-  static String again(String fault) {
+  /** Returns the command that repeats a fault. */
+  static String replayCommand(String fault) {
     return "ops/chaos/run --fault " + fault;
   }
 }

@@ -19,13 +19,13 @@ import java.util.function.Function;
 public final class ChaosReport {
   private ChaosReport() {}
 
-  /** Writes both into a directory that exists. */
-  public static void write(Path directory, ChaosResult findings) throws IOException {
-    Files.write(directory.resolve("faults.jsonl"), lines(findings), UTF_8);
-    Files.write(directory.resolve("report.md"), markdown(findings), UTF_8);
+  /** Writes both files into an existing directory. */
+  public static void write(Path directory, ChaosResult result) throws IOException {
+    Files.write(directory.resolve("faults.jsonl"), lines(result), UTF_8);
+    Files.write(directory.resolve("report.md"), markdown(result), UTF_8);
   }
 
-  /** One fault in a line. */
+  /** Summarizes one fault in one line. */
   static String line(Episode episode) {
     return episode.fault()
         + ": longest append "
@@ -52,13 +52,13 @@ public final class ChaosReport {
         + (episode.failure() == null ? "" : "; FAILED: " + episode.failure());
   }
 
-  private static List<String> lines(ChaosResult findings) throws IOException {
+  private static List<String> lines(ChaosResult result) throws IOException {
     ObjectMapper json = new ObjectMapper();
     List<String> lines = new ArrayList<>();
-    for (Episode each : findings.episodes()) {
+    for (Episode each : result.episodes()) {
       Map<String, Object> line = new LinkedHashMap<>();
       line.put("fault", each.fault());
-      line.put("what", each.what());
+      line.put("what", each.description());
       line.put("steps", each.steps());
       line.put("quietMs", millis(each.quiet()));
       line.put("duringMs", millis(each.during()));
@@ -66,7 +66,7 @@ public final class ChaosReport {
       line.put("wholeMs", millis(each.whole()));
       line.put("recoveredMs", each.recovered().toMillis());
       line.put("failure", each.failure() == null ? "" : each.failure());
-      line.put("again", ChaosPlan.again(each.fault()));
+      line.put("again", ChaosPlan.replayCommand(each.fault()));
       lines.add(json.writeValueAsString(line));
     }
     return lines;
@@ -78,18 +78,18 @@ public final class ChaosReport {
     return millis;
   }
 
-  private static List<String> markdown(ChaosResult findings) {
+  private static List<String> markdown(ChaosResult result) {
     List<String> lines = new ArrayList<>();
-    lines.add("# " + findings.inOneLine());
+    lines.add("# " + result.summary());
     lines.add("");
     lines.add(
-        findings.chunks()
+        result.chunks()
             + " chunks, every valid replica read and compared; "
-            + findings.incomplete()
+            + result.incomplete()
             + " of them have fewer replicas than they should, "
-            + findings.repair().toMillis()
+            + result.repair().toMillis()
             + " ms after the load had ended. "
-            + findings.lost()
+            + result.lost()
             + " replicas on damaged disks cannot be read, and say so.");
     lines.add("");
     lines.add(
@@ -97,63 +97,62 @@ public final class ChaosReport {
             + " longest metadata change | healing included: append, read, metadata | all back |"
             + " command |");
     lines.add("|---|---|---|---|---|---|---|---|---|");
-    byFault(findings).values().forEach(each -> lines.add(row(each)));
+    byFault(result).values().forEach(each -> lines.add(row(each)));
     lines.add("");
     lines.add(
         "Before each fault, with nothing wrong, the longest append took "
             + median(
-                findings.episodes().stream()
+                result.episodes().stream()
                     .map(each -> Episode.millis(each.quiet(), Kind.APPEND))
                     .toList())
             + " ms in the median.");
-    section(
-        lines, "Skipped", findings.skipped().entrySet().stream().map(Object::toString).toList());
-    section(lines, "Anomalies", findings.anomalies());
-    section(lines, "Client errors", findings.errors());
+    section(lines, "Skipped", result.skipped().entrySet().stream().map(Object::toString).toList());
+    section(lines, "Anomalies", result.anomalies());
+    section(lines, "Client errors", result.errors());
     section(
         lines,
         "Not recovered from",
-        findings.episodes().stream()
+        result.episodes().stream()
             .filter(each -> each.failure() != null)
             .map(each -> each.fault() + ": " + each.failure())
             .toList());
     return lines;
   }
 
-  private static Map<String, List<Episode>> byFault(ChaosResult findings) {
+  private static Map<String, List<Episode>> byFault(ChaosResult result) {
     Map<String, List<Episode>> byFault = new LinkedHashMap<>();
-    for (Episode each : findings.episodes()) {
+    for (Episode each : result.episodes()) {
       byFault.computeIfAbsent(each.fault(), name -> new ArrayList<>()).add(each);
     }
     return byFault;
   }
 
-  private static String row(List<Episode> same) {
+  private static String row(List<Episode> episodes) {
     List<Long> appends =
-        same.stream().map(each -> Episode.millis(each.during(), Kind.APPEND)).toList();
+        episodes.stream().map(each -> Episode.millis(each.during(), Kind.APPEND)).toList();
     return "| "
         + String.join(
             " | ",
-            same.get(0).fault(),
-            same.get(0).what(),
-            Integer.toString(same.size()),
+            episodes.get(0).fault(),
+            episodes.get(0).description(),
+            Integer.toString(episodes.size()),
             median(appends) + ", " + max(appends),
-            max(same, Episode::during, Kind.READ),
-            max(same, Episode::during, Kind.METADATA),
-            max(same, Episode::whole, Kind.APPEND)
+            max(episodes, Episode::during, Kind.READ),
+            max(episodes, Episode::during, Kind.METADATA),
+            max(episodes, Episode::whole, Kind.APPEND)
                 + ", "
-                + max(same, Episode::whole, Kind.READ)
+                + max(episodes, Episode::whole, Kind.READ)
                 + ", "
-                + max(same, Episode::whole, Kind.METADATA),
-            Long.toString(max(same.stream().map(each -> each.recovered().toMillis()).toList())),
-            "`" + ChaosPlan.again(same.get(0).fault()) + "`")
+                + max(episodes, Episode::whole, Kind.METADATA),
+            Long.toString(max(episodes.stream().map(each -> each.recovered().toMillis()).toList())),
+            "`" + ChaosPlan.replayCommand(episodes.get(0).fault()) + "`")
         + " |";
   }
 
   private static String max(
-      List<Episode> same, Function<Episode, Map<Kind, Duration>> phase, Kind kind) {
+      List<Episode> episodes, Function<Episode, Map<Kind, Duration>> phase, Kind kind) {
     return Long.toString(
-        max(same.stream().map(each -> Episode.millis(phase.apply(each), kind)).toList()));
+        max(episodes.stream().map(each -> Episode.millis(phase.apply(each), kind)).toList()));
   }
 
   private static long max(List<Long> values) {

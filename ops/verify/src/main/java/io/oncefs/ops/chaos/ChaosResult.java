@@ -7,15 +7,15 @@ import java.util.Map;
 /**
  * The result of a chaos run.
  *
- * @param skipped faults that were not tried, and why
- * @param acknowledged appends
- * @param reads of files, each compared with what the file holds in the end
- * @param anomalies what breaks the promise
- * @param errors what clients were told that they should not have been
- * @param chunks of all files
- * @param incomplete of those, chunks with fewer replicas than they should have
- * @param lost replicas on servers whose disk was damaged that cannot be read, and say so
- * @param repair how long the check waited until every chunk had all its replicas, or gave up
+ * @param skipped the reason for each skipped fault
+ * @param acknowledged the number of acknowledged appends
+ * @param reads the number of reads that were checked against the final content
+ * @param anomalies violations of the exactly-once guarantee
+ * @param errors unexpected errors that clients received
+ * @param chunks the number of chunks in all files
+ * @param incomplete the number of under-replicated chunks
+ * @param lost the number of replicas on damaged disks that correctly failed to read
+ * @param repair how long the check waited for re-replication
  */
 public record ChaosResult(
     List<Episode> episodes,
@@ -28,23 +28,22 @@ public record ChaosResult(
     long incomplete,
     long lost,
     Duration repair,
-    Duration took) {
+    Duration elapsed) {
   public ChaosResult {
     episodes = List.copyOf(episodes);
     anomalies = List.copyOf(anomalies);
     errors = List.copyOf(errors);
   }
 
-  /** In one word. */
+  /** The overall outcome. */
   public enum Verdict {
-    /** Nothing was found, and everything came back each time. */
+    /** No anomaly was found, and the cluster recovered from every fault. */
     PASS,
     FAIL,
-    /** No fault could be done, so nothing is proven. */
+    /** No fault could be injected, so nothing was tested. */
     SKIPPED
   }
 
-  /** What they come to. */
   public Verdict verdict() {
     if (!anomalies.isEmpty() || !errors.isEmpty() || failures() > 0) {
       return Verdict.FAIL;
@@ -56,8 +55,8 @@ public record ChaosResult(
     return episodes.stream().filter(each -> each.failure() != null).count();
   }
 
-  /** In one line. */
-  public String inOneLine() {
+  /** Returns a one-line summary. */
+  public String summary() {
     return verdict()
         + ": "
         + episodes.size()
@@ -74,7 +73,7 @@ public record ChaosResult(
         + " faults not recovered from, "
         + skipped.size()
         + " skipped, "
-        + took.toSeconds()
+        + elapsed.toSeconds()
         + " s";
   }
 }

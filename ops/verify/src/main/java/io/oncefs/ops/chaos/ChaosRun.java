@@ -34,21 +34,21 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster under load, one fault after the other, and the check of everything in the end. */
+/** Runs a cluster under load, injects one fault after another, and finally checks all data. */
 public final class ChaosRun {
   private static final List<String> FILES = List.of("/chaos/one", "/chaos/two");
   private static final Duration QUIET = Duration.ofMillis(1_500);
   private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(60);
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
 
-  /** Where something did not come back, those who wait for it would wait for ever. */
+  /** Shorter, because clients would wait forever for a cluster that did not recover. */
   private static final Duration END_LIMIT_AFTER_A_FAILURE = Duration.ofSeconds(10);
 
   private static final Duration CHECK_LIMIT_AFTER_A_FAILURE = Duration.ofSeconds(40);
 
   private final ChaosPlan plan;
   private final Clock clock;
-  private final Consumer<String> say;
+  private final Consumer<String> progress;
   private final LongestWaits waits = new LongestWaits();
   private final List<Episode> episodes = new ArrayList<>();
   private final Map<String, String> skipped = new TreeMap<>();
@@ -57,37 +57,36 @@ public final class ChaosRun {
   private final SplittableRandom random;
 
   /**
-   * Nothing happens yet.
-   *
-   * @param say hears one line for each thing that happens
+   * @param progress receives one line for each step
    */
-  public ChaosRun(ChaosPlan plan, Clock clock, Consumer<String> say) {
+  public ChaosRun(ChaosPlan plan, Clock clock, Consumer<String> progress) {
     this.plan = plan;
     this.clock = clock;
-    this.say = say;
+    this.progress = progress;
     this.startNanos = clock.nanos();
     this.random = new SplittableRandom(plan.seed());
   }
 
-  /** All of it; the cluster is gone afterwards, the ground is the caller's. */
-  public ChaosResult run(Testbed ground) throws IOException, InterruptedException, TimedOut {
+  /** Runs the plan and stops the cluster. The caller cleans up the testbed. */
+  public ChaosResult run(Testbed testbed) throws IOException, InterruptedException, TimedOut {
     for (Requirement each : Requirement.values()) {
-      ground.missing(each).ifPresent(why -> say.accept("without " + each + ": " + why));
+      testbed.missing(each).ifPresent(reason -> progress.accept("without " + each + ": " + reason));
     }
-    try (ProcessCluster cluster = ProcessCluster.start(plan.work(), ground);
+    try (ProcessCluster cluster = ProcessCluster.start(plan.work(), testbed);
         History history = new History(plan.report().resolve("history.jsonl"))) {
-      Load load = new Load(cluster.masters(), clock, history, waits, FILES, plan.pace());
+      Load load = new Load(cluster.masters(), clock, history, waits, FILES, plan.appendInterval());
       load.start();
       load.awaitProgress(PROGRESS_LIMIT);
-      say.accept("started after " + sinceStart().toSeconds() + " s");
-      faults(cluster, ground, load, history);
-      boolean isBack = episodes.stream().allMatch(each -> each.failure() == null);
-      load.end(isBack ? END_LIMIT : END_LIMIT_AFTER_A_FAILURE);
-      return checkWithin(isBack ? plan.check() : CHECK_LIMIT_AFTER_A_FAILURE, cluster, history);
+      progress.accept("started after " + sinceStart().toSeconds() + " s");
+      injectFaults(cluster, testbed, load, history);
+      boolean recovered = episodes.stream().allMatch(each -> each.failure() == null);
+      load.stop(recovered ? END_LIMIT : END_LIMIT_AFTER_A_FAILURE);
+      return checkWithin(
+          recovered ? plan.checkTimeout() : CHECK_LIMIT_AFTER_A_FAILURE, cluster, history);
     }
   }
 
-  /** Where what was acknowledged is gone, whoever reads it may wait for ever. */
+  /** Runs the final check with a time limit, because reading lost data may block forever. */
   private ChaosResult checkWithin(Duration limit, ProcessCluster cluster, History history)
       throws InterruptedException {
     FutureTask<ChaosResult> check = new FutureTask<>(() -> check(cluster, history));
@@ -95,10 +94,10 @@ public final class ChaosRun {
     try {
       return check.get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException unreadable) {
-      return unchecked(history, String.valueOf(unreadable.getCause()));
+      return unreadableResult(history, String.valueOf(unreadable.getCause()));
     } catch (TimeoutException stillReading) {
       check.cancel(true);
-      return unchecked(history, "not read within " + limit.toSeconds() + " s");
+      return unreadableResult(history, "not read within " + limit.toSeconds() + " s");
     }
   }
 
@@ -106,20 +105,20 @@ public final class ChaosRun {
     return Duration.ofNanos(clock.nanos() - startNanos);
   }
 
-  private void faults(ProcessCluster cluster, Testbed ground, Load load, History history)
+  private void injectFaults(ProcessCluster cluster, Testbed testbed, Load load, History history)
       throws IOException, InterruptedException {
     Map<String, Integer> done = new LinkedHashMap<>();
     for (ChaosFault each : plan.schedule()) {
-      Optional<String> obstacle = plan.obstacle(each, ground::missing);
-      if (obstacle.isPresent()) {
-        if (skipped.put(each.name(), obstacle.get()) == null) {
-          say.accept("skipped " + each.name() + ": " + obstacle.get());
+      Optional<String> skipReason = plan.skipReason(each, testbed::missing);
+      if (skipReason.isPresent()) {
+        if (skipped.put(each.name(), skipReason.get()) == null) {
+          progress.accept("skipped " + each.name() + ": " + skipReason.get());
         }
         continue;
       }
-      if (sinceStart().compareTo(plan.lastFault()) > 0) {
+      if (sinceStart().compareTo(plan.faultDeadline()) > 0) {
         if (!done.containsKey(each.name()) && skipped.put(each.name(), "no time left") == null) {
-          say.accept("skipped " + each.name() + ": no time left");
+          progress.accept("skipped " + each.name() + ": no time left");
         }
         if (skipped.size() + done.size() >= plan.kinds()) {
           return;
@@ -127,9 +126,9 @@ public final class ChaosRun {
         continue;
       }
       done.merge(each.name(), 1, Integer::sum);
-      Episode episode = episode(each, cluster, ground, load, history);
+      Episode episode = episode(each, cluster, testbed, load, history);
       episodes.add(episode);
-      say.accept(ChaosReport.line(episode));
+      progress.accept(ChaosReport.line(episode));
       if (episode.failure() != null) {
         return;
       }
@@ -137,7 +136,7 @@ public final class ChaosRun {
   }
 
   private Episode episode(
-      ChaosFault fault, ProcessCluster cluster, Testbed ground, Load load, History history)
+      ChaosFault fault, ProcessCluster cluster, Testbed testbed, Load load, History history)
       throws IOException, InterruptedException {
     List<String> steps = new ArrayList<>();
     List<Map<Kind, Duration>> measured = new ArrayList<>();
@@ -147,26 +146,26 @@ public final class ChaosRun {
     measured.add(waits.restart(begin));
     waits.restartWhole(begin);
     long[] healing = {0};
-    FaultContext stage =
+    FaultContext context =
         new FaultContext(
             cluster,
-            ground,
+            testbed,
             FILES.get(0),
             random,
             step -> {
               steps.add(step);
-              note(history, fault, step);
+              recordEvent(history, fault, step);
             },
             () -> {
               healing[0] = clock.nanos();
               measured.add(waits.restart(healing[0]));
-              note(history, fault, "healing");
+              recordEvent(history, fault, "healing");
             },
             load::suspend,
             damaged);
     String failure = null;
     try {
-      fault.action().strike(stage);
+      fault.action().inject(context);
     } catch (IOException | TimedOut failed) {
       failure = "could not be done: " + failed.getMessage();
     }
@@ -178,7 +177,7 @@ public final class ChaosRun {
     measured.add(waits.restart(clock.nanos()));
     return new Episode(
         fault.name(),
-        fault.what(),
+        fault.description(),
         steps,
         measured.get(0),
         measured.get(1),
@@ -188,20 +187,21 @@ public final class ChaosRun {
         failure == null ? stuck : failure);
   }
 
-  private void note(History history, ChaosFault fault, String what) {
+  private void recordEvent(History history, ChaosFault fault, String what) {
     try {
       history.event(clock.nanos(), fault.name(), what);
     } catch (IOException unwritable) {
-      say.accept("the history cannot be written: " + unwritable.getMessage());
+      progress.accept("the history cannot be written: " + unwritable.getMessage());
     }
   }
 
-  /** Why the cluster did not come back by itself; null if it did. */
+  /** Waits for the cluster to recover. Returns why it did not, or null if it did. */
   private @Nullable String recover(
       ProcessCluster cluster, Load load, History history, ChaosFault fault)
       throws InterruptedException {
     try {
-      String ended = new Recovery(cluster, damaged).await(step -> note(history, fault, step));
+      String ended =
+          new Recovery(cluster, damaged).await(step -> recordEvent(history, fault, step));
       load.awaitProgress(PROGRESS_LIMIT);
       return ended;
     } catch (IOException | TimedOut stuck) {
@@ -213,7 +213,7 @@ public final class ChaosRun {
       throws IOException, InterruptedException, TimedOut {
     List<String> anomalies = new ArrayList<>();
     long reads = 0;
-    String ended = new Recovery(cluster, damaged).await(say);
+    String ended = new Recovery(cluster, damaged).await(progress);
     if (ended != null) {
       throw new IOException(ended);
     }
@@ -246,23 +246,25 @@ public final class ChaosRun {
   }
 
   /**
-   * How long it took until every chunk had its replicas again; the report says how many have not.
+   * Waits for re-replication and returns the time taken. Chunks that remain under-replicated appear
+   * in the report.
    */
   private Duration awaitRepair(ReplicaAudit audit) throws InterruptedException {
     long start = clock.nanos();
     for (String file : FILES) {
       try {
-        Await.until("all replicas of " + file, plan.repair(), () -> audit.isWhole(file));
+        Await.until(
+            "all replicas of " + file, plan.repairTimeout(), () -> audit.isFullyReplicated(file));
       } catch (TimedOut notYet) {
-        say.accept(String.valueOf(notYet.getMessage()));
+        progress.accept(String.valueOf(notYet.getMessage()));
       }
     }
     return Duration.ofNanos(clock.nanos() - start);
   }
 
-  /** What was acknowledged cannot be had back: it counts as lost. */
-  private ChaosResult unchecked(History history, String why) {
-    String lost = "LOST: " + history.acknowledged() + " acknowledged appends: " + why;
+  /** Returns a result that counts all acknowledged appends as lost, because they cannot be read. */
+  private ChaosResult unreadableResult(History history, String reason) {
+    String lost = "LOST: " + history.acknowledged() + " acknowledged appends: " + reason;
     return new ChaosResult(
         episodes,
         skipped,

@@ -7,19 +7,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault as it came out.
+ * The outcome of one injected fault.
  *
- * @param steps what was done
- * @param quiet the longest waits of clients just before
- * @param during while it lasted
- * @param healing while it was taken back, until everything was ready again
- * @param whole from its beginning to that
- * @param recovered from taking it back to all servers being ready and all clients getting on
- * @param failure why it did not come to that; null if it did
+ * @param steps the actions that were taken
+ * @param quiet the longest client operations just before the fault
+ * @param during the longest operations while the fault was active
+ * @param healing the longest operations from the end of the fault until the cluster had recovered
+ * @param whole the longest operations across both of these phases
+ * @param recovered the time from the end of the fault until all servers were ready and all clients
+ *     made progress
+ * @param failure why the injection or the recovery failed, or null
  */
 public record Episode(
     String fault,
-    String what,
+    String description,
     List<String> steps,
     Map<Kind, Duration> quiet,
     Map<Kind, Duration> during,

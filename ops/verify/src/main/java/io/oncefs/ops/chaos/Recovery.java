@@ -10,18 +10,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a cluster to come back. A server that meets what a fault has done to its disk has to
- * end, and to refuse its store when it is started; that may be long after the fault, and while one
- * waits for another server. Its store is made anew then.
+ * Waits for a cluster to recover. A server that finds damage on its disk must exit and then refuse
+ * to open its store, which is replaced. That can happen long after the fault, even while this class
+ * waits for another server.
  */
 final class Recovery {
   private final ProcessCluster cluster;
   private final Set<String> damaged;
 
   /**
-   * Nothing happens yet.
-   *
-   * @param damaged addresses of the servers whose disks faults have damaged so far; it may grow
+   * @param damaged a live view of the addresses of the servers whose disks have been damaged
    */
   Recovery(ProcessCluster cluster, Set<String> damaged) {
     this.cluster = cluster;
@@ -29,20 +27,20 @@ final class Recovery {
   }
 
   /**
-   * Starts what has ended, and waits until every server is ready.
+   * Restarts the servers that have exited, and waits until all are ready.
    *
-   * @param note hears of each server that had ended
-   * @return a server that had ended for no such reason; null if there was none
+   * @param log receives a line for each server that had exited
+   * @return a message about a server that exited for a reason other than damage, or null
    */
-  @Nullable String await(Consumer<String> note) throws IOException, InterruptedException, TimedOut {
+  @Nullable String await(Consumer<String> log) throws IOException, InterruptedException, TimedOut {
     String unexplained = null;
     while (true) {
       for (ServerProcess each : cluster.all()) {
         if (!each.isAlive()) {
-          String ended = each.name() + " ended by itself; see " + each.log();
-          note.accept(ended);
-          if (!metDamage(each, note)) {
-            unexplained = ended;
+          String exited = each.name() + " ended by itself; see " + each.log();
+          log.accept(exited);
+          if (!restartAndCheckForDamage(each, log)) {
+            unexplained = exited;
           }
         }
       }
@@ -57,12 +55,12 @@ final class Recovery {
     }
   }
 
-  private boolean metDamage(ServerProcess ended, Consumer<String> note)
+  private boolean restartAndCheckForDamage(ServerProcess exited, Consumer<String> log)
       throws IOException, InterruptedException {
-    if (damaged.contains(cluster.address(ended))) {
-      return StoreReplacement.startOrRemake(cluster, ended, note);
+    if (damaged.contains(cluster.address(exited))) {
+      return StoreReplacement.startOrReplace(cluster, exited, log);
     }
-    ended.start();
+    exited.start();
     return false;
   }
 }

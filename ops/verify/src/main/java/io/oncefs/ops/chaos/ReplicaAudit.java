@@ -25,18 +25,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.zip.CRC32C;
 
 /**
- * Reads every chunk of a file from every replica that the masters call valid, past the client: they
- * must be the same, byte for byte.
+ * Reads every chunk of a file directly from each valid replica, and checks that the replicas are
+ * identical.
  */
 final class ReplicaAudit implements AutoCloseable {
-  private static final int GOAL = 3;
+  private static final int REPLICATION = 3;
   private static final int STEP_BYTES = 1 << 20;
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
   private static final int PAGE = 100;
 
   private final Network network = Network.open(new RealHost(new HaltOnFault()));
   private final GrpcChunkCalls calls = new GrpcChunkCalls(network);
-  private final MasterProbe ask = new MasterProbe();
+  private final MasterProbe probe = new MasterProbe();
   private final String leader;
   private final Set<String> damaged;
   private final List<String> anomalies = new ArrayList<>();
@@ -45,10 +45,9 @@ final class ReplicaAudit implements AutoCloseable {
   private long lost;
 
   /**
-   * Nothing is read yet.
-   *
-   * @param leader host:port of the leading master
-   * @param damaged host:port of chunkservers that may have lost replicas, but must know it
+   * @param leader the host:port of the leading master
+   * @param damaged the host:port of each chunkserver whose replicas may fail to read, but must not
+   *     return wrong bytes
    */
   ReplicaAudit(String leader, Set<String> damaged) {
     this.leader = leader;
@@ -71,18 +70,18 @@ final class ReplicaAudit implements AutoCloseable {
     return lost;
   }
 
-  /** Whether every chunk of the file has as many replicas as it should. */
-  boolean isWhole(String path) throws IOException, InterruptedException {
+  /** Whether every chunk of the file is fully replicated. */
+  boolean isFullyReplicated(String path) throws IOException, InterruptedException {
     FileId file = answer(new MasterRequest.Stat(path), MasterReply.Status.class).status().file();
     for (ChunkInfo each : list(file)) {
-      if (each.description().replicas().size() < GOAL) {
+      if (each.description().replicas().size() < REPLICATION) {
         return false;
       }
     }
     return true;
   }
 
-  /** Seals the file's tail, then compares. */
+  /** Seals the file's tail, and then compares the replicas of all its chunks. */
   void audit(String path) throws IOException, InterruptedException {
     FileId file = answer(new MasterRequest.Stat(path), MasterReply.Status.class).status().file();
     ChunkInfo last = null;
@@ -124,7 +123,7 @@ final class ReplicaAudit implements AutoCloseable {
   private void compare(String path, ChunkInfo chunk) throws InterruptedException {
     chunks++;
     List<ReplicaLocation> replicas = chunk.description().replicas();
-    if (replicas.size() < GOAL) {
+    if (replicas.size() < REPLICATION) {
       incomplete++;
     }
     if (chunk.sealedAt() == null) {
@@ -143,9 +142,14 @@ final class ReplicaAudit implements AutoCloseable {
     }
     ReplicaContents.disagreement(length, found)
         .ifPresent(
-            how ->
+            difference ->
                 anomalies.add(
-                    "DIVERGED: " + chunk.description().chunk() + " of " + path + ", " + how));
+                    "DIVERGED: "
+                        + chunk.description().chunk()
+                        + " of "
+                        + path
+                        + ", "
+                        + difference));
   }
 
   private ReplicaContents read(ChunkId chunk, long length, ReplicaLocation replica)
@@ -159,7 +163,7 @@ final class ReplicaAudit implements AutoCloseable {
       if (!(reply instanceof ChunkReply.ReadBytes answer) || answer.bytes().length() == 0) {
         unreadable = reply.toString();
       } else if (answer.bytes().crc32c() != answer.crc32c()) {
-        unreadable = "its checksum does not fit the bytes at " + done;
+        unreadable = "checksum mismatch at offset " + done;
       } else {
         crc.update(answer.bytes().buffer());
         done += answer.bytes().length();
@@ -174,7 +178,7 @@ final class ReplicaAudit implements AutoCloseable {
     calls.call(
         replica.destination(),
         request,
-        PATIENCE_NANOS,
+        TIMEOUT_NANOS,
         CallListener.of(
             answer::complete,
             (failure, detail) ->
@@ -191,7 +195,8 @@ final class ReplicaAudit implements AutoCloseable {
   private <T extends MasterReply> T answer(MasterRequest request, Class<T> expected)
       throws IOException, InterruptedException {
     MasterReply reply =
-        ask.ask(leader, request)
+        probe
+            .ask(leader, request)
             .orElseThrow(() -> new IOException(leader + " does not answer " + request));
     if (!expected.isInstance(reply)) {
       throw new IOException(leader + " answers " + reply + " to " + request);
@@ -201,7 +206,7 @@ final class ReplicaAudit implements AutoCloseable {
 
   @Override
   public void close() {
-    ask.close();
+    probe.close();
     calls.close();
     network.close();
   }

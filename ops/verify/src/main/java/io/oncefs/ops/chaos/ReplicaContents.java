@@ -6,18 +6,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one replica of a sealed chunk holds.
+ * A summary of what one replica of a sealed chunk holds.
  *
- * @param address host:port of its server
- * @param length bytes that could be read
- * @param crc32c of those
- * @param unreadable why no more could be read; null if nothing was wrong
+ * @param address the host:port of its server
+ * @param length the number of bytes that could be read
+ * @param crc32c the checksum of those bytes
+ * @param unreadable why reading stopped early, or null
  */
 record ReplicaContents(String address, long length, int crc32c, @Nullable String unreadable) {
 
   /**
-   * How replicas differ from each other, or from what was decided; empty if they do not. No replica
-   * at all is a difference too.
+   * Describes how the replicas differ from each other or from the sealed length, or returns empty
+   * if they agree. Having no replica counts as a difference.
    */
   static Optional<String> disagreement(long sealedLength, List<ReplicaContents> replicas) {
     boolean same =

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class ChaosPlanTest {
   @Test
-  void aShortRunTriesEachShortFaultOnce() {
+  void aShortRunInjectsEachShortFaultOnce() {
     List<String> names = names(90, 1);
     assertEquals(new HashSet<>(names).size(), names.size());
     assertTrue(
@@ -25,8 +25,8 @@ class ChaosPlanTest {
   }
 
   @Test
-  void aLongRunTriesEveryFaultBeforeItTriesOneAgain() {
-    int kinds = FaultCatalogue.drawn().size();
+  void aLongRunInjectsEveryFaultBeforeRepeatingOne() {
+    int kinds = FaultCatalogue.forLongRun().size();
     List<String> names = names(1_800, 1);
     assertEquals(kinds, new HashSet<>(names.subList(0, kinds)).size());
     assertEquals(kinds, new HashSet<>(names.subList(kinds, 2 * kinds)).size());
@@ -52,25 +52,29 @@ class ChaosPlanTest {
         FaultCatalogue.all().stream().map(ChaosFault::name).distinct().count());
   }
 
-  /** With syncs that work, or without a power cut, nothing is lost, and that proves nothing. */
+  /**
+   * Without both disabled syncs and a power cut, a control run would lose nothing and prove
+   * nothing.
+   */
   @Test
-  void aControlRunCutsThePowerOfServersWhoseSyncsDoNothing() {
+  void aControlRunRequiresPowerCutsAndDisabledSyncs() {
     ChaosPlan control = plan(90, 1, false);
     ChaosFault cut = FaultCatalogue.named("power-cut-chunkservers").orElseThrow();
     ChaosFault kill = FaultCatalogue.named("kill-primary").orElseThrow();
-    assertEquals(Optional.empty(), control.obstacle(cut, need -> Optional.empty()));
-    assertTrue(control.obstacle(kill, need -> Optional.empty()).isPresent());
+    assertEquals(Optional.empty(), control.skipReason(cut, need -> Optional.empty()));
+    assertTrue(control.skipReason(kill, need -> Optional.empty()).isPresent());
     for (Requirement each : List.of(Requirement.POWER, Requirement.SYNCS)) {
-      assertEquals(Optional.of("no"), control.obstacle(cut, need -> only(each, need)));
+      assertEquals(Optional.of("no"), control.skipReason(cut, need -> missingOnly(each, need)));
     }
 
-    assertEquals(Optional.empty(), plan(90, 1).obstacle(kill, need -> Optional.of("no")));
+    assertEquals(Optional.empty(), plan(90, 1).skipReason(kill, need -> Optional.of("no")));
     assertEquals(
-        Optional.empty(), plan(90, 1).obstacle(cut, need -> only(Requirement.SYNCS, need)));
+        Optional.empty(),
+        plan(90, 1).skipReason(cut, need -> missingOnly(Requirement.SYNCS, need)));
   }
 
-  private static Optional<String> only(Requirement missing, Requirement asked) {
-    return asked == missing ? Optional.of("no") : Optional.empty();
+  private static Optional<String> missingOnly(Requirement missing, Requirement requested) {
+    return requested == missing ? Optional.of("no") : Optional.empty();
   }
 
   private static List<String> names(long seconds, long seed) {

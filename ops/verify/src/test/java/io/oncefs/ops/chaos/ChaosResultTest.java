@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ChaosResultTest {
-  private static final Episode BACK =
+  private static final Episode RECOVERED =
       new Episode(
           "kill-primary",
           "",
@@ -21,7 +21,7 @@ class ChaosResultTest {
           Duration.ZERO,
           null);
 
-  private static ChaosResult findings(List<Episode> episodes, List<String> anomalies) {
+  private static ChaosResult result(List<Episode> episodes, List<String> anomalies) {
     return new ChaosResult(
         episodes,
         Map.of("power-cut", "not root"),
@@ -37,9 +37,9 @@ class ChaosResultTest {
   }
 
   @Test
-  void onlyWhatWasPutToTheTestCanPassIt() {
-    assertEquals(Verdict.PASS, findings(List.of(BACK), List.of()).verdict());
-    assertEquals(Verdict.SKIPPED, findings(List.of(), List.of()).verdict());
-    assertEquals(Verdict.FAIL, findings(List.of(), List.of("LOST: 1")).verdict());
+  void passesOnlyWithAnInjectedFaultAndNoAnomaly() {
+    assertEquals(Verdict.PASS, result(List.of(RECOVERED), List.of()).verdict());
+    assertEquals(Verdict.SKIPPED, result(List.of(), List.of()).verdict());
+    assertEquals(Verdict.FAIL, result(List.of(), List.of("LOST: 1")).verdict());
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A comparison that cannot fail is a defect: all but the first are broken in one way each. */
+/** Checks that the comparison detects each kind of difference. */
 class ReplicaContentsTest {
   private static final ReplicaContents GOOD = new ReplicaContents("a:1", 100, 7, null);
   private static final ReplicaContents SAME = new ReplicaContents("b:1", 100, 7, null);
@@ -18,27 +18,27 @@ class ReplicaContentsTest {
   }
 
   @Test
-  void otherBytesAreFound() {
+  void detectsDifferentBytes() {
     assertDiffer(100, GOOD, new ReplicaContents("b:1", 100, 8, null));
   }
 
   @Test
-  void aShorterReplicaIsFound() {
+  void detectsAShorterReplica() {
     assertDiffer(100, GOOD, new ReplicaContents("b:1", 99, 7, null));
   }
 
   @Test
-  void replicasThatAgreeOnAnotherLengthThanWasDecidedAreFound() {
+  void detectsALengthOtherThanTheSealedOne() {
     assertDiffer(90, GOOD, SAME);
   }
 
   @Test
-  void aReplicaThatCannotBeReadIsFound() {
+  void detectsAnUnreadableReplica() {
     assertDiffer(100, GOOD, new ReplicaContents("b:1", 40, 3, "CORRUPT"));
   }
 
   @Test
-  void aChunkWithoutAnyReplicaIsFound() {
+  void detectsAChunkWithoutReplicas() {
     assertDiffer(100);
   }
 

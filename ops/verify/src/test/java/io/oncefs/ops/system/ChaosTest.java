@@ -18,19 +18,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ops/chaos/run} in its short shape, with the classes of this build. */
+/** Runs a short {@code ops/chaos/run} with the classes of this build. */
 @Tag("long")
 class ChaosTest {
   private static final String SECONDS = "60";
   private static final long LIMIT_SECONDS = 240;
 
-  /** With the servers' logs, so it stays if the test fails. */
+  /** Holds the servers' logs, so it is kept if the test fails. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
   @Test
   @Timeout(300)
-  void nothingAcknowledgedIsLostDoubledOrChangedWhateverFails() throws Exception {
+  void noFaultLosesDuplicatesOrChangesAnAcknowledgedAppend() throws Exception {
     for (String each : List.of("bash", "id", "ip", "nsenter", "mkfs.ext4", "mount")) {
       assumeTrue(Shell.find(each).isPresent(), each + " is not installed");
     }
@@ -51,18 +51,18 @@ class ChaosTest {
     Process run = builder.start();
     boolean ended = run.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS);
     if (!ended) {
-      // It cleans up when it is asked to end.
+      // The script cleans up on SIGTERM.
       run.destroy();
       run.waitFor();
     }
-    String said = Files.readString(out, UTF_8);
-    System.out.println(said);
-    assertTrue(ended, said);
-    assertEquals(0, run.exitValue(), said);
-    assertTrue(said.contains("PASS"), said);
+    String output = Files.readString(out, UTF_8);
+    System.out.println(output);
+    assertTrue(ended, output);
+    assertEquals(0, run.exitValue(), output);
+    assertTrue(output.contains("PASS"), output);
   }
 
-  /** What the script starts instead of the installed command line. */
+  /** Writes a launcher that the script uses instead of the installed one. */
   private Path launcher() throws Exception {
     String java =
         JavaCommand.sameClassPath("512m", List.of()).stream()

@@ -23,12 +23,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Server processes get more connections than they have file descriptors. */
+/** Opens more connections to server processes than they have file descriptors. */
 @Tag("long")
 class TooManyConnectionsTest {
   private static final int DESCRIPTORS = 300 + 6 * Runtime.getRuntime().availableProcessors();
 
-  /** More than its limit, and fewer than its backlog, beyond which connecting takes seconds. */
+  /**
+   * More than the HTTP connection limit, but fewer than the backlog, beyond which connecting takes
+   * seconds.
+   */
   private static final int HTTP_CONNECTIONS = 40;
 
   private static final int RECORD_BYTES = 1 << 20;

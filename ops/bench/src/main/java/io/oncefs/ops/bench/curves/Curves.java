@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recorded measurements whose key is {@code WHAT NUMBER WORK}, such as {@code files 10000 stat x1}:
- * a curve for each work over the number, those of one unit together. Where one was measured several
- * times, the median counts.
+ * Groups the results of scale benchmarks into curves. A key has the form {@code WHAT NUMBER
+ * WORKLOAD}, such as {@code files 10000 stat x1}. Each workload becomes a curve over the number,
+ * and curves with the same unit share a sheet. Repeated measurements are reduced to their median.
  */
 public final class Curves {
   private static final Pattern KEY = Pattern.compile("(files|servers|chunks) ([0-9]{1,12}) (.+)");
@@ -25,15 +25,15 @@ public final class Curves {
   private static final String LATENCY = "latency";
   private static final List<String> PERCENTILES = List.of("p50", "p99");
 
-  /** By what was measured and unit, then by work, then by number. */
+  /** The values by sheet, then by workload, then by number. */
   private final Map<Sheet, Map<String, Map<Long, List<Double>>>> points = new TreeMap<>();
 
   private Curves() {}
 
   /**
-   * Curves that share their axes.
+   * A set of curves that share their axes.
    *
-   * @param what the number counts
+   * @param what the quantity on the x axis, such as files
    */
   public record Sheet(String what, String unit) implements Comparable<Sheet> {
     @Override
@@ -42,16 +42,16 @@ public final class Curves {
       return byWhat != 0 ? byWhat : unit.compareTo(other.unit);
     }
 
-    /** What its file is called, without an ending. */
+    /** Returns the file name without an extension. */
     public String fileName() {
       return what + "-" + unit.replace("/s", "per-second").replaceAll("[^A-Za-z0-9]+", "-");
     }
   }
 
   /**
-   * Reads what {@code --results} wrote; other measurements are passed over.
+   * Reads files that {@code --results} wrote. Ignores the results of other benchmarks.
    *
-   * @throws IOException if a line is no JSON
+   * @throws IOException if a line is not JSON
    */
   public static Curves read(List<Path> results) throws IOException {
     Curves curves = new Curves();
@@ -73,23 +73,23 @@ public final class Curves {
     }
     String what = key.group(1);
     long number = Long.parseLong(key.group(2));
-    String work = key.group(3);
+    String workload = key.group(3);
     String unit = figures.path("unit").asText();
-    add(new Sheet(what, unit), work, number, figures.path("value").asDouble());
+    add(new Sheet(what, unit), workload, number, figures.path("value").asDouble());
     for (String each : PERCENTILES) {
       JsonNode micros = figures.path("latencyMicros").path(each);
       if (micros.isNumber()) {
         Sheet latency = new Sheet(what, LATENCY);
-        add(latency, work + " " + each, number, micros.asDouble() / MICROS_PER_MILLI);
+        add(latency, workload + " " + each, number, micros.asDouble() / MICROS_PER_MILLI);
       }
     }
   }
 
-  private void add(Sheet sheet, String work, long number, double value) {
+  private void add(Sheet sheet, String workload, long number, double value) {
     points
-        .computeIfAbsent(sheet, unseen -> new TreeMap<>())
-        .computeIfAbsent(work, unseen -> new TreeMap<>())
-        .computeIfAbsent(number, unseen -> new ArrayList<>())
+        .computeIfAbsent(sheet, absent -> new TreeMap<>())
+        .computeIfAbsent(workload, absent -> new TreeMap<>())
+        .computeIfAbsent(number, absent -> new ArrayList<>())
         .add(value);
   }
 
@@ -97,16 +97,16 @@ public final class Curves {
     return List.copyOf(points.keySet());
   }
 
-  /** The values of each work on a sheet, by ascending number. */
+  /** Returns the curve of each workload on a sheet, ordered by number. */
   public Map<String, Map<Long, Double>> on(Sheet sheet) {
     Map<String, Map<Long, Double>> curves = new TreeMap<>();
     points
         .getOrDefault(sheet, Map.of())
         .forEach(
-            (work, byNumber) -> {
+            (workload, byNumber) -> {
               Map<Long, Double> curve = new TreeMap<>();
               byNumber.forEach((number, values) -> curve.put(number, median(values)));
-              curves.put(work, curve);
+              curves.put(workload, curve);
             });
     return curves;
   }
@@ -117,7 +117,7 @@ public final class Curves {
     return sorted.get(sorted.size() / 2);
   }
 
-  /** What the values on a sheet are in. */
+  /** Returns the label of the y axis. */
   static String axis(Sheet sheet) {
     return sheet.unit().equals(LATENCY) ? "ms" : sheet.unit();
   }

@@ -25,50 +25,51 @@ public final class Baselines {
   private static final Pattern KIBIBYTES = Pattern.compile("(\\d+) KiB");
   private static final Pattern FILES = Pattern.compile("(\\d+) files");
 
-  /** Peers and variants that acknowledge before all replicas have synced, or any. */
+  /** Matches the systems and variants that acknowledge before all replicas have synced. */
   private static final Pattern NOT_ON_EVERY_DISK =
       Pattern.compile("hflush|default|aq2|isr2|^ratis");
 
-  /** One system's figure. */
-  public record Rival(String name, double value, boolean durable) {}
+  /** One system's result. */
+  public record Baseline(String name, double value, boolean durable) {}
 
-  private final Map<String, List<Rival>> byKey = new HashMap<>();
+  private final Map<String, List<Baseline>> byKey = new HashMap<>();
 
   private Baselines() {}
 
-  /** Reads a file of either kind; lines of other work are passed over. */
+  /** Reads a file in either format. Ignores unknown workloads. */
   public static Baselines read(Path file) throws IOException {
-    Baselines rivals = new Baselines();
+    Baselines baselines = new Baselines();
     ObjectMapper json = new ObjectMapper();
     for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
       if (line.startsWith("{")) {
         JsonNode figures = json.readTree(line);
-        rivals.add(
+        baselines.add(
             figures.path("key").asText(),
-            new Rival(file.getFileName() + "", figures.path("value").asDouble(Double.NaN), true));
+            new Baseline(
+                file.getFileName() + "", figures.path("value").asDouble(Double.NaN), true));
       } else {
-        rivals.addPeer(line);
+        baselines.addPeer(line);
       }
     }
-    return rivals;
+    return baselines;
   }
 
   /**
-   * The best at this work.
+   * Returns the best baseline for the same workload.
    *
-   * @param durableOnly whether it must have been on the disk of every replica when it was
-   *     acknowledged
+   * @param durableOnly whether to consider only systems that sync every replica before they
+   *     acknowledge
    */
-  public Optional<Rival> best(Figures of, boolean durableOnly) {
-    Comparator<Rival> ascending = Comparator.comparingDouble(Rival::value);
-    return byKey.getOrDefault(of.key(), List.of()).stream()
+  public Optional<Baseline> best(Figures figures, boolean durableOnly) {
+    Comparator<Baseline> ascending = Comparator.comparingDouble(Baseline::value);
+    return byKey.getOrDefault(figures.key(), List.of()).stream()
         .filter(each -> each.durable() || !durableOnly)
-        .max(of.isLessBetter() ? ascending.reversed() : ascending);
+        .max(figures.isLowerBetter() ? ascending.reversed() : ascending);
   }
 
-  private void add(String key, Rival rival) {
-    if (!key.isEmpty() && !Double.isNaN(rival.value())) {
-      byKey.computeIfAbsent(key, k -> new ArrayList<>()).add(rival);
+  private void add(String key, Baseline baseline) {
+    if (!key.isEmpty() && !Double.isNaN(baseline.value())) {
+      byKey.computeIfAbsent(key, k -> new ArrayList<>()).add(baseline);
     }
   }
 
@@ -81,62 +82,68 @@ public final class Baselines {
       }
     }
     String variant = fields.getOrDefault("variant", "");
-    String work = fields.getOrDefault("case", "");
-    if (work.contains("strace") || variant.contains("throttle") || fields.containsKey("error")) {
+    String workload = fields.getOrDefault("case", "");
+    if (workload.contains("strace")
+        || variant.contains("throttle")
+        || fields.containsKey("error")) {
       return;
     }
     String name = fields.getOrDefault("peer", "?") + " " + variant;
     boolean durable = !NOT_ON_EVERY_DISK.matcher(name).find();
     switch (fields.getOrDefault("wl", "")) {
-      case "W1" -> add(appendKey(work, fields), new Rival(name, number(fields, "recs_s"), durable));
-      case "W2" -> add("write", new Rival(name, number(fields, "MB_s"), durable));
-      case "W3" -> addRead(work, name, fields);
-      case "W4" -> add(metadataKey(work), new Rival(name, number(fields, "ops_s"), true));
+      case "W1" ->
+          add(appendKey(workload, fields), new Baseline(name, number(fields, "recs_s"), durable));
+      case "W2" -> add("write", new Baseline(name, number(fields, "MB_s"), durable));
+      case "W3" -> addRead(workload, name, fields);
+      case "W4" -> add(metadataKey(workload), new Baseline(name, number(fields, "ops_s"), true));
       case "W5" ->
-          failoverKeys(work)
-              .forEach(key -> add(key, new Rival(name, number(fields, "gap_ms"), durable)));
+          failoverKeys(workload)
+              .forEach(key -> add(key, new Baseline(name, number(fields, "gap_ms"), durable)));
       default -> {}
     }
   }
 
-  private void addRead(String work, String name, Map<String, String> fields) {
-    if (work.startsWith("sequential")) {
-      String key = work.endsWith("warm") ? "read warm" : "read cold";
-      add(key, new Rival(name, number(fields, "MB_s"), true));
+  private void addRead(String workload, String name, Map<String, String> fields) {
+    if (workload.startsWith("sequential")) {
+      String key = workload.endsWith("warm") ? "read warm" : "read cold";
+      add(key, new Baseline(name, number(fields, "MB_s"), true));
     } else {
-      long bytes = Long.parseLong(found(KIBIBYTES, work)) << 10;
-      String key = "random-read " + bytes + " x" + found(THREADS, work);
-      add(key, new Rival(name, number(fields, "ops_s"), true));
+      long bytes = Long.parseLong(firstGroup(KIBIBYTES, workload)) << 10;
+      String key = "random-read " + bytes + " x" + firstGroup(THREADS, workload);
+      add(key, new Baseline(name, number(fields, "ops_s"), true));
     }
   }
 
-  private static String metadataKey(String work) {
-    String threads = " x" + found(THREADS, work);
-    String verb = work.toLowerCase(Locale.ROOT);
+  private static String metadataKey(String workload) {
+    String threads = " x" + firstGroup(THREADS, workload);
+    String verb = workload.toLowerCase(Locale.ROOT);
     if (verb.startsWith("create")) {
       return "create" + threads;
     }
     return verb.startsWith("stat") ? "stat" + threads : "list 1000" + threads;
   }
 
-  /** Empty for work that is no workload here. */
-  private static String appendKey(String work, Map<String, String> fields) {
+  /** Returns the empty string if OnceFS has no such workload. */
+  private static String appendKey(String workload, Map<String, String> fields) {
     String key = "append " + fields.get("size") + " x" + fields.get("outstanding");
-    if (work.contains(" one ")) {
+    if (workload.contains(" one ")) {
       return key;
     }
-    return FILES.matcher(work).find() ? key + " files " + found(FILES, work) : "";
+    return FILES.matcher(workload).find() ? key + " files " + firstGroup(FILES, workload) : "";
   }
 
-  /** Who leads a partition does a primary's work; a server among equals is held against both. */
-  private static List<String> failoverKeys(String work) {
-    if (work.contains("leader")) {
-      return List.of(work.contains("partition") ? "failover primary" : "failover leader");
+  /**
+   * A partition leader corresponds to a primary. A server without a role is compared with both a
+   * primary and a replica.
+   */
+  private static List<String> failoverKeys(String workload) {
+    if (workload.contains("leader")) {
+      return List.of(workload.contains("partition") ? "failover primary" : "failover leader");
     }
     return List.of("failover replica", "failover primary");
   }
 
-  private static String found(Pattern pattern, String text) {
+  private static String firstGroup(Pattern pattern, String text) {
     Matcher matcher = pattern.matcher(text);
     return matcher.find() ? matcher.group(1) : "0";
   }

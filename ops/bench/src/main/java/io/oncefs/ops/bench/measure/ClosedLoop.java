@@ -12,62 +12,62 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends with so many unacknowledged at any moment: a new one goes out when one comes back. The
- * appenders take turns.
+ * Keeps a fixed number of appends outstanding by sending a new one whenever one completes. It uses
+ * the appenders round-robin.
  */
 public final class ClosedLoop {
   private final Clock clock;
   private final int outstanding;
-  private final Acknowledged heard;
+  private final Listener listener;
   private final AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
 
-  /** Hears of each append that was acknowledged, from any thread. */
-  public interface Acknowledged {
-    void append(AppendResult result, long latencyNanos);
+  /** Receives each acknowledged append, on any thread. */
+  public interface Listener {
+    void onAcknowledged(AppendResult result, long latencyNanos);
   }
 
-  public ClosedLoop(Clock clock, int outstanding, Acknowledged heard) {
+  public ClosedLoop(Clock clock, int outstanding, Listener listener) {
     this.clock = clock;
     this.outstanding = outstanding;
-    this.heard = heard;
+    this.listener = listener;
   }
 
-  /** Returns how many were acknowledged; all that were sent are when it returns. */
+  /** Appends for the given time, waits for all acknowledgements, and returns their number. */
   public long run(List<Appender> appenders, byte[] record, Duration time)
       throws IOException, InterruptedException {
     return outstanding == 1
         ? oneByOne(appenders, record, time)
-        : severalAtOnce(appenders, record, time);
+        : pipelined(appenders, record, time);
   }
 
-  /** As an application does that has one append at a time: it waits for it. */
+  /** Uses the blocking call, as an application with one outstanding append would. */
   private long oneByOne(List<Appender> appenders, byte[] record, Duration time) throws IOException {
     long end = clock.nanos() + time.toNanos();
     long sent = 0;
-    for (long asked = clock.nanos(); asked - end < 0; asked = clock.nanos()) {
+    for (long startNanos = clock.nanos(); startNanos - end < 0; startNanos = clock.nanos()) {
       AppendResult result = appenders.get((int) (sent % appenders.size())).append(record);
-      heard.append(result, clock.nanos() - asked);
+      listener.onAcknowledged(result, clock.nanos() - startNanos);
       sent++;
     }
     return sent;
   }
 
-  private long severalAtOnce(List<Appender> appenders, byte[] record, Duration time)
+  private long pipelined(List<Appender> appenders, byte[] record, Duration time)
       throws IOException, InterruptedException {
-    Semaphore free = new Semaphore(outstanding);
+    Semaphore permits = new Semaphore(outstanding);
     long end = clock.nanos() + time.toNanos();
     long sent = 0;
     while (clock.nanos() - end < 0 && failed.get() == null) {
-      free.acquire();
-      long asked = clock.nanos();
+      permits.acquire();
+      long startNanos = clock.nanos();
       CompletableFuture<Void> unused =
           appenders
               .get((int) (sent % appenders.size()))
               .appendAsync(record)
-              .handle((result, failure) -> note(asked, free, result, failure));
+              .handle((result, failure) -> onCompleted(startNanos, permits, result, failure));
       sent++;
     }
-    free.acquire(outstanding);
+    permits.acquire(outstanding);
     Throwable failure = failed.get();
     if (failure != null) {
       throw new IOException("an append failed during the measurement", failure);
@@ -75,14 +75,17 @@ public final class ClosedLoop {
     return sent;
   }
 
-  private @Nullable Void note(
-      long asked, Semaphore free, @Nullable AppendResult result, @Nullable Throwable failure) {
+  private @Nullable Void onCompleted(
+      long startNanos,
+      Semaphore permits,
+      @Nullable AppendResult result,
+      @Nullable Throwable failure) {
     if (result == null) {
       failed.compareAndSet(null, failure);
     } else {
-      heard.append(result, clock.nanos() - asked);
+      listener.onAcknowledged(result, clock.nanos() - startNanos);
     }
-    free.release();
+    permits.release();
     return null;
   }
 }

@@ -6,18 +6,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one measurement came to; printed as one line of JSON.
+ * The result of one measurement, which is written as one line of JSON.
  *
- * @param key the work and its size, the same for every system that does it, such as {@code append
- *     1024 x16}
- * @param value what counts, in {@code unit}
- * @param latencyMicros by percentile, from asking to the answer; empty where none was taken
- * @param cpu seconds of processor time for each million operations or each GiB, of all processes
- * @param cpuSeconds by process
- * @param flushes of the machine's disks for each operation, or for each MiB
- * @param restCores what others on this machine used meanwhile: a disturbed run shows here
- * @param stolenCores what the host of this virtual machine kept from it meanwhile; likewise
- * @param notes what else was seen
+ * @param key the workload and its size, such as {@code append 1024 x16}; the same for every system
+ * @param value the main result, in {@code unit}
+ * @param latencyMicros the latency by percentile; empty if it was not measured
+ * @param cpu the CPU seconds of all processes per million operations or per GiB
+ * @param cpuSeconds the CPU seconds of each process
+ * @param flushes the machine's disk flushes per operation or per MiB
+ * @param restCores the cores that unrelated processes used, which reveals a disturbed run
+ * @param stolenCores the cores that the hypervisor withheld from this machine
+ * @param notes further values that are specific to the benchmark
  */
 public record Figures(
     String key,
@@ -43,7 +42,7 @@ public record Figures(
   private static final double GIB = 1L << 30;
   private static final double MIB = 1 << 20;
 
-  /** Of so many operations between two readings. */
+  /** Returns the rate of operations between two samples. */
   public static Figures ofOperations(
       String key, long operations, Latencies latencies, Sample before, Sample after) {
     double seconds = after.secondsSince(before);
@@ -58,14 +57,14 @@ public record Figures(
         (double) operations);
   }
 
-  /** Of so many bytes between two readings. */
+  /** Returns the throughput between two samples. */
   public static Figures ofBytes(String key, long bytes, Sample before, Sample after) {
     double seconds = after.secondsSince(before);
     return of(
         key, bytes / MILLION / seconds, MEGABYTES, null, before, after, bytes / GIB, bytes / MIB);
   }
 
-  /** Of operations of which it counts how long one takes: the median is the value. */
+  /** Returns a measurement whose value is the median latency. */
   public static Figures ofLatency(String key, Latencies latencies, Sample before, Sample after) {
     double operations = Math.max(1, latencies.count());
     return of(
@@ -79,20 +78,20 @@ public record Figures(
         operations);
   }
 
-  /** Of one figure held against another. */
+  /** Returns a measurement whose value is the ratio of two others. */
   public static Figures ofRatio(
       String key, double ratio, Sample before, Sample after, Map<String, Object> notes) {
-    return of(key, ratio, RATIO, null, before, after, 1, 1).with(notes);
+    return of(key, ratio, RATIO, null, before, after, 1, 1).withNotes(notes);
   }
 
-  /** Of a pause. */
+  /** Returns a measurement whose value is a duration. */
   public static Figures ofPause(
       String key, double millis, Sample before, Sample after, Map<String, Object> notes) {
     Figures bare = of(key, millis, MILLIS, null, before, after, 1, 1);
-    return bare.with(notes);
+    return bare.withNotes(notes);
   }
 
-  /** Of what was found at one moment, or over the time between two readings. */
+  /** Returns a measurement of any other quantity, such as memory use. */
   public static Figures ofAmount(
       String key,
       double value,
@@ -100,7 +99,7 @@ public record Figures(
       Sample before,
       Sample after,
       Map<String, Object> notes) {
-    return of(key, value, unit, null, before, after, 1, 1).with(notes);
+    return of(key, value, unit, null, before, after, 1, 1).withNotes(notes);
   }
 
   private static Figures of(
@@ -130,7 +129,7 @@ public record Figures(
         thisMachine());
   }
 
-  public Figures with(Map<String, Object> seen) {
+  public Figures withNotes(Map<String, Object> newNotes) {
     return new Figures(
         key,
         value,
@@ -142,12 +141,12 @@ public record Figures(
         flushes,
         restCores,
         stolenCores,
-        seen,
+        newNotes,
         machine);
   }
 
-  /** The same as a part of other work. */
-  public Figures as(String otherKey) {
+  /** Returns a copy with another key. */
+  public Figures withKey(String otherKey) {
     return new Figures(
         otherKey,
         value,
@@ -163,13 +162,13 @@ public record Figures(
         machine);
   }
 
-  /** How this compares with the same figure of others: above 1 is better than they are. */
-  public double ratioTo(double theirs) {
-    return isLessBetter() ? theirs / value : value / theirs;
+  /** Compares this value with a baseline. A ratio above 1 means that this one is better. */
+  public double ratioTo(double baseline) {
+    return isLowerBetter() ? baseline / value : value / baseline;
   }
 
-  /** Of time, memory and processors. */
-  boolean isLessBetter() {
+  /** Whether a lower value is better, as it is for time, memory and CPU use. */
+  boolean isLowerBetter() {
     return List.of(MILLIS, MEBIBYTES, CORES).contains(unit);
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What a server takes of the machine. */
+/** Reads a server's memory and disk use. */
 public final class Footprint {
   private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s+([0-9]+) kB$");
   private static final Pattern HEAP =
@@ -22,25 +22,28 @@ public final class Footprint {
 
   private Footprint() {}
 
-  /** MiB that a process really holds; NaN where nobody tells. */
+  /** Returns the resident memory of a process in MiB, or NaN if it is not available. */
   public static double residentMib(long pid) {
     try {
       Matcher found =
           RESIDENT.matcher(
               Files.readString(Path.of("/proc/" + pid + "/status"), StandardCharsets.ISO_8859_1));
       return found.find() ? Long.parseLong(found.group(1)) / KIB_PER_MIB : Double.NaN;
-    } catch (IOException elsewhere) {
+    } catch (IOException unavailable) {
       return Double.NaN;
     }
   }
 
-  /** MiB of its heap in use, garbage included, as its metrics page says; NaN if it does not. */
+  /**
+   * Returns the used heap in MiB, including garbage, from a metrics page. Returns NaN if the metric
+   * is missing.
+   */
   public static double heapMib(String metrics) {
     Matcher found = HEAP.matcher(metrics);
     return found.find() ? Double.parseDouble(found.group(1)) / MIB : Double.NaN;
   }
 
-  /** MiB of the files below a directory; one with several names there counts once. */
+  /** Returns the size of the files below a directory in MiB. Hard links count once. */
   public static double diskMib(Path directory) throws IOException {
     Set<Object> seen = new HashSet<>();
     long bytes = 0;
@@ -54,7 +57,7 @@ public final class Footprint {
     return bytes / MIB;
   }
 
-  /** None of one that a server has removed meanwhile. */
+  /** Returns 0 for a file that was already counted or has just been deleted. */
   private static long bytesOf(Path file, Set<Object> seen) throws IOException {
     try {
       return seen.add(Files.getAttribute(file, "unix:ino")) ? Files.size(file) : 0;

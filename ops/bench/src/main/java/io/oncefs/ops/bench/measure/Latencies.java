@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** How long operations took, to three digits; what took longer than two minutes counts as that. */
+/** A latency histogram with three significant digits. Values are capped at two minutes. */
 public final class Latencies {
   private static final long MAX_NANOS = Duration.ofMinutes(2).toNanos();
   private static final int SIGNIFICANT_DIGITS = 3;
@@ -20,13 +20,13 @@ public final class Latencies {
     this.histogram = histogram;
   }
 
-  /** From any thread. */
+  /** Records a latency. Thread-safe. */
   public void add(long nanos) {
     histogram.recordValue(Math.max(0, Math.min(MAX_NANOS, nanos)));
   }
 
-  /** As they are now: percentiles cannot be taken while more are added. */
-  public Latencies soFar() {
+  /** Returns a copy, because percentiles cannot be read while values are being added. */
+  public Latencies snapshot() {
     return new Latencies(histogram.copy());
   }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** One operation, over and over, on some threads: a while to warm up, then a measured while. */
+/** Runs one operation repeatedly on several threads, first to warm up and then to measure. */
 public final class Operations {
   private final Operation operation;
   private final Clock clock;
@@ -19,7 +19,7 @@ public final class Operations {
   private final AtomicReference<@Nullable Exception> failed = new AtomicReference<>();
   private volatile boolean stop;
 
-  /** What is measured. */
+  /** The operation to measure. */
   public interface Operation {
     void run(int thread, SplittableRandom random) throws IOException;
   }
@@ -45,9 +45,9 @@ public final class Operations {
     Threads.pause(times.warmup());
     latencies.reset();
     Sample before = processes.sample();
-    long already = done.sum();
+    long doneBefore = done.sum();
     Threads.pause(times.measured());
-    long operations = done.sum() - already;
+    long operations = done.sum() - doneBefore;
     Sample after = processes.sample();
     stop = true;
     for (Thread each : running) {
@@ -65,9 +65,9 @@ public final class Operations {
     SplittableRandom random = new SplittableRandom(thread);
     try {
       while (!stop) {
-        long asked = clock.nanos();
+        long startNanos = clock.nanos();
         operation.run(thread, random);
-        latencies.add(clock.nanos() - asked);
+        latencies.add(clock.nanos() - startNanos);
         done.increment();
       }
     } catch (IOException | RuntimeException failure) {

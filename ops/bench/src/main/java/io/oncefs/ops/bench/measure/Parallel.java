@@ -8,23 +8,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Something done for each of many numbers, by a few threads. */
+/** Runs a task for each number of a range on a few threads. */
 public final class Parallel {
   private static final int THREADS = 32;
 
   private Parallel() {}
 
-  /** What is done for one of them. */
-  public interface Work {
-    void of(int number) throws IOException;
+  /** The task for one number. */
+  public interface Task {
+    void run(int number) throws IOException;
   }
 
   /**
-   * Does it for every number from 0 to below the count, unless one fails.
+   * Runs the task for every number from 0 to {@code count - 1}, and stops at the first failure.
    *
-   * @throws IOException that one of them failed with; others may have been done
+   * @throws IOException if a task failed; others may have completed
    */
-  public static void each(int count, Work work) throws IOException, InterruptedException {
+  public static void forEach(int count, Task task) throws IOException, InterruptedException {
     AtomicInteger next = new AtomicInteger();
     AtomicReference<@Nullable Exception> failed = new AtomicReference<>();
     List<Thread> running = new ArrayList<>();
@@ -34,10 +34,10 @@ public final class Parallel {
               "bench-each-" + i,
               () -> {
                 try {
-                  for (int at = next.getAndIncrement();
-                      at < count && failed.get() == null;
-                      at = next.getAndIncrement()) {
-                    work.of(at);
+                  for (int index = next.getAndIncrement();
+                      index < count && failed.get() == null;
+                      index = next.getAndIncrement()) {
+                    task.run(index);
                   }
                 } catch (IOException | RuntimeException failure) {
                   failed.compareAndSet(null, failure);

@@ -7,32 +7,32 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** The processes whose processor time a measurement reports: this one, and those it is told of. */
+/** The processes whose CPU time a measurement reports. */
 public final class Processes {
   private final Clock clock;
   private final Map<String, LongSupplier> pids = new LinkedHashMap<>();
 
-  /** Of this process alone. */
+  /** Creates a set that contains only the current process. */
   public Processes(Clock clock) {
     this.clock = clock;
-    and("client", ProcessHandle.current().pid());
+    add("client", ProcessHandle.current().pid());
   }
 
-  /** Adds one under a name. */
-  public Processes and(String name, long pid) {
+  /** Adds a process under a name. */
+  public Processes add(String name, long pid) {
     pids.put(name, () -> pid);
     return this;
   }
 
-  /** Adds a server, whichever process it is by then: each start makes another one. */
-  public Processes and(ServerProcess server) {
+  /** Adds a server. Its pid is read at each sample, because a restart changes it. */
+  public Processes add(ServerProcess server) {
     pids.put(server.name(), server::pid);
     return this;
   }
 
   /** Adds all servers. */
-  public Processes and(ProcessCluster cluster) {
-    cluster.all().forEach(this::and);
+  public Processes add(ProcessCluster cluster) {
+    cluster.all().forEach(this::add);
     return this;
   }
 

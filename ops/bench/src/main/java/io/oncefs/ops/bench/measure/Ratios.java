@@ -5,29 +5,31 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Two ways to do the same work, measured right after each other several times. */
+/** Compares two variants of a workload over several pairs of consecutive measurements. */
 public final class Ratios {
   private final List<Double> throughput = new ArrayList<>();
   private final List<Double> latency = new ArrayList<>();
   private final List<Double> cpu = new ArrayList<>();
 
-  /** One pair: what is in question, and what it is held against. */
-  public void add(Figures one, Figures other) {
-    throughput.add(one.value() / other.value());
-    latency.add(median(one) / median(other));
-    cpu.add(one.cpu() / other.cpu());
+  /** Adds one pair of measurements. */
+  public void add(Figures candidate, Figures baseline) {
+    throughput.add(candidate.value() / baseline.value());
+    latency.add(median(candidate) / median(baseline));
+    cpu.add(candidate.cpu() / baseline.cpu());
   }
 
   private static double median(Figures figures) {
     return figures.latencyMicros().getOrDefault("p50", Double.NaN);
   }
 
-  /** The median of the pairs. */
-  public double ofThroughput() {
+  /** Returns the median throughput ratio. */
+  public double medianThroughput() {
     return median(throughput);
   }
 
-  /** All pairs' throughput, and the medians of latency and of processor time for an operation. */
+  /**
+   * Returns every throughput ratio, and the median ratios of latency and of CPU time per operation.
+   */
   public Map<String, Object> notes() {
     Map<String, Object> notes = new LinkedHashMap<>();
     notes.put("throughputRatios", List.copyOf(throughput));
@@ -36,7 +38,7 @@ public final class Ratios {
     return notes;
   }
 
-  /** Of an even number, the mean of the two in the middle. */
+  /** Averages the two middle values if the count is even. */
   private static double median(List<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
     int half = sorted.size() / 2;

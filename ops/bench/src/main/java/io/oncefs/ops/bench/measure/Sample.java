@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One reading of what Linux counts. Elsewhere everything but the time is NaN.
+ * One reading of Linux's CPU and disk counters. On other systems, only the time is meaningful.
  *
- * @param cpuSeconds of each process, by name; NaN for one that is gone
- * @param busySeconds of all processors together, whoever used them
- * @param stolenSeconds for which the host of a virtual machine kept them waiting
- * @param flushes that the disks have completed, whoever asked for them
+ * @param cpuSeconds the CPU time of each process by name; NaN if it has exited
+ * @param busySeconds the busy time of all processors together
+ * @param stolenSeconds the time that the hypervisor withheld from them
+ * @param flushes the flushes that the machine's disks have completed
  */
 public record Sample(
     long nanos,
@@ -23,13 +23,13 @@ public record Sample(
     double busySeconds,
     double stolenSeconds,
     double flushes) {
-  /** USER_HZ of Linux: what {@code /proc} counts in. */
+  /** Linux's USER_HZ, the unit of times in {@code /proc}. */
   private static final double TICKS_PER_SECOND = 100;
 
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
 
-  /** User, nice, system, irq and softirq of the line for all processors. */
+  /** The columns user, nice, system, irq and softirq of {@code /proc/stat}. */
   private static final int[] BUSY = {1, 2, 3, 6, 7};
 
   private static final int STEAL = 8;
@@ -40,11 +40,11 @@ public record Sample(
   /** Reads the counters now. */
   static Sample take(Clock clock, Map<String, Long> pids) {
     Map<String, Double> cpu = new LinkedHashMap<>();
-    pids.forEach((name, pid) -> cpu.put(name, processor(pid)));
+    pids.forEach((name, pid) -> cpu.put(name, processCpuSeconds(pid)));
     return new Sample(clock.nanos(), cpu, allProcessors(BUSY), allProcessors(STEAL), diskFlushes());
   }
 
-  /** CPU seconds of each process between two readings; 0 for one that was gone in between. */
+  /** Returns each process's CPU seconds since an earlier sample, or 0 if either sample lacks it. */
   public Map<String, Double> cpuSince(Sample before) {
     Map<String, Double> used = new LinkedHashMap<>();
     cpuSeconds.forEach(
@@ -59,9 +59,9 @@ public record Sample(
     return (nanos - before.nanos) / 1e9;
   }
 
-  private static double processor(long pid) {
+  private static double processCpuSeconds(long pid) {
     for (String line : lines("/proc/" + pid + "/stat")) {
-      // The name of the command, in parentheses, may hold anything.
+      // Skip the command name in parentheses, which may contain any character.
       List<String> fields = List.of(line.substring(line.lastIndexOf(')') + 2).split(" ", -1));
       return (number(fields, USER_TICKS) + number(fields, SYSTEM_TICKS)) / TICKS_PER_SECOND;
     }
@@ -98,7 +98,7 @@ public record Sample(
   private static List<String> lines(String file) {
     try {
       return Files.readAllLines(Path.of(file), StandardCharsets.ISO_8859_1);
-    } catch (IOException notHere) {
+    } catch (IOException unavailable) {
       return List.of();
     }
   }

@@ -2,5 +2,5 @@ package io.oncefs.ops.bench.measure;
 
 import java.time.Duration;
 
-/** How long work goes on: first not counted, then counted. */
+/** The durations of the warm-up and of the measurement that follows it. */
 public record Schedule(Duration warmup, Duration measured) {}

@@ -14,7 +14,7 @@ import io.oncefs.protocol.RecordKind;
 import io.oncefs.protocol.WriterTable;
 import java.util.List;
 
-/** What every chunk of a population holds: one record, the same in each. */
+/** The content of every chunk of a population, which is one fixed record. */
 public final class Content {
   private static final WriterId WRITER = WriterId.random(new Id128(1, 1));
 
@@ -48,11 +48,11 @@ public final class Content {
     return batch;
   }
 
-  /** Where a chunk of that id ends that lies at the start of its file. */
+  /** Returns the sealed position of a chunk that is the first of its file. */
   public Position sealedAt(ChunkId chunk) {
-    Position begun =
+    Position start =
         new Position(
             1, 0, WriterTable.EMPTY.foldInto(Position.ZERO.digest().with(chunk.value()).with(0)));
-    return batch.after(begun);
+    return batch.after(start);
   }
 }

@@ -15,65 +15,67 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a prepared state holds: so many files, a thousand to a directory, each with one sealed
- * chunk, spread evenly over servers. All of it follows from these few values, so nobody has to keep
- * a list of it.
+ * Describes a generated data set. Each file has one sealed chunk, each directory has 1,000 files,
+ * and the replicas are spread evenly over the servers. Everything is computed from these few
+ * values.
  *
- * <p>Ids are those that creating the files one after the other would have given.
+ * <p>The ids are those that creating the files in order would assign.
  *
- * @param sites host:port of each server
- * @param replicas of each chunk
- * @param chunkBytes in each chunk
+ * @param servers each chunkserver's host:port
+ * @param replicas the number of replicas of each chunk
+ * @param chunkBytes the length of each chunk
  */
-public record Population(long files, List<String> sites, int replicas, int chunkBytes) {
+public record Population(long files, List<String> servers, int replicas, int chunkBytes) {
   public static final String ROOT = "/many";
 
-  /** As many as one page of a listing has. */
+  /** A directory fills exactly one page of a listing. */
   public static final int FILES_PER_DIRECTORY = Limits.PAGE_MAX;
 
   public static final long FILES_MAX = 100_000_000;
 
-  /** Every server was started once when the chunks were made. */
+  /** Every server is in its first generation. */
   public static final Generation GENERATION = new Generation(1);
 
-  /** When all of it was made; any time will do. */
-  static final long MADE_MILLIS = 1_700_000_000_000L;
+  /** The arbitrary creation time of all files. */
+  static final long CREATED_MILLIS = 1_700_000_000_000L;
 
-  /** Where all files lie; the directory right after the root. */
-  static final FileId MANY = new FileId(2);
+  /** The id of {@link #ROOT}, the first directory created after the file system's root. */
+  static final FileId ROOT_ID = new FileId(2);
 
   private static final long STORES = 0x5CA1EL;
   private static final long CAPACITY = 64L << 20;
 
   public Population {
-    sites = List.copyOf(sites);
+    servers = List.copyOf(servers);
     Checks.argument(
         files >= 1
             && files <= FILES_MAX
             && replicas >= 1
-            && replicas <= sites.size()
+            && replicas <= servers.size()
             && chunkBytes >= 1
             && chunkBytes <= Limits.RECORD_BYTES_MAX,
         "%s files of %s bytes with %s replicas on %s servers",
         files,
         chunkBytes,
         replicas,
-        sites.size());
+        servers.size());
   }
 
-  /** Made-up servers at whose addresses nobody listens. */
-  public static List<String> nobody(int servers) {
+  /** Returns placeholder addresses on which nothing listens. */
+  public static List<String> unusedAddresses(int servers) {
     return IntStream.rangeClosed(1, servers).mapToObj(each -> "127.0.0.1:" + each).toList();
   }
 
-  public static StoreId store(int site) {
-    return new StoreId(new Id128(STORES, site + 1L));
+  public static StoreId store(int serverIndex) {
+    return new StoreId(new Id128(STORES, serverIndex + 1L));
   }
 
-  /** Which site a store is; -1 if it is none. */
-  public int siteOf(StoreId store) {
+  /** Returns the index of a store's server, or -1 if it is not in this population. */
+  public int serverIndexOf(StoreId store) {
     long number = store.id().low() - 1;
-    return store.id().high() == STORES && number >= 0 && number < sites.size() ? (int) number : -1;
+    return store.id().high() == STORES && number >= 0 && number < servers.size()
+        ? (int) number
+        : -1;
   }
 
   long directories() {
@@ -88,7 +90,7 @@ public record Population(long files, List<String> sites, int replicas, int chunk
     return String.format(java.util.Locale.ROOT, "%03d", file % FILES_PER_DIRECTORY);
   }
 
-  /** The directory in which a file lies. */
+  /** Returns the path of a file's directory. */
   public static String directoryOf(long file) {
     return ROOT + "/" + directoryName(file / FILES_PER_DIRECTORY);
   }
@@ -98,7 +100,7 @@ public record Population(long files, List<String> sites, int replicas, int chunk
   }
 
   static FileId directoryId(long directory) {
-    return new FileId(MANY.value() + 1 + directory * (FILES_PER_DIRECTORY + 1));
+    return new FileId(ROOT_ID.value() + 1 + directory * (FILES_PER_DIRECTORY + 1));
   }
 
   static FileId fileId(long file) {
@@ -106,7 +108,7 @@ public record Population(long files, List<String> sites, int replicas, int chunk
     return new FileId(directoryId(directory).value() + 1 + file % FILES_PER_DIRECTORY);
   }
 
-  /** The id behind the last one given. */
+  /** Returns the first unused file id. */
   long nextFileId() {
     return fileId(files - 1).value() + 1;
   }
@@ -119,23 +121,26 @@ public record Population(long files, List<String> sites, int replicas, int chunk
     return new FileOptions(replicas, Math.min(2, replicas), CAPACITY);
   }
 
-  /** Whether a server has a replica of a file's chunk. */
-  public boolean isOn(int site, long file) {
-    return Math.floorMod(site - file, (long) sites.size()) < replicas;
+  /** Whether a server holds a replica of a file's chunk. */
+  public boolean isOn(int serverIndex, long file) {
+    return Math.floorMod(serverIndex - file, (long) servers.size()) < replicas;
   }
 
-  /** The first file from this one on of whose chunk a server has a replica; maybe beyond all. */
-  public long nextOn(int site, long from) {
-    long ahead = Math.floorMod(site - from, (long) sites.size());
+  /**
+   * Returns the first file at or after {@code from} that has a replica on the server. The result
+   * may be past the last file.
+   */
+  public long nextOn(int serverIndex, long from) {
+    long ahead = Math.floorMod(serverIndex - from, (long) servers.size());
     return ahead < replicas ? from : from + ahead - replicas + 1;
   }
 
-  /** How many chunks a server has. */
-  public long chunksOn(int site) {
-    long rounds = files / sites.size();
+  /** Returns the number of replicas on a server. */
+  public long chunksOn(int serverIndex) {
+    long rounds = files / servers.size();
     long count = rounds * replicas;
-    for (long file = rounds * sites.size(); file < files; file++) {
-      count += isOn(site, file) ? 1 : 0;
+    for (long file = rounds * servers.size(); file < files; file++) {
+      count += isOn(serverIndex, file) ? 1 : 0;
     }
     return count;
   }
@@ -143,8 +148,8 @@ public record Population(long files, List<String> sites, int replicas, int chunk
   ChunkDescription description(long file) {
     List<ReplicaLocation> locations = new ArrayList<>();
     for (int i = 0; i < replicas; i++) {
-      int site = (int) ((file + i) % sites.size());
-      locations.add(new ReplicaLocation(store(site), GENERATION, sites.get(site)));
+      int serverIndex = (int) ((file + i) % servers.size());
+      locations.add(new ReplicaLocation(store(serverIndex), GENERATION, servers.get(serverIndex)));
     }
     return new ChunkDescription(chunk(file), fileId(file), 0, CAPACITY, locations, null);
   }

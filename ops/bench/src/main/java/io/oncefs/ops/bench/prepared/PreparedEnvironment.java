@@ -20,12 +20,9 @@ public final class PreparedEnvironment implements ServerEnvironment {
   private final String masterHeap;
 
   /**
-   * Nothing is made yet.
-   *
-   * @param tables open as long as masters are being formatted
-   * @param population what is in them; chunkservers, if there are any, begin with what it says that
-   *     they have
-   * @param masterHeap as {@code -Xmx} takes it
+   * @param tables the prepared tables, which must stay open until the masters are formatted
+   * @param population the content of the tables, and of the chunkservers if there are any
+   * @param masterHeap the heap size in the syntax of {@code -Xmx}
    */
   public PreparedEnvironment(
       Loopback ports, TableStore tables, Population population, String masterHeap) {

@@ -10,9 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
-/** Keeps prepared tables in a directory, so that the next run need not make them again. */
+/** Caches prepared tables in a directory, so that later runs can reuse them. */
 public final class PreparedStates {
-  /** To write with; masters open them with their own. */
+  /** Used only while the tables are written. The masters have their own settings. */
   private static final RocksMemory MEMORY = new RocksMemory(64L << 20, 64L << 20, 1L << 20);
 
   private final Path directory;
@@ -22,28 +22,28 @@ public final class PreparedStates {
   }
 
   /**
-   * Opens the tables of a population; makes them if they are not there, or were not finished.
+   * Opens the tables of a population, and first generates them if they are missing or incomplete.
    *
-   * @param name tells it from others
+   * @param name the cache key
    */
   public TableStore open(String name, Population population, LongConsumer progress)
       throws IOException {
-    Path made = directory.resolve(name);
-    if (!Files.exists(made)) {
+    Path finished = directory.resolve(name);
+    if (!Files.exists(finished)) {
       Path unfinished = directory.resolve(name + ".unfinished");
       DurableFiles.deleteTree(unfinished);
       Files.createDirectories(directory);
       try (TableStore tables = RocksTables.open(unfinished, MEMORY)) {
         new PreparedTables(tables, population).write(progress);
       }
-      // Masters would do it otherwise, each for itself and beside what is measured.
+      // Otherwise each master would compact them during the measurement.
       RocksTables.compact(unfinished, MEMORY);
-      DurableFiles.publish(unfinished, made);
+      DurableFiles.publish(unfinished, finished);
     }
-    TableStore tables = RocksTables.open(made, MEMORY);
+    TableStore tables = RocksTables.open(finished, MEMORY);
     if (tables.applied().equals(AppliedPosition.NOTHING)) {
       tables.close();
-      throw new IOException(made + " is damaged; remove it and start again");
+      throw new IOException(finished + " is damaged; remove it and start again");
     }
     return tables;
   }

@@ -13,34 +13,35 @@ import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.FirstBatch;
 import java.nio.file.Path;
 
-/** Writes what one server of a population has into its store, many chunks in one unit. */
+/** Bulk-loads one server's share of a population into its store. */
 final class PreparedStore {
   private static final String KIND = "rocksdb";
   private static final StoreSettings SETTINGS = new StoreSettings(256L << 20, 64L << 20, 0);
 
-  /** About as many as one unit of an ordinary write takes, but no more than a megabyte or so. */
+  /** Keeps each write unit about as large as an ordinary one. */
   private static final int CHUNKS_PER_UNIT = 500;
 
   private static final int UNIT_BYTES = 1 << 20;
 
   private PreparedStore() {}
 
-  /** Makes the store in an empty directory; its first opening is the one that wrote all of it. */
-  static void write(Path directory, ClusterId cluster, Population population, int site)
+  /** Formats the store in an empty directory and fills it, all in its first generation. */
+  static void write(Path directory, ClusterId cluster, Population population, int serverIndex)
       throws StoreException {
     ChunkStoreProvider provider = ChunkServer.provider(KIND);
-    provider.format(directory, cluster, Population.store(site));
+    provider.format(directory, cluster, Population.store(serverIndex));
     Content content = new Content(population.chunkBytes());
-    int atOnce = Math.max(1, Math.min(CHUNKS_PER_UNIT, UNIT_BYTES / population.chunkBytes()));
+    int chunksPerUnit =
+        Math.max(1, Math.min(CHUNKS_PER_UNIT, UNIT_BYTES / population.chunkBytes()));
     try (ChunkStore store = provider.open(directory, SETTINGS)) {
       WriteUnit unit = new WriteUnit();
       int chunks = 0;
-      for (long file = population.nextOn(site, 0);
+      for (long file = population.nextOn(serverIndex, 0);
           file < population.files();
-          file = population.nextOn(site, file + 1)) {
+          file = population.nextOn(serverIndex, file + 1)) {
         add(unit, population.description(file), content);
         chunks++;
-        if (chunks == atOnce) {
+        if (chunks == chunksPerUnit) {
           store.commit(unit);
           unit = new WriteUnit();
           chunks = 0;
@@ -54,10 +55,10 @@ final class PreparedStore {
 
   private static void add(WriteUnit unit, ChunkDescription chunk, Content content) {
     FirstBatch first = Content.first(chunk);
-    Position begun = first.after(Position.ZERO);
-    Position end = content.batch().after(begun);
-    unit.add(new Change.Create(first, begun))
-        .add(new Change.Append(chunk.chunk(), begun, content.batch(), end, end.lsn()))
+    Position start = first.after(Position.ZERO);
+    Position end = content.batch().after(start);
+    unit.add(new Change.Create(first, start))
+        .add(new Change.Append(chunk.chunk(), start, content.batch(), end, end.lsn()))
         .add(new Change.Seal(chunk.chunk(), end));
   }
 }

@@ -31,12 +31,11 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Writes a population into the tables of a master: the rows that the commands for it would have
- * left, many in one entry and none of them read. What only ages is left out: the results of the
- * commands, which are forgotten after an hour.
+ * Bulk-loads a population into a master's tables. It writes the rows that the equivalent commands
+ * would have written, except for their cached results, which expire after an hour.
  */
 public final class PreparedTables {
-  /** A few megabytes of rows. */
+  /** Gives a few megabytes of rows per entry. */
   private static final int FILES_PER_ENTRY = 4_000;
 
   private final TableStore tables;
@@ -49,7 +48,7 @@ public final class PreparedTables {
   private final Table<ReplicaKey, Present> valid;
   private long index;
 
-  /** Into empty tables. */
+  /** Creates a loader for empty tables. */
   public PreparedTables(TableStore tables, Population population) {
     this.tables = tables;
     this.population = population;
@@ -62,17 +61,17 @@ public final class PreparedTables {
   }
 
   /**
-   * Writes all of it.
+   * Writes the whole population.
    *
-   * @param progress hears how many files there are so far
+   * @param progress receives the number of files written so far
    */
   public void write(LongConsumer progress) {
-    entry(this::servers);
-    entry(this::top);
+    entry(this::registerServers);
+    entry(this::writeRoot);
     for (long from = 0; from < population.files(); from += FILES_PER_ENTRY) {
       long first = from;
       long end = Math.min(population.files(), from + FILES_PER_ENTRY);
-      entry(() -> some(first, end));
+      entry(() -> writeFiles(first, end));
       progress.accept(end);
     }
     entry(this::counters);
@@ -82,33 +81,40 @@ public final class PreparedTables {
     tables.apply(new AppliedPosition(1, index++), body);
   }
 
-  private void servers() {
+  private void registerServers() {
     MasterState state = new MasterState(tables);
-    for (int site = 0; site < population.sites().size(); site++) {
-      String address = population.sites().get(site);
+    for (int serverIndex = 0; serverIndex < population.servers().size(); serverIndex++) {
+      String address = population.servers().get(serverIndex);
       state.apply(
           new LogEntry(
-              new Stamp(Population.MADE_MILLIS, 0),
+              new Stamp(Population.CREATED_MILLIS, 0),
               new Command.RegisterServer(
-                  Population.store(site), Population.GENERATION, 0, address, address, "", null)));
+                  Population.store(serverIndex),
+                  Population.GENERATION,
+                  0,
+                  address,
+                  address,
+                  "",
+                  null)));
     }
   }
 
-  private void top() {
-    String many = Population.ROOT.substring(1);
-    MaxSubtreePath ofDirectory =
+  private void writeRoot() {
+    String rootName = Population.ROOT.substring(1);
+    MaxSubtreePath directorySubtree =
         MaxSubtreePath.ofChild(Population.fileName(0), MaxSubtreePath.NONE);
-    MaxSubtreePath ofMany = MaxSubtreePath.ofChild(Population.directoryName(0), ofDirectory);
+    MaxSubtreePath rootSubtree =
+        MaxSubtreePath.ofChild(Population.directoryName(0), directorySubtree);
     FileRow root = FileRow.empty(FileRow.ROOT, null, "", true, FileOptions.DEFAULT, 0);
     files.put(
         FileRow.ROOT,
-        root.modified(Population.MADE_MILLIS)
-            .withSubtreeBound(MaxSubtreePath.ofChild(many, ofMany)));
-    put(directory(Population.MANY, FileRow.ROOT, many).withSubtreeBound(ofMany), FileRow.ROOT);
+        root.modified(Population.CREATED_MILLIS)
+            .withSubtreeBound(MaxSubtreePath.ofChild(rootName, rootSubtree)));
+    put(directory(Population.ROOT_ID, FileRow.ROOT, rootName).withSubtreeBound(rootSubtree), FileRow.ROOT);
   }
 
   private static FileRow directory(FileId id, FileId parent, String name) {
-    return FileRow.empty(id, parent, name, true, FileOptions.DEFAULT, Population.MADE_MILLIS);
+    return FileRow.empty(id, parent, name, true, FileOptions.DEFAULT, Population.CREATED_MILLIS);
   }
 
   private void put(FileRow row, FileId parent) {
@@ -116,16 +122,16 @@ public final class PreparedTables {
     children.put(new ChildKey(parent, row.name()), row.id());
   }
 
-  private void some(long from, long end) {
+  private void writeFiles(long from, long end) {
     for (long file = from; file < end; file++) {
       long directory = file / Population.FILES_PER_DIRECTORY;
       FileId parent = Population.directoryId(directory);
       if (file % Population.FILES_PER_DIRECTORY == 0) {
-        FileRow row = directory(parent, Population.MANY, Population.directoryName(directory));
+        FileRow row = directory(parent, Population.ROOT_ID, Population.directoryName(directory));
         put(
             row.withSubtreeBound(
                 MaxSubtreePath.ofChild(Population.fileName(0), MaxSubtreePath.NONE)),
-            Population.MANY);
+            Population.ROOT_ID);
       }
       ChunkRow chunk = chunk(file);
       FileRow row =
@@ -135,8 +141,10 @@ public final class PreparedTables {
               Population.fileName(file),
               false,
               population.options(),
-              Population.MADE_MILLIS);
-      put(row.extended(chunk.id()).sealed(population.chunkBytes(), Population.MADE_MILLIS), parent);
+              Population.CREATED_MILLIS);
+      put(
+          row.extended(chunk.id()).sealed(population.chunkBytes(), Population.CREATED_MILLIS),
+          parent);
       chunks.put(chunk.id(), chunk);
       for (Replica each : chunk.replicas()) {
         valid.put(new ReplicaKey(each.store(), chunk.id().value()), Present.HERE);

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Who appends what: each combination is a run. */
+/** The options of {@code bench append}. Each combination of their values is one run. */
 final class AppendOptions {
-  private static final int MANY = 10_000;
+  private static final int APPENDERS_MAX = 10_000;
   private static final int OUTSTANDING_MAX = 4_096;
 
   @Option(
@@ -40,7 +40,8 @@ final class AppendOptions {
       paramLabel = "N",
       split = ",",
       defaultValue = "1",
-      description = "Number of files to append to, 1 to " + MANY + ". Default: ${DEFAULT-VALUE}.")
+      description =
+          "Number of files to append to, 1 to " + APPENDERS_MAX + ". Default: ${DEFAULT-VALUE}.")
   private List<Integer> files = List.of();
 
   @Option(
@@ -49,7 +50,9 @@ final class AppendOptions {
       split = ",",
       defaultValue = "1",
       description =
-          "Writers per file; at most " + MANY + " across all files. Default: ${DEFAULT-VALUE}.")
+          "Writers per file; at most "
+              + APPENDERS_MAX
+              + " across all files. Default: ${DEFAULT-VALUE}.")
   private List<Integer> writers = List.of();
 
   @Option(
@@ -69,11 +72,11 @@ final class AppendOptions {
   void check() throws CommandFailure {
     RangeCheck.check("--size", sizes, NumberedRecord.SIZE_MIN, Limits.RECORD_BYTES_MAX);
     RangeCheck.check("--outstanding", outstanding, 1, OUTSTANDING_MAX);
-    RangeCheck.check("--files", files, 1, MANY);
-    RangeCheck.check("--writers", writers, 1, MANY);
-    for (int some : files) {
+    RangeCheck.check("--files", files, 1, APPENDERS_MAX);
+    RangeCheck.check("--writers", writers, 1, APPENDERS_MAX);
+    for (int fileCount : files) {
       for (int each : writers) {
-        RangeCheck.check("--files times --writers", (long) some * each, 1, MANY);
+        RangeCheck.check("--files times --writers", (long) fileCount * each, 1, APPENDERS_MAX);
       }
     }
     if (chunkBytes != 0) {
@@ -96,16 +99,16 @@ final class AppendOptions {
     return chunkBytes != 0;
   }
 
-  /** Whether everything is about one file. */
+  /** Whether every run uses a single file. */
   boolean isOneFile() {
     return files.stream().allMatch(each -> each == 1);
   }
 
-  /** One plan for each combination. */
+  /** Returns one plan for each combination. */
   List<AppendPlan> plans(String path, Schedule schedule) {
     List<AppendPlan> plans = new ArrayList<>();
-    for (int someFiles : files) {
-      for (int someWriters : writers) {
+    for (int fileCount : files) {
+      for (int writerCount : writers) {
         for (int size : sizes) {
           for (int each : outstanding) {
             plans.add(
@@ -113,8 +116,8 @@ final class AppendOptions {
                     path + "-" + plans.size(),
                     size,
                     each,
-                    someFiles,
-                    someWriters,
+                    fileCount,
+                    writerCount,
                     named,
                     chunkBytes,
                     schedule.warmup(),

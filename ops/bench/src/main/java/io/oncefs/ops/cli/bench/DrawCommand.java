@@ -2,7 +2,7 @@ package io.oncefs.ops.cli.bench;
 
 import io.oncefs.ops.bench.curves.Curves;
 import io.oncefs.ops.bench.curves.Curves.Sheet;
-import io.oncefs.ops.bench.curves.Picture;
+import io.oncefs.ops.bench.curves.PngChart;
 import io.oncefs.ops.cli.command.CommandFailure;
 import io.oncefs.ops.cli.command.ExitCode;
 import io.oncefs.ops.cli.command.Grid;
@@ -51,7 +51,7 @@ final class DrawCommand implements Callable<Integer> {
     Grid grid = Grid.of("picture", "curves");
     for (Sheet each : curves.sheets()) {
       Path file = out.resolve(each.fileName() + ".png");
-      Picture.draw(curves, each, file);
+      PngChart.draw(curves, each, file);
       grid.row(file.toString(), curves.on(each).size());
     }
     options.output().print(grid);

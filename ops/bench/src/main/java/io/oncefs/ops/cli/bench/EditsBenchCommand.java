@@ -35,7 +35,7 @@ final class EditsBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "512",
       description = "Its retention in MiB. Default: ${DEFAULT-VALUE}.")
-  private int kept;
+  private int retainedMebibytes;
 
   @Option(
       names = "--chunks",
@@ -57,11 +57,11 @@ final class EditsBenchCommand implements Callable<Integer> {
     target.check();
     target.requireLocal();
     RangeCheck.check("--append-mib", mebibytes, 1, 1 << 24);
-    RangeCheck.check("--keep-mib", kept, 1, 1 << 20);
+    RangeCheck.check("--keep-mib", retainedMebibytes, 1, 1 << 20);
     RangeCheck.check("--chunks", chunks, 1, 64_000);
     RangeCheck.check("--files", files, 1, 10_000_000);
-    try (Target.Ready ready = target.openAsItIs()) {
-      ProcessCluster cluster = ready.own();
+    try (Target.Ready ready = target.openCold()) {
+      ProcessCluster cluster = ready.localCluster();
       String root = target.freshPath("edits");
       report.say("appending under retention");
       report.add(
@@ -69,7 +69,7 @@ final class EditsBenchCommand implements Callable<Integer> {
               ready.fs(),
               root + "/log",
               mebibytes,
-              kept,
+              retainedMebibytes,
               cluster.data(cluster.chunkserver(0)),
               ready.processes()));
       SharedChunks shared = new SharedChunks(ready.fs(), cluster, ready.processes(), root);

@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
             + " slowest namespace change. Exits with 0 only if every record is stored exactly once."
             + " Requires --local.")
 final class FailoverBenchCommand implements Callable<Integer> {
-  private static final Duration TRUST_LIMIT = Duration.ofMinutes(6);
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofMinutes(6);
   private static final int TIMES_MAX = 1_000;
-  private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   @Mixin private Target target = new Target();
   @Mixin private Report report = new Report();
@@ -63,7 +63,7 @@ final class FailoverBenchCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1",
       description = "Runs for each victim. Default: ${DEFAULT-VALUE}.")
-  private int repeated = 1;
+  private int repetitions = 1;
 
   @Option(
       names = "--chunk-bytes",
@@ -74,9 +74,9 @@ final class FailoverBenchCommand implements Callable<Integer> {
               + " size.")
   private long chunkBytes;
 
-  private final FaultOptions strikes = new FaultOptions();
+  private final FailoverSummary summary = new FailoverSummary();
 
-  /** Who is struck. */
+  /** The server that the fault hits. */
   enum Victim {
     REPLICA,
     PRIMARY,
@@ -93,87 +93,87 @@ final class FailoverBenchCommand implements Callable<Integer> {
     target.check();
     target.requireLocal();
     times.check();
-    RangeCheck.check("--times", repeated, 1, TIMES_MAX);
+    RangeCheck.check("--times", repetitions, 1, TIMES_MAX);
     if (chunkBytes != 0) {
       RangeCheck.check("--chunk-bytes", chunkBytes, Limits.CHUNK_BYTES_MIN, Limits.CHUNK_BYTES_MAX);
     }
     try (Target.Ready ready = target.open()) {
       for (Victim each : killed) {
-        strike(ready, each, each.name().toLowerCase(Locale.ROOT), false);
+        inject(ready, each, each.name().toLowerCase(Locale.ROOT), false);
       }
       for (Victim each : pauses) {
-        strike(ready, each, "paused " + each.name().toLowerCase(Locale.ROOT), true);
+        inject(ready, each, "paused " + each.name().toLowerCase(Locale.ROOT), true);
       }
     }
     report.print();
-    strikes.summary().forEach(report::say);
-    return strikes.exitCode().number();
+    summary.lines().forEach(report::say);
+    return summary.exitCode().number();
   }
 
-  private void strike(Target.Ready ready, Victim who, String what, boolean pausing)
+  private void inject(Target.Ready ready, Victim role, String faultName, boolean pausing)
       throws Exception {
-    for (int i = 0; i < repeated; i++) {
-      Failover.Result result = strikeOnce(ready, who, what, pausing);
+    for (int i = 0; i < repetitions; i++) {
+      Failover.Result result = runOnce(ready, role, faultName, pausing);
       report.add(result.figures());
-      strikes.add(what, result).forEach(report::say);
+      summary.add(faultName, result).forEach(report::say);
     }
   }
 
-  private Failover.Result strikeOnce(Target.Ready ready, Victim who, String what, boolean pausing)
-      throws Exception {
-    ProcessCluster cluster = ready.own();
-    awaitWholeTails(ready.fs(), cluster);
+  private Failover.Result runOnce(
+      Target.Ready ready, Victim role, String faultName, boolean pausing) throws Exception {
+    ProcessCluster cluster = ready.localCluster();
+    awaitFullReplication(ready.fs(), cluster);
     String path = target.freshPath("failover");
-    AtomicReference<@Nullable ServerProcess> struck = new AtomicReference<>();
-    InjectedFault strike =
+    AtomicReference<@Nullable ServerProcess> faulted = new AtomicReference<>();
+    InjectedFault fault =
         new InjectedFault(
-            what,
+            faultName,
             () -> {
-              ServerProcess found = victim(cluster, who, path);
-              struck.set(found);
+              ServerProcess found = victim(cluster, role, path);
+              faulted.set(found);
               return found;
             },
-            who == Victim.NONE
+            role == Victim.NONE
                 ? server -> {}
                 : pausing ? ServerProcess::pause : ServerProcess::kill);
     ready.fs().create(path, new FileSettings(0, 0, chunkBytes));
     try {
       return Failover.run(
-          ready.fs(), path, times.warmup(), times.measured(), ready.processes(), strike);
+          ready.fs(), path, times.warmup(), times.measured(), ready.processes(), fault);
     } finally {
-      mend(who == Victim.NONE ? null : struck.get(), pausing);
+      restore(role == Victim.NONE ? null : faulted.get(), pausing);
       cluster.awaitReady();
     }
   }
 
   /**
-   * A server that was struck is left out of new chunks for a while, and longer each time. With one
-   * replica less, the next strike would leave too few to tell what was committed before a lease has
-   * run out: what is wanted is the pause of one failure, not of two.
+   * Waits until new chunks are placed on all chunkservers again. The masters avoid a failed server
+   * for a time that grows with each failure. A fault on a chunk with fewer replicas would measure
+   * the pause of two failures, which lasts until a lease expires.
    */
-  private void awaitWholeTails(OnceFs fs, ProcessCluster cluster)
+  private void awaitFullReplication(OnceFs fs, ProcessCluster cluster)
       throws InterruptedException, TimedOut {
     String probe = target.freshPath("failover-probe");
     int servers = cluster.chunkserverAddresses().size();
     Await.until(
         "a chunk with a replica on each of " + servers + " chunkservers",
-        TRUST_LIMIT,
+        REPLICATION_TIMEOUT,
         () -> {
           fs.append(probe, new byte[1]);
           if (cluster.replicasOf(probe).size() == servers) {
             return true;
           }
-          Threads.pause(BETWEEN_LOOKS);
+          Threads.pause(POLL_INTERVAL);
           return false;
         });
   }
 
-  private static void mend(@Nullable ServerProcess struck, boolean paused)
+  private static void restore(@Nullable ServerProcess faulted, boolean paused)
       throws IOException, InterruptedException {
-    if (struck != null && paused) {
-      struck.resume();
-    } else if (struck != null) {
-      struck.start();
+    if (faulted != null && paused) {
+      faulted.resume();
+    } else if (faulted != null) {
+      faulted.start();
     }
   }
 

@@ -55,13 +55,13 @@ final class MachineBenchCommand implements Callable<Integer> {
       return Machine.run(directory, round, times.schedule(), processes);
     } catch (IOException failed) {
       Throwable[] replicas = failed.getSuppressed();
-      // They share the directory: what one has failed with, all have.
-      String why = (replicas.length == 0 ? failed : replicas[0]).getMessage();
+      // The replicas share the directory, so they all fail for the same reason.
+      String reason = (replicas.length == 0 ? failed : replicas[0]).getMessage();
       throw new CommandFailure(
           ExitCode.FAILED,
           directory
               + " cannot be measured: "
-              + why
+              + reason
               + ". Use a --dir that supports direct I/O and has 3 GiB free");
     }
   }

@@ -37,7 +37,7 @@ final class MetaBenchCommand implements Callable<Integer> {
     target.check();
     times.check();
     RangeCheck.check("--threads", threads, 1, THREADS_MAX);
-    try (Target.Ready ready = target.openAsItIs()) {
+    try (Target.Ready ready = target.openCold()) {
       if (!target.warmup().isZero()) {
         String root = target.freshPath("warm");
         report.say("warming up");

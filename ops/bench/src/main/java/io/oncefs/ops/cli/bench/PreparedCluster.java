@@ -20,10 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Three masters that begin with a prepared state, as often as a command needs them. */
+/** Starts clusters of three masters from a prepared state, and holds the options for them. */
 final class PreparedCluster {
   private static final int MASTERS = 3;
-  private static final long SAID_EVERY = 1_000_000;
+  private static final long PROGRESS_EVERY = 1_000_000;
 
   @Option(
       names = "--local",
@@ -59,12 +59,12 @@ final class PreparedCluster {
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
 
-  /** What is done with a cluster that is up. */
-  interface Use {
-    void of(ProcessCluster cluster, OnceFs fs, Processes processes) throws Exception;
+  /** A benchmark that runs on a started cluster. */
+  interface Benchmark {
+    void run(ProcessCluster cluster, OnceFs fs, Processes processes) throws Exception;
   }
 
-  /** Refuses what no run could use, before anything is started. */
+  /** Validates the options before anything is started. */
   void check() throws CommandFailure {
     RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
   }
@@ -74,21 +74,23 @@ final class PreparedCluster {
   }
 
   /**
-   * Prepares a state, starts masters with it, and ends them when they were used.
+   * Prepares a state, starts masters with it, runs the benchmark and stops them.
    *
-   * @param name tells the state from others
+   * @param name the state's cache key
    */
-  void run(String name, Population population, Report report, Use use) throws Exception {
-    run(name, population, 0, report, use);
-  }
-
-  /** The same, and a chunkserver that has all chunks. */
-  void runWithChunkserver(String name, Population population, Report report, Use use)
+  void run(String name, Population population, Report report, Benchmark benchmark)
       throws Exception {
-    run(name, population, 1, report, use);
+    run(name, population, 0, report, benchmark);
   }
 
-  private void run(String name, Population population, int chunkservers, Report report, Use use)
+  /** Like {@link #run}, with one chunkserver that holds all chunks. */
+  void runWithChunkserver(String name, Population population, Report report, Benchmark benchmark)
+      throws Exception {
+    run(name, population, 1, report, benchmark);
+  }
+
+  private void run(
+      String name, Population population, int chunkservers, Report report, Benchmark benchmark)
       throws Exception {
     report.say("preparing " + name);
     Path directory = local.resolve("masters-" + name);
@@ -98,19 +100,20 @@ final class PreparedCluster {
     }
     try (ProcessCluster cluster = start(directory, name, population, chunkservers, report);
         OnceFs fs = OnceFs.connect(cluster.masters())) {
-      Processes processes = new Processes(clock).and(cluster);
+      Processes processes = new Processes(clock).add(cluster);
       report.say("measuring");
-      use.of(cluster, fs, processes);
+      benchmark.run(cluster, fs, processes);
     } finally {
       DurableFiles.deleteTree(directory);
     }
   }
 
   private TableStore prepare(String name, Population population, Report report) throws IOException {
-    return new PreparedStates(states()).open(name, population, so -> progress(report, so));
+    return new PreparedStates(states())
+        .open(name, population, filesWritten -> progress(report, filesWritten));
   }
 
-  /** The prepared tables are closed again once the masters have their own. */
+  /** Starts the cluster. The prepared tables are closed once the masters have copied them. */
   private ProcessCluster start(
       Path directory, String name, Population population, int chunkservers, Report report)
       throws Exception {
@@ -124,12 +127,13 @@ final class PreparedCluster {
     }
   }
 
-  /** The same with a state that names addresses of this very run, and so is of no use to others. */
-  void runOnce(String name, Population population, Report report, Use use) throws Exception {
+  /** Like {@link #run}, but does not cache the state, because it contains addresses of this run. */
+  void runUncached(String name, Population population, Report report, Benchmark benchmark)
+      throws Exception {
     Path state = states().resolve(name);
     DurableFiles.deleteTree(state);
     try {
-      run(name, population, report, use);
+      run(name, population, report, benchmark);
     } finally {
       DurableFiles.deleteTree(state);
     }
@@ -139,9 +143,9 @@ final class PreparedCluster {
     return local.resolve("prepared");
   }
 
-  private static void progress(Report report, long so) {
-    if (so % SAID_EVERY == 0) {
-      report.say(so + " files");
+  private static void progress(Report report, long filesWritten) {
+    if (filesWritten % PROGRESS_EVERY == 0) {
+      report.say(filesWritten + " files");
     }
   }
 }

@@ -83,12 +83,12 @@ final class PriceBenchCommand implements Callable<Integer> {
     check();
     Clock clock = new RealHost(new HaltOnFault()).clock();
     report.say("building the mutant, starting two clusters in " + directory);
-    try (ExactlyOnceCost price = ExactlyOnceCost.start(directory, sources.root(), clock)) {
+    try (ExactlyOnceCost cost = ExactlyOnceCost.start(directory, sources.root(), clock)) {
       report.say("warming up");
-      price.warmUp(Duration.ofSeconds(warmup), clock);
+      cost.warmUp(Duration.ofSeconds(warmup), clock);
       for (int size : sizes) {
         for (int each : outstanding) {
-          measure(price, size, each);
+          measure(cost, size, each);
         }
       }
     } catch (MutantBroken broken) {
@@ -106,11 +106,11 @@ final class PriceBenchCommand implements Callable<Integer> {
     RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
   }
 
-  private void measure(ExactlyOnceCost price, int size, int each) throws Exception {
+  private void measure(ExactlyOnceCost cost, int size, int each) throws Exception {
     AppendPlan plan =
         AppendPlan.toOneFile("/bench/price", size, each, times.warmup(), times.measured());
     report.say("measuring " + plan.key());
-    for (Figures figures : price.measure(plan, rounds)) {
+    for (Figures figures : cost.measure(plan, rounds)) {
       report.add(figures);
     }
   }

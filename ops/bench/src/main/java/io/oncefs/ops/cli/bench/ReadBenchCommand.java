@@ -65,7 +65,7 @@ final class ReadBenchCommand implements Callable<Integer> {
       paramLabel = "PATH",
       converter = ClusterPath.class,
       description = "Read this existing file instead of writing one. The file is kept.")
-  private @Nullable String there;
+  private @Nullable String existingFile;
 
   @Override
   public Integer call() throws Exception {
@@ -74,10 +74,10 @@ final class ReadBenchCommand implements Callable<Integer> {
     RangeCheck.check("--mib", mebibytes, 1, MEBIBYTES_MAX);
     RangeCheck.check("--threads", threads, 1, THREADS_MAX);
     RangeCheck.check("--random", sizes, 1, 1 << 20);
-    try (Target.Ready ready = there == null ? target.open() : target.openAsItIs()) {
-      if (there != null) {
-        warmUp(ready, there);
-        read(ready, there);
+    try (Target.Ready ready = existingFile == null ? target.open() : target.openCold()) {
+      if (existingFile != null) {
+        warmUp(ready, existingFile);
+        read(ready, existingFile);
       } else {
         writeAndRead(ready);
       }
@@ -102,7 +102,7 @@ final class ReadBenchCommand implements Callable<Integer> {
     ready.fs().delete(path, false);
   }
 
-  /** Half of the time from front to back, half of it anywhere. */
+  /** Warms up with sequential reads for half of the time, and with random reads for the rest. */
   private void warmUp(Target.Ready ready, String path) throws Exception {
     if (target.warmup().isZero()) {
       return;

@@ -2,7 +2,7 @@ package io.oncefs.ops.cli.bench;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.oncefs.ops.bench.measure.Baselines;
-import io.oncefs.ops.bench.measure.Baselines.Rival;
+import io.oncefs.ops.bench.measure.Baselines.Baseline;
 import io.oncefs.ops.bench.measure.Figures;
 import io.oncefs.ops.cli.command.Grid;
 import io.oncefs.ops.cli.command.OutputOptions;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Where figures go, and what they are held against. */
+/** Collects measurements, and prints them alone or next to baselines. */
 final class Report {
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -39,7 +39,7 @@ final class Report {
   void results(Path file) {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !Files.isDirectory(directory) || Files.isDirectory(file)) {
-      throw refusal("--results must be a file in a directory that exists, not " + file);
+      throw usageError("--results must be a file in a directory that exists, not " + file);
     }
     results = file;
   }
@@ -52,21 +52,21 @@ final class Report {
               + " other systems.")
   void versus(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw refusal("--vs must be a file that can be read, not " + file);
+      throw usageError("--vs must be a file that can be read, not " + file);
     }
     versus = file;
   }
 
-  /** At once: not when minutes of measuring are over. */
-  private ParameterException refusal(String why) {
-    return new ParameterException(command.commandLine(), why);
+  /** Rejects a bad option while parsing, rather than after minutes of measuring. */
+  private ParameterException usageError(String reason) {
+    return new ParameterException(command.commandLine(), reason);
   }
 
   void say(String line) {
     options.say(line);
   }
 
-  /** Takes note of one measurement, at once. */
+  /** Records a measurement, and appends it to the results file immediately. */
   void add(Figures figures) throws IOException {
     all.add(figures);
     if (results != null) {
@@ -79,18 +79,18 @@ final class Report {
     }
   }
 
-  /** Prints all of them. */
+  /** Prints all measurements. */
   void print() throws IOException {
     if (options.wantsJson()) {
       options.output().json(all);
     } else if (versus == null) {
-      options.output().print(alone());
+      options.output().print(table());
     } else {
-      options.output().print(beside(Baselines.read(versus)));
+      options.output().print(comparisonTable(Baselines.read(versus)));
     }
   }
 
-  private Grid alone() {
+  private Grid table() {
     Grid grid =
         Grid.of(
             "work",
@@ -119,7 +119,7 @@ final class Report {
     return grid;
   }
 
-  private Grid beside(Baselines rivals) {
+  private Grid comparisonTable(Baselines baselines) {
     Grid grid =
         Grid.of(
             "work",
@@ -132,18 +132,18 @@ final class Report {
             "byAny",
             "ratioAny");
     for (Figures each : all) {
-      Optional<Rival> durable = rivals.best(each, true);
-      Optional<Rival> any = rivals.best(each, false);
+      Optional<Baseline> durable = baselines.best(each, true);
+      Optional<Baseline> any = baselines.best(each, false);
       grid.row(
           each.key(),
           rounded(each.value()),
           each.unit(),
-          durable.map(rival -> (Object) rounded(rival.value())).orElse(null),
-          durable.map(Rival::name).orElse(null),
-          durable.map(rival -> (Object) rounded(each.ratioTo(rival.value()))).orElse(null),
-          any.map(rival -> (Object) rounded(rival.value())).orElse(null),
-          any.map(Rival::name).orElse(null),
-          any.map(rival -> (Object) rounded(each.ratioTo(rival.value()))).orElse(null));
+          durable.map(baseline -> (Object) rounded(baseline.value())).orElse(null),
+          durable.map(Baseline::name).orElse(null),
+          durable.map(baseline -> (Object) rounded(each.ratioTo(baseline.value()))).orElse(null),
+          any.map(baseline -> (Object) rounded(baseline.value())).orElse(null),
+          any.map(Baseline::name).orElse(null),
+          any.map(baseline -> (Object) rounded(each.ratioTo(baseline.value()))).orElse(null));
     }
     return grid;
   }

@@ -57,7 +57,7 @@ final class ScaleChunksCommand implements Callable<Integer> {
     RangeCheck.check("--size", size, 1, BYTES_MAX);
     RangeCheck.check("--times", starts, 1, TIMES_MAX);
     for (int each : chunks) {
-      Population population = new Population(each, Population.nobody(1), 1, size);
+      Population population = new Population(each, Population.unusedAddresses(1), 1, size);
       prepared.runWithChunkserver(
           "chunks-" + each + "x" + size,
           population,
@@ -70,7 +70,7 @@ final class ScaleChunksCommand implements Callable<Integer> {
             if (!prepared.warmup().isZero()) {
               many.warmUp(prepared.warmup());
             }
-            for (Figures figures : many.work(times.schedule())) {
+            for (Figures figures : many.measureRequests(times.schedule())) {
               report.add(figures);
             }
             report.add(many.scrub());

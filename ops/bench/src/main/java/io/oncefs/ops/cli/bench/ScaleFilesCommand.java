@@ -41,17 +41,17 @@ final class ScaleFilesCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "3",
       description = "Times to kill the leader. Default: ${DEFAULT-VALUE}.")
-  private int strikes;
+  private int failovers;
 
   @Override
   public Integer call() throws Exception {
     times.check();
     prepared.check();
     RangeCheck.check("--files", files, 1, Population.FILES_MAX);
-    RangeCheck.check("--times", strikes, 0, 1_000);
+    RangeCheck.check("--times", failovers, 0, 1_000);
     for (int each : files) {
       Population population =
-          new Population(each, Population.nobody(SERVERS), SERVERS, CHUNK_BYTES);
+          new Population(each, Population.unusedAddresses(SERVERS), SERVERS, CHUNK_BYTES);
       prepared.run(
           "files-" + each,
           population,
@@ -63,14 +63,14 @@ final class ScaleFilesCommand implements Callable<Integer> {
   }
 
   private void measure(ManyFiles many) throws Exception {
-    for (Figures each : many.work(prepared.warmup(), times.schedule())) {
+    for (Figures each : many.measureRequests(prepared.warmup(), times.schedule())) {
       report.add(each);
     }
-    for (Figures each : many.rest()) {
+    for (Figures each : many.measureIdle()) {
       report.add(each);
     }
     report.add(many.snapshot());
-    for (int i = 0; i < strikes; i++) {
+    for (int i = 0; i < failovers; i++) {
       report.add(many.failover());
     }
     report.add(many.start(false));

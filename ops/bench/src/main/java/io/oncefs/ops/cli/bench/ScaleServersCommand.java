@@ -71,26 +71,26 @@ final class ScaleServersCommand implements Callable<Integer> {
       }
     }
     for (int each : servers) {
-      try (SimulatedServers crowd = SimulatedServers.of(each)) {
+      try (SimulatedServers simulated = SimulatedServers.of(each)) {
         measure(
-            crowd,
+            simulated,
             new Population(
-                (long) each * chunks / REPLICAS, crowd.addresses(), REPLICAS, CHUNK_BYTES));
+                (long) each * chunks / REPLICAS, simulated.addresses(), REPLICAS, CHUNK_BYTES));
       }
     }
     report.print();
     return 0;
   }
 
-  private void measure(SimulatedServers crowd, Population population) throws Exception {
-    prepared.runOnce(
-        "servers-" + population.sites().size(),
+  private void measure(SimulatedServers simulated, Population population) throws Exception {
+    prepared.runUncached(
+        "servers-" + population.servers().size(),
         population,
         report,
         (cluster, fs, processes) -> {
-          ManyServers many = new ManyServers(cluster, fs, crowd, population, processes);
+          ManyServers many = new ManyServers(cluster, fs, simulated, population, processes);
           report.add(many.census(Duration.ofSeconds(census)));
-          for (Figures each : many.work(prepared.warmup(), times.schedule())) {
+          for (Figures each : many.measureRequests(prepared.warmup(), times.schedule())) {
             report.add(each);
           }
           report.add(many.failover());

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What a workload runs against: a cluster it starts, or one that is there. */
+/** The cluster that a benchmark runs against: either an existing one, or one that it starts. */
 final class Target {
-  @Mixin private ClusterOptions there = new ClusterOptions();
+  @Mixin private ClusterOptions existing = new ClusterOptions();
 
   @Option(
       names = "--local",
@@ -59,21 +59,21 @@ final class Target {
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
 
-  /** Starts it, if it is to be started, and warms it up with appends. */
+  /** Starts or connects to the cluster, and warms it up with appends. */
   Ready open() throws Exception {
-    Ready ready = openAsItIs();
+    Ready ready = openCold();
     if (warmup > 0) {
       AppendBench.warmUp(ready.fs(), freshPath("warm"), warmup(), clock);
     }
     return ready;
   }
 
-  /** Refuses what no run could use, before anything is started. */
+  /** Validates the options before anything is started. */
   void check() throws CommandFailure {
     RangeCheck.check("--cluster-warmup", warmup, 0, Times.SECONDS_MAX);
   }
 
-  /** Refuses a cluster that is there: who kills servers does so in one of its own. */
+  /** Requires {@code --local}, for benchmarks that kill servers or read their disks. */
   void requireLocal() throws CommandFailure {
     if (local == null) {
       throw new CommandFailure(
@@ -81,47 +81,47 @@ final class Target {
     }
   }
 
-  /** How long it is to be warmed up by who does that with work of its own. */
+  /** Returns the warm-up time, for benchmarks that warm up with their own workload. */
   Duration warmup() {
     return Duration.ofSeconds(warmup);
   }
 
-  /** Starts it, if it is to be started; appends would not warm up what is to be measured. */
-  Ready openAsItIs() throws Exception {
+  /** Starts or connects to the cluster without warming it up. */
+  Ready openCold() throws Exception {
     Processes processes = new Processes(clock);
     Path directory = local;
     if (directory == null) {
-      pids.forEach(each -> processes.and("pid-" + each, each));
-      return new Ready(there.connect(), processes, null, there.masters());
+      pids.forEach(each -> processes.add("pid-" + each, each));
+      return new Ready(existing.connect(), processes, null, existing.masters());
     }
     ProcessCluster started =
         ProcessCluster.start(
             directory, Loopback.of(3, 3).with(settings.stream().map(each -> "-D" + each).toList()));
-    processes.and(started);
+    processes.add(started);
     return new Ready(OnceFs.connect(started.masters()), processes, started, started.masters());
   }
 
-  /** A name that no earlier run has used. */
-  String freshPath(String work) {
-    return "/bench/" + work + "-" + clock.wallMillis();
+  /** Returns a path that no earlier run has used. */
+  String freshPath(String benchmark) {
+    return "/bench/" + benchmark + "-" + clock.wallMillis();
   }
 
-  /** A cluster that is up. */
+  /** A running cluster and a client that is connected to it. */
   record Ready(OnceFs fs, Processes processes, @Nullable ProcessCluster started, String masters)
       implements AutoCloseable {
-    /** Where the chunks of a file begin. */
+    /** Returns the file offset of each chunk. */
     long[] chunkStarts(String path) throws IOException, InterruptedException {
-      try (ChunkInspector inquiry = ChunkInspector.connect(MasterList.parse(masters))) {
+      try (ChunkInspector inspector = ChunkInspector.connect(MasterList.parse(masters))) {
         LongStream.Builder starts = LongStream.builder();
-        inquiry.forEachChunk(inquiry.stat(path).file(), each -> starts.add(each.start()));
+        inspector.forEachChunk(inspector.stat(path).file(), each -> starts.add(each.start()));
         return starts.build().toArray();
       } catch (ChunkInspector.Failed failed) {
         throw new IOException("the masters did not list the chunks of " + path, failed);
       }
     }
 
-    /** The cluster as processes that may be killed; only after {@link #requireLocal}. */
-    ProcessCluster own() {
+    /** Returns the cluster's processes. Valid only after {@link #requireLocal}. */
+    ProcessCluster localCluster() {
       if (started == null) {
         throw new IllegalStateException("the benchmark did not start this cluster");
       }

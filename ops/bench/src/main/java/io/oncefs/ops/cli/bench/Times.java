@@ -6,7 +6,7 @@ import io.oncefs.ops.cli.command.RangeCheck;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** How long each run takes. */
+/** The options for the duration of each run. */
 final class Times {
   static final int SECONDS_MAX = 3_600;
 

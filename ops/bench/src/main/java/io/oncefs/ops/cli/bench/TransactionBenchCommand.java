@@ -54,7 +54,7 @@ final class TransactionBenchCommand implements Callable<Integer> {
     times.check();
     RangeCheck.check("--clients", clients, 1, CLIENTS_MAX);
     RangeCheck.check("--size", size, 1, 64 << 20);
-    try (Target.Ready ready = target.openAsItIs()) {
+    try (Target.Ready ready = target.openCold()) {
       if (!target.warmup().isZero()) {
         report.say("warming up");
         Figures unused = run(ready, 4, new Schedule(target.warmup(), Duration.ofSeconds(1)));

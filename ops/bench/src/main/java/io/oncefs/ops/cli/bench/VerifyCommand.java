@@ -76,7 +76,7 @@ final class VerifyCommand implements Callable<Integer> {
               .run(new ExactlyOnceTrial.Plan(writers, records, size, victims), options::say);
     }
     Grid grid = Grid.of("victim", "killed", "appends", "seconds", "longestPauseMs", "anomalies");
-    boolean right = true;
+    boolean correct = true;
     for (Round each : rounds) {
       grid.row(
           each.victim().name(),
@@ -85,10 +85,10 @@ final class VerifyCommand implements Callable<Integer> {
           Math.round(each.seconds() * 10) / 10.0,
           each.longestPause().toMillis(),
           each.anomalies().size());
-      each.anomalies().forEach(wrong -> options.say(wrong.toString()));
-      right &= each.anomalies().isEmpty() && each.appends() == records / writers * writers;
+      each.anomalies().forEach(anomaly -> options.say(anomaly.toString()));
+      correct &= each.anomalies().isEmpty() && each.appends() == records / writers * writers;
     }
     options.output().print(grid);
-    return (right ? ExitCode.OK : ExitCode.FAILED).number();
+    return (correct ? ExitCode.OK : ExitCode.FAILED).number();
   }
 }

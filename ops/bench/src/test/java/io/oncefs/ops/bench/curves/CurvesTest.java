@@ -33,7 +33,7 @@ class CurvesTest {
   }
 
   @Test
-  void worksOfOneUnitShareASheet() throws IOException {
+  void workloadsWithTheSameUnitShareASheet() throws IOException {
     Curves curves = Curves.read(List.of(results(RESULTS)));
     assertEquals(
         List.of(new Sheet("files", "/s"), new Sheet("files", "latency"), new Sheet("files", "ms")),
@@ -48,21 +48,21 @@ class CurvesTest {
   }
 
   @Test
-  void ofSeveralMeasurementsTheMedianCounts() throws IOException {
+  void usesTheMedianOfRepeatedMeasurements() throws IOException {
     Curves curves = Curves.read(List.of(results(RESULTS)));
     assertEquals(Map.of("failover", Map.of(10L, 600.0)), curves.on(new Sheet("files", "ms")));
   }
 
   @Test
-  void aSheetBecomesAPicture() throws IOException {
+  void drawsASheetAsAPng() throws IOException {
     Curves curves = Curves.read(List.of(results(RESULTS)));
     Path file = directory.resolve("curves.png");
-    Picture.draw(curves, new Sheet("files", "/s"), file);
+    PngChart.draw(curves, new Sheet("files", "/s"), file);
     assertTrue(ImageIO.read(file.toFile()).getWidth() > 100);
   }
 
   @Test
-  void whatIsNoMeasurementIsRefused() throws IOException {
+  void rejectsALineThatIsNotJson() throws IOException {
     Path broken = results("not json\n");
     assertThrows(IOException.class, () -> Curves.read(List.of(broken)));
   }

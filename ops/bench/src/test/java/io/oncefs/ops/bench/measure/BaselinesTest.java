@@ -3,7 +3,7 @@ package io.oncefs.ops.bench.measure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.oncefs.ops.bench.measure.Baselines.Rival;
+import io.oncefs.ops.bench.measure.Baselines.Baseline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,10 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The same work has the same key, whoever did it. */
+/** Checks that other systems' results are mapped to the keys of the matching OnceFS workloads. */
 class BaselinesTest {
   @TempDir Path directory;
-  private Baselines rivals;
+  private Baselines baselines;
 
   @BeforeEach
   void read() throws Exception {
@@ -69,18 +69,19 @@ class BaselinesTest {
             "{\"key\":\"list 1000 x1\",\"value\":376.0}",
             "{\"key\":\"files 10 memory\",\"value\":300.0}",
             "{\"key\":\"files 10 memory\",\"value\":200.0}"));
-    rivals = Baselines.read(results);
+    baselines = Baselines.read(results);
   }
 
-  private static String line(String work, String peer, String variant, String what, String rest) {
+  private static String line(
+      String workload, String peer, String variant, String testCase, String rest) {
     return "wl="
-        + work
+        + workload
         + "\tpeer="
         + peer
         + "\tvariant="
         + variant
         + "\tcase="
-        + what
+        + testCase
         + "\t"
         + rest;
   }
@@ -89,19 +90,19 @@ class BaselinesTest {
     return new Figures(key, value, unit, 1, Map.of(), 0, Map.of(), 0, 0, 0, Map.of(), Map.of());
   }
 
-  private Optional<Rival> best(String key, String unit, boolean durable) {
-    return rivals.best(figures(key, 1, unit), durable);
+  private Optional<Baseline> best(String key, String unit, boolean durable) {
+    return baselines.best(figures(key, 1, unit), durable);
   }
 
   @Test
-  void theDurableOneIsNotTheFastestOne() {
+  void distinguishesTheBestDurableResultFromTheBestOverall() {
     assertEquals(1300, best("append 1024 x1", Figures.PER_SECOND, true).orElseThrow().value());
     assertEquals(
         "hdfs hflush", best("append 1024 x1", Figures.PER_SECOND, false).orElseThrow().name());
   }
 
   @Test
-  void eachKindOfWorkIsFound() {
+  void mapsEveryWorkload() {
     assertTrue(best("append 1024 x16 files 16", Figures.PER_SECOND, true).isPresent());
     assertEquals(132, best("write", Figures.MEGABYTES, true).orElseThrow().value());
     assertEquals(466, best("read cold", Figures.MEGABYTES, true).orElseThrow().value());
@@ -118,7 +119,7 @@ class BaselinesTest {
   }
 
   @Test
-  void whoWaitsForTwoOfThreeIsNotDurable() {
+  void aQuorumAcknowledgementDoesNotCountAsDurable() {
     assertEquals(183, best("failover primary", Figures.MILLIS, true).orElseThrow().value());
     assertTrue(best("failover leader", Figures.MILLIS, true).isEmpty());
   }
@@ -135,7 +136,7 @@ class BaselinesTest {
   }
 
   @Test
-  void whatNobodyDidHasNoRival() {
+  void anUnmeasuredWorkloadHasNoBaseline() {
     assertTrue(best("append 1024 x16", Figures.PER_SECOND, false).isEmpty());
   }
 }

@@ -13,18 +13,18 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Elsewhere nothing is known of anybody's processor time. */
+/** CPU times are available only on Linux. */
 @EnabledOnOs(OS.LINUX)
 class ProcessesTest {
   @TempDir private Path directory;
 
   @Test
-  void aServerThatWasStartedAgainIsStillReported() throws Exception {
+  void reportsARestartedServer() throws Exception {
     Processes processes = new Processes(new RealHost(new HaltOnFault()).clock());
     try (ServerProcess server =
         new ServerProcess("server", List.of("sleep", "60"), directory.resolve("log"))) {
       server.start();
-      processes.and(server);
+      processes.add(server);
       server.kill();
       server.start();
       Map<String, Double> used = processes.sample().cpuSeconds();

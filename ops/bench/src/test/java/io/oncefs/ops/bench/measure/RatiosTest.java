@@ -26,20 +26,20 @@ class RatiosTest {
   }
 
   @Test
-  void onePairThatWasDisturbedDoesNotDecide() {
+  void ignoresOneOutlier() {
     ratios.add(figures(95, 11, 10), figures(100, 10, 10));
     ratios.add(figures(10, 90, 10), figures(100, 10, 10));
     ratios.add(figures(96, 12, 10), figures(100, 10, 8));
-    assertEquals(0.95, ratios.ofThroughput(), 1e-9);
+    assertEquals(0.95, ratios.medianThroughput(), 1e-9);
     assertEquals(List.of(0.95, 0.1, 0.96), ratios.notes().get("throughputRatios"));
     assertEquals(1.2, ratios.notes().get("latencyRatio"));
     assertEquals(1.0, ratios.notes().get("cpuRatio"));
   }
 
   @Test
-  void ofTwoPairsItIsTheMean() {
+  void averagesTwoPairs() {
     ratios.add(figures(90, 1, 1), figures(100, 1, 1));
     ratios.add(figures(100, 1, 1), figures(100, 1, 1));
-    assertEquals(0.95, ratios.ofThroughput(), 1e-9);
+    assertEquals(0.95, ratios.medianThroughput(), 1e-9);
   }
 }

@@ -14,19 +14,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers that begin with a prepared state serve it, and go on from it. */
+/** Checks that servers can start from a prepared state, serve it and change it. */
 class PreparedStatesTest {
   @TempDir private Path directory;
 
   @Test
-  void serversGoOnFromIt() throws Exception {
-    Population population = new Population(1_500, Population.nobody(1), 1, 100);
+  void serversStartFromACachedState() throws Exception {
+    Population population = new Population(1_500, Population.unusedAddresses(1), 1, 100);
     PreparedStates states = new PreparedStates(directory.resolve("prepared"));
     List<Long> written = new ArrayList<>();
     states.open("files", population, written::add).close();
     assertEquals(1_500L, written.get(written.size() - 1));
-    try (TableStore tables = states.open("files", population, so -> written.clear())) {
-      assertTrue(!written.isEmpty(), "it was made again");
+    try (TableStore tables = states.open("files", population, count -> written.clear())) {
+      assertTrue(!written.isEmpty(), "the cached state was generated again");
       try (ProcessCluster cluster =
               ProcessCluster.start(
                   directory.resolve("cluster"),

@@ -25,54 +25,55 @@ import io.oncefs.protocol.RequestId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A state that is written at once is the one that the commands for it come to. */
+/** Compares bulk-loaded tables with those that the equivalent commands produce. */
 class PreparedTablesTest {
   private static final int FILES = 1_203;
 
-  private final Population population = new Population(FILES, Population.nobody(5), 3, 100);
+  private final Population population =
+      new Population(FILES, Population.unusedAddresses(5), 3, 100);
   private final Content content = new Content(population.chunkBytes());
   private long index;
 
   @Test
-  void itIsWhatTheCommandsComeTo() {
+  void matchesTheTablesThatCommandsProduce() {
     TableStore written = MemoryTables.create();
-    new PreparedTables(written, population).write(so -> {});
-    TableStore commanded = commanded();
-    assertEquals(rows(commanded, NamespaceTables.FILES), rows(written, NamespaceTables.FILES));
+    new PreparedTables(written, population).write(count -> {});
+    TableStore fromCommands = fromCommands();
+    assertEquals(rows(fromCommands, NamespaceTables.FILES), rows(written, NamespaceTables.FILES));
     assertEquals(
-        rows(commanded, NamespaceTables.CHILDREN), rows(written, NamespaceTables.CHILDREN));
-    assertEquals(rows(commanded, ChunkTables.CHUNKS), rows(written, ChunkTables.CHUNKS));
-    assertEquals(rows(commanded, ChunkTables.VALID), rows(written, ChunkTables.VALID));
-    assertEquals(rows(commanded, ChunkTables.EXTENTS), rows(written, ChunkTables.EXTENTS));
-    assertEquals(counts(commanded), counts(written));
+        rows(fromCommands, NamespaceTables.CHILDREN), rows(written, NamespaceTables.CHILDREN));
+    assertEquals(rows(fromCommands, ChunkTables.CHUNKS), rows(written, ChunkTables.CHUNKS));
+    assertEquals(rows(fromCommands, ChunkTables.VALID), rows(written, ChunkTables.VALID));
+    assertEquals(rows(fromCommands, ChunkTables.EXTENTS), rows(written, ChunkTables.EXTENTS));
+    assertEquals(counts(fromCommands), counts(written));
   }
 
   @Test
-  void everyChunkIsWhereItShouldBe() {
-    for (int site = 0; site < population.sites().size(); site++) {
+  void placementAgreesWithTheChunkDescriptions() {
+    for (int serverIndex = 0; serverIndex < population.servers().size(); serverIndex++) {
       long count = 0;
       for (long file = 0; file < FILES; file++) {
-        StoreId store = Population.store(site);
-        boolean on =
+        StoreId store = Population.store(serverIndex);
+        boolean hasReplica =
             population.description(file).replicas().stream()
                 .anyMatch(each -> each.store().equals(store));
-        assertEquals(on, population.isOn(site, file));
-        count += on ? 1 : 0;
+        assertEquals(hasReplica, population.isOn(serverIndex, file));
+        count += hasReplica ? 1 : 0;
       }
-      assertEquals(count, population.chunksOn(site));
+      assertEquals(count, population.chunksOn(serverIndex));
     }
   }
 
-  private TableStore commanded() {
+  private TableStore fromCommands() {
     TableStore tables = MemoryTables.create();
     MasterState state = new MasterState(tables);
-    for (int site = 0; site < population.sites().size(); site++) {
-      String address = population.sites().get(site);
+    for (int serverIndex = 0; serverIndex < population.servers().size(); serverIndex++) {
+      String address = population.servers().get(serverIndex);
       apply(
           tables,
           state,
           new Command.RegisterServer(
-              Population.store(site), Population.GENERATION, 0, address, address, "", null));
+              Population.store(serverIndex), Population.GENERATION, 0, address, address, "", null));
     }
     for (long file = 0; file < FILES; file++) {
       ChunkId chunk = Population.chunk(file);
@@ -108,7 +109,7 @@ class PreparedTablesTest {
   private void apply(TableStore tables, MasterState state, Command command) {
     tables.apply(
         new AppliedPosition(1, index++),
-        () -> state.apply(new LogEntry(new Stamp(Population.MADE_MILLIS, 0), command)));
+        () -> state.apply(new LogEntry(new Stamp(Population.CREATED_MILLIS, 0), command)));
   }
 
   private static <K, V> List<String> rows(TableStore tables, TableSpec<K, V> spec) {

@@ -8,29 +8,29 @@ import java.util.Set;
 /**
  * A fault that can be injected into a running cluster.
  *
- * @param name as {@code --fault} takes it
- * @param what is done, for people
- * @param needs what it takes beyond signals
- * @param span whether it fits into a short run
+ * @param name the value for {@code --fault}
+ * @param description the text for reports
+ * @param needs what the machine must support, beyond signals
+ * @param span which runs include the fault
  */
 public record ChaosFault(
-    String name, String what, Set<Requirement> needs, Span span, Action action) {
+    String name, String description, Set<Requirement> needs, Span span, Action action) {
   public ChaosFault {
     needs = Set.copyOf(needs);
   }
 
-  /** Which runs have time for it. */
+  /** Which runs include a fault. */
   public enum Span {
-    /** Also a run of a minute and a half. */
+    /** Included in short and long runs. */
     SHORT,
     LONG,
-    /** Only a run that names it. */
+    /** Included only when it is named. */
     BY_NAME
   }
 
-  /** Does it and takes it back; whatever it throws, it has taken back what it could. */
+  /** Injects the fault and then reverts it. If it throws, it has reverted as much as it could. */
   @FunctionalInterface
   public interface Action {
-    void strike(FaultContext stage) throws IOException, InterruptedException, TimedOut;
+    void inject(FaultContext context) throws IOException, InterruptedException, TimedOut;
   }
 }

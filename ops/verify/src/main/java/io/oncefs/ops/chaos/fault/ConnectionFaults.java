@@ -78,34 +78,38 @@ final class ConnectionFaults {
   }
 
   private static ChaosFault fault(
-      String name, String what, Span span, ProxyFault harm, Victim<ServerProcess> victim) {
+      String name,
+      String description,
+      Span span,
+      ProxyFault proxyFault,
+      Victim<ServerProcess> victim) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.NAMESPACES, Requirement.PACKET_FILTER),
         span,
-        stage -> {
-          ServerProcess server = victim.of(stage);
-          ProxyRedirect sign =
-              ProxyRedirect.put(
-                  stage.network(),
+        context -> {
+          ServerProcess server = victim.of(context);
+          ProxyRedirect redirect =
+              ProxyRedirect.install(
+                  context.network(),
                   server.name(),
-                  stage.cluster().port(server),
-                  harm,
+                  context.cluster().port(server),
+                  proxyFault,
                   DELAY,
-                  stage.random().nextLong(),
+                  context.random().nextLong(),
                   server.log().resolveSibling("detour-" + server.name() + ".log"));
           try {
-            stage.say(harm + ": " + sign);
-            if (stage.chunkservers().contains(server)) {
-              // So that large reads take the detour as well.
-              int port = ChunkserverPorts.largeReads(stage.cluster().port(server));
-              stage.network().refuse(server.name(), port);
+            context.log(proxyFault + ": " + redirect);
+            if (context.chunkservers().contains(server)) {
+              // Block the bulk port, so that large reads fall back to the proxied port.
+              int port = ChunkserverPorts.largeReads(context.cluster().port(server));
+              context.network().refuse(server.name(), port);
             }
-            stage.hold(TIME);
-            stage.healing();
+            context.hold(TIME);
+            context.startHealing();
           } finally {
-            sign.remove();
+            redirect.remove();
           }
         });
   }

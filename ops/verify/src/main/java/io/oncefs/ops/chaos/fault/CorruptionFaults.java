@@ -27,13 +27,13 @@ final class CorruptionFaults {
             "one bit of one file of a stopped chunkserver is flipped",
             Set.of(),
             Span.SHORT,
-            stage -> damage(stage, CorruptionFaults::flip)),
+            context -> damage(context, CorruptionFaults::flip)),
         new ChaosFault(
             "truncate-file",
             "one file of a stopped chunkserver loses its end",
             Set.of(),
             Span.LONG,
-            stage -> damage(stage, CorruptionFaults::truncate)),
+            context -> damage(context, CorruptionFaults::truncate)),
         new ChaosFault(
             "lose-disk",
             "a chunkserver's disk is replaced by an empty one",
@@ -42,29 +42,30 @@ final class CorruptionFaults {
             CorruptionFaults::lose));
   }
 
-  /** What is done to a file. */
-  private interface Harm {
-    String to(FileChannel file, FaultContext stage) throws IOException;
+  /** Damages a file, and returns a description of the damage. */
+  private interface Corruption {
+    String apply(FileChannel file, FaultContext context) throws IOException;
   }
 
-  private static void damage(FaultContext stage, Harm harm)
+  private static void damage(FaultContext context, Corruption corruption)
       throws IOException, InterruptedException, TimedOut {
-    ServerProcess victim = victim(stage);
+    ServerProcess victim = victim(context);
     victim.kill();
-    Path data = stage.cluster().data(victim);
+    Path data = context.cluster().data(victim);
     List<Path> files = filesWithContent(data);
-    Path file = files.get(stage.random().nextInt(files.size()));
+    Path file = files.get(context.random().nextInt(files.size()));
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      stage.say(victim.name() + "/" + data.relativize(file) + ": " + harm.to(channel, stage));
+      context.log(
+          victim.name() + "/" + data.relativize(file) + ": " + corruption.apply(channel, context));
     }
-    stage.healing();
-    StoreReplacement.startOrRemake(stage.cluster(), victim, stage::say);
-    stage.damaged(victim);
+    context.startHealing();
+    StoreReplacement.startOrReplace(context.cluster(), victim, context::log);
+    context.markDamaged(victim);
   }
 
-  private static ServerProcess victim(FaultContext stage) {
-    List<ServerProcess> chunkservers = stage.chunkservers();
+  private static ServerProcess victim(FaultContext context) {
+    List<ServerProcess> chunkservers = context.chunkservers();
     return chunkservers.get(chunkservers.size() - 1);
   }
 
@@ -77,9 +78,9 @@ final class CorruptionFaults {
     }
   }
 
-  private static String flip(FileChannel file, FaultContext stage) throws IOException {
-    long offset = stage.random().nextLong(file.size());
-    int bit = stage.random().nextInt(8);
+  private static String flip(FileChannel file, FaultContext context) throws IOException {
+    long offset = context.random().nextLong(file.size());
+    int bit = context.random().nextInt(8);
     ByteBuffer one = ByteBuffer.allocate(1);
     file.read(one, offset);
     one.put(0, (byte) (one.get(0) ^ 1 << bit));
@@ -87,20 +88,21 @@ final class CorruptionFaults {
     return "bit " + bit + " of byte " + offset + " of " + file.size();
   }
 
-  private static String truncate(FileChannel file, FaultContext stage) throws IOException {
+  private static String truncate(FileChannel file, FaultContext context) throws IOException {
     long size = file.size();
-    long left = stage.random().nextLong(size);
-    file.truncate(left);
-    return left + " bytes left of " + size;
+    long remaining = context.random().nextLong(size);
+    file.truncate(remaining);
+    return remaining + " bytes left of " + size;
   }
 
-  private static void lose(FaultContext stage) throws IOException, InterruptedException, TimedOut {
-    ServerProcess victim = victim(stage);
-    stage.say("kill -9 " + victim.name() + ", its disk is empty");
+  private static void lose(FaultContext context)
+      throws IOException, InterruptedException, TimedOut {
+    ServerProcess victim = victim(context);
+    context.log("kill -9 " + victim.name() + ", its disk is empty");
     victim.kill();
-    stage.healing();
-    stage.cluster().reformat(victim);
+    context.startHealing();
+    context.cluster().reformat(victim);
     victim.start();
-    stage.damaged(victim);
+    context.markDamaged(victim);
   }
 }

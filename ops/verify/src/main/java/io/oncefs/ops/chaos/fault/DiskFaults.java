@@ -11,63 +11,63 @@ import java.util.Set;
 
 /** Faults that fill disks, cut their power or make clocks jump. */
 final class DiskFaults {
-  private static final Duration AWHILE = Duration.ofSeconds(5);
+  private static final Duration FAULT_DURATION = Duration.ofSeconds(5);
 
-  /** The reserve is what {@code Testbed} sets: 64 MiB. */
+  /** Half of the 64 MiB reserve that {@code Testbed} configures. */
   private static final long HALF_RESERVE = 32 << 20;
 
   private static final Duration DOWN = Duration.ofSeconds(2);
-  private static final Duration NOTICED = Duration.ofSeconds(1);
+  private static final Duration EXIT_DELAY = Duration.ofSeconds(1);
   private static final Duration JUMP = Duration.ofMillis(2_500);
 
   private DiskFaults() {}
 
   static List<ChaosFault> all() {
     return List.of(
-        full(
+        diskFull(
             "disk-full",
             "only half of its reserve is free at the tail's primary, 5 s",
             Span.SHORT,
             HALF_RESERVE,
-            stage -> List.of(stage.primary())),
-        full(
+            context -> List.of(context.primary())),
+        diskFull(
             "disks-full",
             "only half of its reserve is free at every chunkserver, 5 s",
             Span.LONG,
             HALF_RESERVE,
             FaultContext::chunkservers),
-        full(
+        diskFull(
             "no-byte-free",
             "others take the reserve too: no byte is free at any chunkserver, 5 s; may end it",
             Span.LONG,
             0,
             FaultContext::chunkservers),
-        full(
+        diskFull(
             "no-byte-free-leader",
             "no byte is free at the leading master, 5 s; may end it",
             Span.LONG,
             0,
-            stage -> List.of(stage.leader())),
-        power(
+            context -> List.of(context.leader())),
+        powerCut(
             "power-cut",
             "the tail's primary loses power and what it had not synced",
             Span.SHORT,
-            stage -> List.of(stage.primary())),
-        power(
+            context -> List.of(context.primary())),
+        powerCut(
             "power-cut-leader",
             "the leading master loses power",
             Span.LONG,
-            stage -> List.of(stage.leader())),
-        power(
+            context -> List.of(context.leader())),
+        powerCut(
             "power-cut-chunkservers",
             "all chunkservers lose power at once",
             Span.LONG,
             FaultContext::chunkservers),
-        power(
+        powerCut(
             "power-cut-all",
             "all servers lose power at once",
             Span.LONG,
-            stage -> stage.cluster().all()),
+            context -> context.cluster().all()),
         new ChaosFault(
             "clock-jump",
             "wall clocks of a master and a chunkserver jump back and forth by an hour",
@@ -76,77 +76,82 @@ final class DiskFaults {
             DiskFaults::jump));
   }
 
-  private static ChaosFault full(
-      String name, String what, Span span, long left, Victim<List<ServerProcess>> victims) {
+  private static ChaosFault diskFull(
+      String name,
+      String description,
+      Span span,
+      long freeBytes,
+      Victim<List<ServerProcess>> victims) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.IMAGES),
         span,
-        stage -> {
-          DiskImages images = stage.ground().images();
-          List<ServerProcess> servers = victims.of(stage);
+        context -> {
+          DiskImages images = context.testbed().images();
+          List<ServerProcess> servers = victims.of(context);
           try {
             for (ServerProcess each : servers) {
-              stage.say("fill the disk of " + each.name() + " but for " + left + " bytes");
-              images.fill(stage.cluster().data(each), left);
+              context.log(
+                  "fill the disk of " + each.name() + " except for " + freeBytes + " bytes");
+              images.fill(context.cluster().data(each), freeBytes);
             }
-            stage.hold(AWHILE);
-            stage.healing();
+            context.hold(FAULT_DURATION);
+            context.startHealing();
           } finally {
             for (ServerProcess each : servers) {
-              images.free(stage.cluster().data(each));
+              images.free(context.cluster().data(each));
             }
           }
-          if (left == 0) {
-            // What failed for want of room may be noticed only now.
-            stage.hold(NOTICED);
-            startThoseThatEnded(stage, servers);
+          if (freeBytes == 0) {
+            // A server may exit only now because of a write that failed earlier.
+            context.hold(EXIT_DELAY);
+            restartExited(context, servers);
           }
         });
   }
 
-  /** Who finds no space for what it must store stops, rather than go on with what it may have. */
-  private static void startThoseThatEnded(FaultContext stage, List<ServerProcess> servers)
+  /** Restarts the servers that exited because a required write found no space. */
+  private static void restartExited(FaultContext context, List<ServerProcess> servers)
       throws IOException {
     for (ServerProcess each : servers) {
       if (!each.isAlive()) {
-        stage.say(each.name() + " has ended; started again");
+        context.log(each.name() + " has exited; restarting it");
         each.start();
       }
     }
   }
 
-  private static ChaosFault power(
-      String name, String what, Span span, Victim<List<ServerProcess>> victims) {
+  private static ChaosFault powerCut(
+      String name, String description, Span span, Victim<List<ServerProcess>> victims) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.IMAGES, Requirement.POWER),
         span,
-        stage -> {
-          List<ServerProcess> servers = victims.of(stage);
-          PowerCut.off(stage, servers);
+        context -> {
+          List<ServerProcess> servers = victims.of(context);
+          PowerCut.off(context, servers);
           if (servers.size() == 1) {
-            stage.hold(DOWN);
+            context.hold(DOWN);
           }
-          stage.healing();
-          PowerCut.on(stage, servers);
+          context.startHealing();
+          PowerCut.on(context, servers);
         });
   }
 
-  private static void jump(FaultContext stage) throws IOException, InterruptedException {
+  private static void jump(FaultContext context) throws IOException, InterruptedException {
     List<ServerProcess> servers =
-        stage.cluster().all().stream()
-            .filter(each -> stage.ground().isClockSettable(each.name()))
+        context.cluster().all().stream()
+            .filter(each -> context.testbed().isClockSettable(each.name()))
             .toList();
     for (String offset : List.of("-1h", "+1h", "+0")) {
       for (ServerProcess each : servers) {
-        stage.say("clock of " + each.name() + " at " + offset);
-        stage.ground().clocks().set(each.name(), offset);
+        context.log("clock of " + each.name() + " at " + offset);
+        context.testbed().clocks().set(each.name(), offset);
       }
-      stage.hold(JUMP);
+      context.hold(JUMP);
     }
-    stage.healing();
+    context.startHealing();
   }
 }

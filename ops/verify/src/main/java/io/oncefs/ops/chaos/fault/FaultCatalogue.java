@@ -9,7 +9,6 @@ import java.util.Optional;
 public final class FaultCatalogue {
   private FaultCatalogue() {}
 
-  /** All of them. */
   public static List<ChaosFault> all() {
     return kinds().stream().flatMap(List::stream).toList();
   }
@@ -25,26 +24,29 @@ public final class FaultCatalogue {
         Outages.all());
   }
 
-  /** Those that a long run draws from. */
-  public static List<ChaosFault> drawn() {
+  /** Returns the faults of a long run. */
+  public static List<ChaosFault> forLongRun() {
     return all().stream().filter(each -> each.span() != Span.BY_NAME).toList();
   }
 
-  /** Those a short run has time for; the first ones are of different kinds, should it have less. */
-  public static List<ChaosFault> brief() {
+  /**
+   * Returns the faults of a short run. The kinds are interleaved, so that a run that ends early
+   * still covers many of them.
+   */
+  public static List<ChaosFault> forShortRun() {
     List<List<ChaosFault>> kinds =
         kinds().stream()
             .map(kind -> kind.stream().filter(each -> each.span() == Span.SHORT).toList())
             .toList();
-    List<ChaosFault> brief = new ArrayList<>();
+    List<ChaosFault> faults = new ArrayList<>();
     for (int i = 0; i < all().size(); i++) {
       for (List<ChaosFault> kind : kinds) {
         if (i < kind.size()) {
-          brief.add(kind.get(i));
+          faults.add(kind.get(i));
         }
       }
     }
-    return brief;
+    return faults;
   }
 
   public static Optional<ChaosFault> named(String name) {

@@ -17,37 +17,37 @@ import java.util.function.Consumer;
 /** Gives a fault access to the cluster, its current roles and the testbed. */
 public final class FaultContext {
   private final ProcessCluster cluster;
-  private final Testbed ground;
+  private final Testbed testbed;
   private final String file;
   private final SplittableRandom random;
-  private final Consumer<String> script;
+  private final Consumer<String> stepLog;
   private final Runnable healing;
   private final Consumer<Boolean> suspendClients;
   private final Set<String> damaged;
 
   /**
-   * For one fault.
+   * Creates the context of one fault.
    *
-   * @param file whose tail's replicas are the victims
-   * @param script hears what is done, step by step
-   * @param healing hears when the fault is being taken back
-   * @param suspendClients suspends the clients, or resumes them
-   * @param damaged takes host:port of chunkservers that may have lost replicas
+   * @param file the file whose tail replicas are the victims
+   * @param stepLog receives a line for each step
+   * @param healing runs when the fault starts to be reverted
+   * @param suspendClients suspends or resumes the clients
+   * @param damaged collects the host:port of chunkservers that may have lost replicas
    */
   public FaultContext(
       ProcessCluster cluster,
-      Testbed ground,
+      Testbed testbed,
       String file,
       SplittableRandom random,
-      Consumer<String> script,
+      Consumer<String> stepLog,
       Runnable healing,
       Consumer<Boolean> suspendClients,
       Set<String> damaged) {
     this.cluster = cluster;
-    this.ground = ground;
+    this.testbed = testbed;
     this.file = file;
     this.random = random;
-    this.script = script;
+    this.stepLog = stepLog;
     this.healing = healing;
     this.suspendClients = suspendClients;
     this.damaged = damaged;
@@ -57,33 +57,33 @@ public final class FaultContext {
     return cluster;
   }
 
-  Testbed ground() {
-    return ground;
+  Testbed testbed() {
+    return testbed;
   }
 
   Namespaces network() {
-    return ground.network();
+    return testbed.network();
   }
 
   SplittableRandom random() {
     return random;
   }
 
-  void say(String step) {
-    script.accept(step);
+  void log(String step) {
+    stepLog.accept(step);
   }
 
-  /** From here on the fault is taken back. */
-  void healing() {
+  /** Marks the moment from which the fault is reverted. */
+  void startHealing() {
     healing.run();
   }
 
-  /** What this chunkserver held may be gone. */
-  void damaged(ServerProcess chunkserver) {
+  /** Records that this chunkserver may have lost replicas. */
+  void markDamaged(ServerProcess chunkserver) {
     damaged.add(cluster.chunkserverAddresses().get(chunkservers().indexOf(chunkserver)));
   }
 
-  /** While they are suspended, clients stay connected and begin no request. */
+  /** Suspends or resumes the clients. Suspended clients stay connected but start no request. */
   void suspendClients(boolean suspended) {
     suspendClients.accept(suspended);
   }
@@ -92,12 +92,12 @@ public final class FaultContext {
     Threads.pause(time);
   }
 
-  /** The master that leads. */
+  /** Returns the leading master. */
   ServerProcess leader() throws InterruptedException, TimedOut {
     return cluster.master(cluster.leader());
   }
 
-  /** The masters that do not. */
+  /** Returns the other masters. */
   List<ServerProcess> followers() throws InterruptedException, TimedOut {
     List<ServerProcess> followers = new ArrayList<>(masters());
     followers.remove(leader());
@@ -113,17 +113,17 @@ public final class FaultContext {
     return all.subList(cluster.masterAddresses().size(), all.size());
   }
 
-  /** The chunkserver that leads the tail of the file. */
+  /** Returns the primary of the file's tail. */
   ServerProcess primary() throws IOException, InterruptedException, TimedOut {
     return replicas().get(0);
   }
 
-  /** One that holds a replica of the tail and does not lead it. */
+  /** Returns a replica of the tail that is not its primary. */
   ServerProcess replica() throws IOException, InterruptedException, TimedOut {
     return replicas().get(1);
   }
 
-  /** The chunkservers of the tail, the primary first. */
+  /** Returns the chunkservers of the tail, the primary first. */
   List<ServerProcess> replicas() throws IOException, InterruptedException, TimedOut {
     return cluster.replicasOf(file).stream().map(cluster::chunkserver).toList();
   }

@@ -17,16 +17,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Hosts that vanish for long, without a reset, and must be used again soon after they return. */
+/**
+ * Faults in which hosts drop all packets for a long time. The cluster must use them again soon
+ * after they return.
+ */
 final class Outages {
-  /** TCP retransmits after about 51 s and next after 102 s, which is too late to pass. */
+  /**
+   * TCP retransmits after about 51 s and then after 102 s, so relying on it would miss the
+   * deadline.
+   */
   private static final Duration ABSENCE = Duration.ofSeconds(60);
 
   private static final Duration USED_WITHIN = Duration.ofSeconds(30);
   private static final Duration WITHOUT_QUORUM = Duration.ofMinutes(5);
   private static final Duration ELECTED_WITHIN = Duration.ofSeconds(10);
 
-  /** For the requests that are in flight when the clients are suspended. */
+  /** The time for requests in flight to finish after the clients are suspended. */
   private static final Duration DRAIN = Duration.ofSeconds(5);
 
   private static final int OK = 200;
@@ -51,32 +57,32 @@ final class Outages {
             Outages::loseQuorum));
   }
 
-  private static void vanish(FaultContext stage)
+  private static void vanish(FaultContext context)
       throws IOException, InterruptedException, TimedOut {
-    ServerProcess follower = stage.followers().get(0);
-    ServerProcess primary = stage.primary();
-    long returned = absent(stage, List.of(follower, primary), ABSENCE);
+    ServerProcess follower = context.followers().get(0);
+    ServerProcess primary = context.primary();
+    long returned = disconnect(context, List.of(follower, primary), ABSENCE);
     AdminClient admin = new AdminClient();
-    long missed = appliedIndex(stage, admin, stage.leader());
-    within(
-        stage,
+    long missed = appliedIndex(context, admin, context.leader());
+    awaitWithin(
+        context,
         follower.name() + " to catch up",
         returned,
         USED_WITHIN,
-        () -> appliedIndex(stage, admin, follower) >= missed);
-    try (OnceFs fs = OnceFs.builder(stage.cluster().masters()).connect()) {
-      within(
-          stage,
+        () -> appliedIndex(context, admin, follower) >= missed);
+    try (OnceFs fs = OnceFs.builder(context.cluster().masters()).connect()) {
+      awaitWithin(
+          context,
           primary.name() + " to store an append",
           returned,
           USED_WITHIN,
-          () -> appendsToAllChunkservers(stage, fs));
+          () -> appendsToAllChunkservers(context, fs));
     }
   }
 
-  private static boolean appendsToAllChunkservers(FaultContext stage, OnceFs fs)
+  private static boolean appendsToAllChunkservers(FaultContext context, OnceFs fs)
       throws IOException {
-    int all = stage.chunkservers().size();
+    int all = context.chunkservers().size();
     String path = "/everywhere-" + CLOCK.nanos();
     fs.create(path, new FileSettings(all, all, 0));
     try {
@@ -86,68 +92,72 @@ final class Outages {
     }
   }
 
-  private static long appliedIndex(FaultContext stage, AdminClient admin, ServerProcess master)
+  private static long appliedIndex(FaultContext context, AdminClient admin, ServerProcess master)
       throws IOException, InterruptedException {
-    return admin.get(http(stage, master), "/raft/status").json().at("/log/appliedIndex").asLong();
+    return admin.get(http(context, master), "/raft/status").json().at("/log/appliedIndex").asLong();
   }
 
   /** The clients are suspended, because their timeouts are shorter than the outage. */
-  private static void loseQuorum(FaultContext stage)
+  private static void loseQuorum(FaultContext context)
       throws IOException, InterruptedException, TimedOut {
-    List<ServerProcess> majority = List.of(stage.leader(), stage.followers().get(0));
-    stage.suspendClients(true);
+    List<ServerProcess> majority = List.of(context.leader(), context.followers().get(0));
+    context.suspendClients(true);
     try {
-      stage.hold(DRAIN);
-      long returned = absent(stage, majority, WITHOUT_QUORUM);
+      context.hold(DRAIN);
+      long returned = disconnect(context, majority, WITHOUT_QUORUM);
       AdminClient admin = new AdminClient();
-      within(stage, "a leader", returned, ELECTED_WITHIN, () -> hasLeader(stage, admin));
+      awaitWithin(context, "a leader", returned, ELECTED_WITHIN, () -> hasLeader(context, admin));
     } finally {
-      stage.suspendClients(false);
+      context.suspendClients(false);
     }
   }
 
-  private static boolean hasLeader(FaultContext stage, AdminClient admin)
+  private static boolean hasLeader(FaultContext context, AdminClient admin)
       throws IOException, InterruptedException {
-    for (ServerProcess each : stage.masters()) {
-      if (admin.get(http(stage, each), "/raft/is-leader").status() == OK) {
+    for (ServerProcess each : context.masters()) {
+      if (admin.get(http(context, each), "/raft/is-leader").status() == OK) {
         return true;
       }
     }
     return false;
   }
 
-  private static String http(FaultContext stage, ServerProcess master) {
-    return MasterPorts.http(stage.cluster().address(master));
+  private static String http(FaultContext context, ServerProcess master) {
+    return MasterPorts.http(context.cluster().address(master));
   }
 
-  /** Takes the servers off the network for so long, and returns when they came back. */
-  private static long absent(FaultContext stage, List<ServerProcess> servers, Duration time)
+  /** Disconnects the servers for the given time, and returns the time of their reconnection. */
+  private static long disconnect(FaultContext context, List<ServerProcess> servers, Duration time)
       throws IOException, InterruptedException {
     List<String> names = servers.stream().map(ServerProcess::name).toList();
-    stage.say("drop all packets to and from " + String.join(" and ", names));
-    stage.network().pinNeighbours();
+    context.log("drop all packets to and from " + String.join(" and ", names));
+    context.network().pinNeighbours();
     try {
       for (String each : names) {
-        stage.network().cut(each);
+        context.network().cut(each);
       }
-      stage.hold(time);
-      stage.healing();
+      context.hold(time);
+      context.startHealing();
       return CLOCK.nanos();
     } finally {
       for (String each : names) {
-        stage.network().mend(each);
+        context.network().reconnect(each);
       }
-      stage.network().unpinNeighbours();
+      context.network().unpinNeighbours();
     }
   }
 
-  private static void within(
-      FaultContext stage, String what, long sinceNanos, Duration limit, Await.Condition condition)
+  private static void awaitWithin(
+      FaultContext context,
+      String description,
+      long sinceNanos,
+      Duration limit,
+      Await.Condition condition)
       throws IOException, InterruptedException, TimedOut {
-    Await.until(what, limit, condition);
+    Await.until(description, limit, condition);
     long millis = Duration.ofNanos(CLOCK.nanos() - sinceNanos).toMillis();
-    String measured = "waited " + millis + " ms for " + what;
-    stage.say(measured);
+    String measured = "waited " + millis + " ms for " + description;
+    context.log(measured);
     if (millis > limit.toMillis()) {
       throw new IOException(measured + ", more than " + limit.toSeconds() + " s");
     }

@@ -13,57 +13,57 @@ import java.util.Set;
 
 /** Faults that partition the network, drop packets, reset connections or limit bandwidth. */
 final class PartitionFaults {
-  private static final Duration AWHILE = Duration.ofSeconds(5);
+  private static final Duration FAULT_DURATION = Duration.ofSeconds(5);
   private static final Duration BEYOND_LEASE = Duration.ofSeconds(14);
 
   private PartitionFaults() {}
 
   static List<ChaosFault> all() {
     return List.of(
-        cut("cut-primary", "the tail's primary is cut off from everybody, 5 s", AWHILE, false),
+        cut("cut-primary", "the tail's primary is isolated, 5 s", FAULT_DURATION, false),
         cut(
             "cut-primary-14s",
-            "the tail's primary is cut off from everybody for longer than its lease, 14 s",
+            "the tail's primary is isolated for longer than its lease, 14 s",
             BEYOND_LEASE,
             false),
-        cut("cut-leader", "the leading master is cut off from everybody, 5 s", AWHILE, true),
+        cut("cut-leader", "the leading master is isolated, 5 s", FAULT_DURATION, true),
         mute(
             "mute-replica",
-            "a replica hears the primary, which hears nothing of it, 5 s",
-            AWHILE,
-            stage -> new Mute(stage.replica(), List.of(address(stage, stage.primary())))),
+            "packets from a replica to the primary are dropped, 5 s",
+            FAULT_DURATION,
+            context -> new Mute(context.replica(), List.of(address(context, context.primary())))),
         mute(
             "mute-primary",
             "what the primary sends to a replica is lost, 5 s",
-            AWHILE,
-            stage -> new Mute(stage.primary(), List.of(address(stage, stage.replica())))),
+            FAULT_DURATION,
+            context -> new Mute(context.primary(), List.of(address(context, context.replica())))),
         mute(
             "no-master",
-            "no master hears of the tail's primary, everybody else does, 14 s",
+            "packets from the tail's primary to the masters are dropped, 14 s",
             BEYOND_LEASE,
-            stage -> new Mute(stage.primary(), addresses(stage, stage.masters()))),
+            context -> new Mute(context.primary(), addresses(context, context.masters()))),
         mute(
             "no-client",
-            "no client hears of the tail's primary, the servers do, 5 s",
-            AWHILE,
-            stage -> new Mute(stage.primary(), List.of(stage.network().client()))),
+            "packets from the tail's primary to the clients are dropped, 5 s",
+            FAULT_DURATION,
+            context -> new Mute(context.primary(), List.of(context.network().client()))),
         mute(
             "deaf-leader",
-            "the leading master hears its followers, they hear nothing of it, 5 s",
-            AWHILE,
-            stage -> new Mute(stage.leader(), addresses(stage, stage.followers()))),
+            "packets from the leading master to its followers are dropped, 5 s",
+            FAULT_DURATION,
+            context -> new Mute(context.leader(), addresses(context, context.followers()))),
         filter(
             "reset",
             "connections from the primary to a replica are reset, 2 s",
             Duration.ofSeconds(2),
-            stage ->
+            context ->
                 List.of(
                     "-A",
                     "INPUT",
                     "-p",
                     "tcp",
                     "-s",
-                    address(stage, stage.primary()),
+                    address(context, context.primary()),
                     "-j",
                     "REJECT",
                     "--reject-with",
@@ -72,8 +72,8 @@ final class PartitionFaults {
         filter(
             "loss",
             "every fifth packet to the primary is lost, 5 s",
-            AWHILE,
-            stage ->
+            FAULT_DURATION,
+            context ->
                 List.of(
                     "-A",
                     "INPUT",
@@ -94,57 +94,58 @@ final class PartitionFaults {
             PartitionFaults::slow));
   }
 
-  private static String address(FaultContext stage, ServerProcess server) {
-    return stage.network().address(server.name());
+  private static String address(FaultContext context, ServerProcess server) {
+    return context.network().address(server.name());
   }
 
-  private static List<String> addresses(FaultContext stage, List<ServerProcess> servers) {
-    return servers.stream().map(each -> address(stage, each)).toList();
+  private static List<String> addresses(FaultContext context, List<ServerProcess> servers) {
+    return servers.stream().map(each -> address(context, each)).toList();
   }
 
-  private static ChaosFault cut(String name, String what, Duration time, boolean master) {
+  private static ChaosFault cut(String name, String description, Duration time, boolean master) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.NAMESPACES),
-        time.equals(AWHILE) ? Span.SHORT : Span.LONG,
-        stage -> {
-          ServerProcess server = master ? stage.leader() : stage.primary();
-          stage.say("cut off " + server.name());
-          stage.network().cut(server.name());
+        time.equals(FAULT_DURATION) ? Span.SHORT : Span.LONG,
+        context -> {
+          ServerProcess server = master ? context.leader() : context.primary();
+          context.log("cut off " + server.name());
+          context.network().cut(server.name());
           try {
-            stage.hold(time);
-            stage.healing();
+            context.hold(time);
+            context.startHealing();
           } finally {
-            stage.network().mend(server.name());
+            context.network().reconnect(server.name());
           }
         });
   }
 
-  /** Who is not heard by whom. */
-  private record Mute(ServerProcess server, List<String> by) {}
+  /** A server, and the addresses that its packets do not reach. */
+  private record Mute(ServerProcess server, List<String> unreachable) {}
 
-  private static ChaosFault mute(String name, String what, Duration time, Victim<Mute> choice) {
+  private static ChaosFault mute(
+      String name, String description, Duration time, Victim<Mute> choice) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.NAMESPACES),
         name.equals("mute-replica") ? Span.SHORT : Span.LONG,
-        stage -> {
-          Mute mute = choice.of(stage);
+        context -> {
+          Mute mute = choice.of(context);
           String server = mute.server().name();
           List<String> muted = new ArrayList<>();
           try {
-            for (String each : mute.by()) {
-              stage.say("blackhole route at " + server + " to " + each);
-              stage.network().mute(server, each);
+            for (String each : mute.unreachable()) {
+              context.log("blackhole route at " + server + " to " + each);
+              context.network().mute(server, each);
               muted.add(each);
             }
-            stage.hold(time);
-            stage.healing();
+            context.hold(time);
+            context.startHealing();
           } finally {
             for (String each : muted) {
-              stage.network().unmute(server, each);
+              context.network().unmute(server, each);
             }
           }
         });
@@ -152,39 +153,40 @@ final class PartitionFaults {
 
   private static ChaosFault filter(
       String name,
-      String what,
+      String description,
       Duration time,
       Victim<List<String>> rule,
       Victim<ServerProcess> victim) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.NAMESPACES, Requirement.PACKET_FILTER),
         name.equals("reset") ? Span.SHORT : Span.LONG,
-        stage -> {
-          List<String> chosen = rule.of(stage);
-          ServerProcess server = victim.of(stage);
-          stage.say("iptables " + String.join(" ", chosen) + " at " + server.name());
-          stage.network().filter(server.name(), chosen);
+        context -> {
+          List<String> chosen = rule.of(context);
+          ServerProcess server = victim.of(context);
+          context.log("iptables " + String.join(" ", chosen) + " at " + server.name());
+          context.network().filter(server.name(), chosen);
           try {
-            stage.hold(time);
-            stage.healing();
+            context.hold(time);
+            context.startHealing();
           } finally {
-            stage.network().unfilter(server.name());
+            context.network().unfilter(server.name());
           }
         });
   }
 
-  private static void slow(FaultContext stage) throws IOException, InterruptedException, TimedOut {
-    Namespaces network = stage.network();
-    String server = stage.primary().name();
-    stage.say("1 Mbit/s at " + server);
-    network.slow(server, "1mbit");
+  private static void slow(FaultContext context)
+      throws IOException, InterruptedException, TimedOut {
+    Namespaces network = context.network();
+    String server = context.primary().name();
+    context.log("1 Mbit/s at " + server);
+    network.throttle(server, "1mbit");
     try {
-      stage.hold(AWHILE);
-      stage.healing();
+      context.hold(FAULT_DURATION);
+      context.startHealing();
     } finally {
-      network.quicken(server);
+      network.unthrottle(server);
     }
   }
 }

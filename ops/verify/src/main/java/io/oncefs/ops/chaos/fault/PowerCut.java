@@ -10,10 +10,10 @@ final class PowerCut {
   private PowerCut() {}
 
   /**
-   * What they have not synced is gone, and so are they. They stand still first, so that no sync
-   * under way reports a success that it did not have.
+   * Kills the servers and discards their unsynced data. They are paused first, so that no sync in
+   * progress can falsely report success.
    */
-  static void off(FaultContext stage, List<ServerProcess> servers)
+  static void off(FaultContext context, List<ServerProcess> servers)
       throws IOException, InterruptedException {
     for (ServerProcess each : servers) {
       if (each.isAlive()) {
@@ -21,20 +21,20 @@ final class PowerCut {
       }
     }
     for (ServerProcess each : servers) {
-      stage.say("power off " + each.name());
-      stage.ground().images().forgetUnsynced(stage.cluster().data(each));
+      context.log("power off " + each.name());
+      context.testbed().images().discardUnsynced(context.cluster().data(each));
     }
     for (ServerProcess each : servers) {
       each.kill();
     }
   }
 
-  /** Starts them with what is on their disks. */
-  static void on(FaultContext stage, List<ServerProcess> servers)
+  /** Remounts the servers' disks and restarts them. */
+  static void on(FaultContext context, List<ServerProcess> servers)
       throws IOException, InterruptedException {
     for (ServerProcess each : servers) {
-      Path data = stage.cluster().data(each);
-      stage.ground().images().remount(each.name(), data);
+      Path data = context.cluster().data(each);
+      context.testbed().images().remount(each.name(), data);
       each.start();
     }
   }

@@ -34,7 +34,7 @@ final class ProcessFaults {
             "kill-follower",
             "kill -9 of another master",
             Span.LONG,
-            stage -> stage.followers().get(0),
+            context -> context.followers().get(0),
             DOWN),
         pause(
             "pause-primary",
@@ -107,93 +107,94 @@ final class ProcessFaults {
             "kill -9 of all chunkservers at once",
             Set.of(),
             Span.LONG,
-            stage -> killAll(stage, stage.chunkservers())),
+            context -> killAll(context, context.chunkservers())),
         new ChaosFault(
             "kill-everything",
             "kill -9 of all servers at once",
             Set.of(),
             Span.LONG,
-            stage -> killAll(stage, stage.cluster().all())),
+            context -> killAll(context, context.cluster().all())),
         new ChaosFault(
             "rolling-restart",
-            "each server in turn is asked to end and started again",
+            "each server in turn is stopped and restarted",
             Set.of(),
             Span.LONG,
-            ProcessFaults::roll));
+            ProcessFaults::rollingRestart));
   }
 
   private static ChaosFault kill(
-      String name, String what, Span span, Victim<ServerProcess> victim, Duration down) {
+      String name, String description, Span span, Victim<ServerProcess> victim, Duration down) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(),
         span,
-        stage -> {
-          ServerProcess server = victim.of(stage);
-          stage.say("kill -9 " + server.name());
+        context -> {
+          ServerProcess server = victim.of(context);
+          context.log("kill -9 " + server.name());
           server.kill();
-          stage.hold(down);
-          stage.healing();
+          context.hold(down);
+          context.startHealing();
           server.start();
         });
   }
 
   private static ChaosFault pause(
-      String name, String what, Span span, Victim<ServerProcess> victim, int seconds) {
+      String name, String description, Span span, Victim<ServerProcess> victim, int seconds) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(),
         span,
-        stage -> {
-          ServerProcess server = victim.of(stage);
-          stage.say("kill -STOP " + server.name() + ", -CONT after " + seconds + " s");
+        context -> {
+          ServerProcess server = victim.of(context);
+          context.log("kill -STOP " + server.name() + ", -CONT after " + seconds + " s");
           server.pause();
           try {
-            stage.hold(Duration.ofSeconds(seconds));
-            stage.healing();
+            context.hold(Duration.ofSeconds(seconds));
+            context.startHealing();
           } finally {
             server.resume();
           }
         });
   }
 
-  private static void loseQuorum(FaultContext stage)
+  private static void loseQuorum(FaultContext context)
       throws IOException, InterruptedException, TimedOut {
-    List<ServerProcess> two = List.of(stage.leader(), stage.followers().get(0));
-    for (ServerProcess each : two) {
-      stage.say("kill -9 " + each.name());
+    List<ServerProcess> majority = List.of(context.leader(), context.followers().get(0));
+    for (ServerProcess each : majority) {
+      context.log("kill -9 " + each.name());
       each.kill();
     }
-    stage.hold(Duration.ofSeconds(3));
-    stage.healing();
-    for (ServerProcess each : two) {
+    context.hold(Duration.ofSeconds(3));
+    context.startHealing();
+    for (ServerProcess each : majority) {
       each.start();
     }
   }
 
-  private static void killAll(FaultContext stage, List<ServerProcess> servers)
+  private static void killAll(FaultContext context, List<ServerProcess> servers)
       throws IOException, InterruptedException {
     for (ServerProcess each : servers) {
       each.pause();
     }
     for (ServerProcess each : servers) {
-      stage.say("kill -9 " + each.name());
+      context.log("kill -9 " + each.name());
       each.kill();
     }
-    stage.healing();
+    context.startHealing();
     for (ServerProcess each : servers) {
       each.start();
     }
   }
 
-  private static void roll(FaultContext stage) throws IOException, InterruptedException, TimedOut {
-    for (ServerProcess each : stage.cluster().all()) {
-      stage.say("restart " + each.name());
+  private static void rollingRestart(FaultContext context)
+      throws IOException, InterruptedException, TimedOut {
+    for (ServerProcess each : context.cluster().all()) {
+      context.log("restart " + each.name());
       each.close();
       each.start();
-      stage.cluster().awaitReady(each);
+      context.cluster().awaitReady(each);
     }
   }
 }

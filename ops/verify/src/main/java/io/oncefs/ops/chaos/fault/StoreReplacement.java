@@ -18,19 +18,18 @@ public final class StoreReplacement {
   private StoreReplacement() {}
 
   /**
-   * Starts a chunkserver that does not run.
+   * Starts a stopped chunkserver.
    *
-   * @return whether its store was made anew
+   * @return whether its store had to be replaced
    */
-  public static boolean startOrRemake(
-      ProcessCluster cluster, ServerProcess chunkserver, Consumer<String> say)
+  public static boolean startOrReplace(
+      ProcessCluster cluster, ServerProcess chunkserver, Consumer<String> log)
       throws IOException, InterruptedException {
     chunkserver.start();
     if (cluster.becomesReady(chunkserver, REFUSAL_LIMIT)) {
       return false;
     }
-    say.accept(
-        chunkserver.name() + " refuses: " + lastLine(chunkserver) + "; its store is made anew");
+    log.accept(chunkserver.name() + " refuses: " + lastLine(chunkserver) + "; replacing its store");
     cluster.reformat(chunkserver);
     chunkserver.start();
     return true;
@@ -38,6 +37,6 @@ public final class StoreReplacement {
 
   private static String lastLine(ServerProcess server) throws IOException {
     List<String> lines = Files.readAllLines(server.log());
-    return lines.isEmpty() ? "it said nothing" : lines.get(lines.size() - 1);
+    return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
   }
 }

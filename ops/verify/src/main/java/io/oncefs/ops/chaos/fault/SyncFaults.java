@@ -12,8 +12,8 @@ import java.util.Set;
 final class SyncFaults {
   private static final Duration FAILING = Duration.ofSeconds(3);
   private static final Duration SLOW = Duration.ofSeconds(5);
-  private static final Duration A_LITTLE = Duration.ofMillis(100);
-  private static final Duration MUCH = Duration.ofMillis(500);
+  private static final Duration SHORT_DELAY = Duration.ofMillis(100);
+  private static final Duration LONG_DELAY = Duration.ofMillis(500);
   private static final Duration STUCK = Duration.ofSeconds(8);
 
   private SyncFaults() {}
@@ -22,9 +22,9 @@ final class SyncFaults {
     return List.of(
         failing(
             "sync-error",
-            "every sync of the tail's primary fails, 3 s, then it loses power; ends it",
+            "every sync of the tail's primary fails, 3 s, then it loses power",
             Span.SHORT,
-            stage -> List.of(stage.primary())),
+            context -> List.of(context.primary())),
         failing(
             "sync-errors",
             "every sync of all chunkservers fails, 3 s, then they lose power",
@@ -34,86 +34,89 @@ final class SyncFaults {
             "sync-error-leader",
             "every sync of the leading master fails, 3 s, then it loses power",
             Span.LONG,
-            stage -> List.of(stage.leader())),
+            context -> List.of(context.leader())),
         slow(
             "slow-disk",
             "every sync of the tail's primary takes 100 ms longer, 5 s",
-            A_LITTLE,
+            SHORT_DELAY,
             FaultContext::primary),
         slow(
             "very-slow-disk",
             "every sync of the tail's primary takes 500 ms longer, 5 s",
-            MUCH,
+            LONG_DELAY,
             FaultContext::primary),
         slow(
             "slow-disk-replica",
             "every sync of another replica takes 500 ms longer, 5 s",
-            MUCH,
+            LONG_DELAY,
             FaultContext::replica),
         slow(
             "slow-disk-leader",
             "every sync of the leading master takes 500 ms longer, 5 s",
-            MUCH,
+            LONG_DELAY,
             FaultContext::leader),
         slow(
             "stuck-disk",
-            "the syncs of the tail's primary return after 8 s; its processor and network are well",
+            "the syncs of the tail's primary return after 8 s; its CPU and network are healthy",
             STUCK,
             FaultContext::primary),
         slow(
             "stuck-disk-leader",
-            "the syncs of the leading master return after 8 s; its processor and network are well",
+            "the syncs of the leading master return after 8 s; its CPU and network are healthy",
             STUCK,
             FaultContext::leader));
   }
 
-  /** What a failed sync had to make durable is gone after the power cut, so it must not count. */
+  /**
+   * Ends with a power cut, which loses the data of the failed syncs. None of it may have been
+   * acknowledged.
+   */
   private static ChaosFault failing(
-      String name, String what, Span span, Victim<List<ServerProcess>> victims) {
+      String name, String description, Span span, Victim<List<ServerProcess>> victims) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.SYNCS, Requirement.IMAGES, Requirement.POWER),
         span,
-        stage -> {
-          SyncFaultSwitch disks = stage.ground().disks();
-          List<ServerProcess> servers = victims.of(stage);
+        context -> {
+          SyncFaultSwitch disks = context.testbed().disks();
+          List<ServerProcess> servers = victims.of(context);
           try {
             for (ServerProcess each : servers) {
-              stage.say("syncs of " + each.name() + " fail");
+              context.log("syncs of " + each.name() + " fail");
               disks.fail(each.name());
             }
-            stage.hold(FAILING);
+            context.hold(FAILING);
             for (ServerProcess each : servers) {
-              stage.say(each.name() + (each.isAlive() ? " goes on" : " has ended"));
+              context.log(each.name() + (each.isAlive() ? " is still running" : " has exited"));
             }
-            PowerCut.off(stage, servers);
+            PowerCut.off(context, servers);
           } finally {
             for (ServerProcess each : servers) {
               disks.restore(each.name());
             }
           }
-          stage.healing();
-          PowerCut.on(stage, servers);
+          context.startHealing();
+          PowerCut.on(context, servers);
         });
   }
 
   private static ChaosFault slow(
-      String name, String what, Duration more, Victim<ServerProcess> victim) {
+      String name, String description, Duration delay, Victim<ServerProcess> victim) {
     return new ChaosFault(
         name,
-        what,
+        description,
         Set.of(Requirement.SYNCS),
         Span.LONG,
-        stage -> {
-          String server = victim.of(stage).name();
-          stage.say("each sync of " + server + " takes " + more.toMillis() + " ms longer");
-          stage.ground().disks().delay(server, more);
+        context -> {
+          String server = victim.of(context).name();
+          context.log("each sync of " + server + " takes " + delay.toMillis() + " ms longer");
+          context.testbed().disks().delay(server, delay);
           try {
-            stage.hold(SLOW);
-            stage.healing();
+            context.hold(SLOW);
+            context.startHealing();
           } finally {
-            stage.ground().disks().restore(server);
+            context.testbed().disks().restore(server);
           }
         });
   }

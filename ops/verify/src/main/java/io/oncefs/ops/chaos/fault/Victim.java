@@ -5,5 +5,5 @@ import java.io.IOException;
 
 /** Selects the server that a fault hits, by its role at that moment. */
 interface Victim<T> {
-  T of(FaultContext stage) throws IOException, InterruptedException, TimedOut;
+  T of(FaultContext context) throws IOException, InterruptedException, TimedOut;
 }

@@ -19,7 +19,7 @@ final class BankAuditor implements Client {
 
   private static final Logger LOG = LoggerFactory.getLogger(BankAuditor.class);
 
-  private static final Duration BETWEEN = Duration.ofMillis(200);
+  private static final Duration INTERVAL = Duration.ofMillis(200);
 
   private final LoadContext context;
   private final List<BankTeller> tellers;
@@ -46,7 +46,7 @@ final class BankAuditor implements Client {
   }
 
   @Override
-  public void live() throws IOException {
+  public void runSession() throws IOException {
     try (OnceFs fs = context.connect()) {
       while (!done) {
         long invoked = context.now();
@@ -59,11 +59,11 @@ final class BankAuditor implements Client {
         audit(fs, 1);
         progressNanos = invoked;
         done = last;
-        context.pause(BETWEEN);
+        context.pause(INTERVAL);
       }
       LOG.info("the transfers of each teller, in both files once: {}", Arrays.toString(seen[0]));
     } catch (Unavailable timedOut) {
-      context.pause(BETWEEN);
+      context.pause(INTERVAL);
     }
   }
 

@@ -24,7 +24,7 @@ final class BankTeller implements Client {
   /** A record is the number of the teller and the sequence of the transfer. */
   static final int RECORD_BYTES = 2 * Long.BYTES;
 
-  private static final Duration BETWEEN = Duration.ofMillis(300);
+  private static final Duration INTERVAL = Duration.ofMillis(300);
 
   private final LoadContext context;
   private final int number;
@@ -50,7 +50,7 @@ final class BankTeller implements Client {
   }
 
   @Override
-  public void live() throws IOException {
+  public void runSession() throws IOException {
     try (OnceFs fs = context.connect()) {
       boolean alive = true;
       while (alive && !context.isStopping()) {
@@ -61,12 +61,12 @@ final class BankTeller implements Client {
           acknowledged = sequence;
           progressNanos = invoked;
         }
-        context.pause(BETWEEN);
+        context.pause(INTERVAL);
       }
     } catch (DeadlineExceeded | OutcomeUnknown | Unavailable | TransactionAborted interrupted) {
       // A delayed begin of an earlier life can fence this one. The run still fails if the teller
       // makes no progress after the fault has ended.
-      context.pause(BETWEEN);
+      context.pause(INTERVAL);
     }
   }
 

@@ -4,23 +4,23 @@ import java.io.IOException;
 
 /** One client of the load. */
 interface Client {
-  /** For people. */
+  /** Returns the name for reports. */
   String name();
 
   /**
-   * Connects, works until the load ends or its own time is up, and leaves, with or without a
-   * goodbye. It is called again and again, each time as after a restart.
+   * Connects, works until the load or this session ends, and disconnects, cleanly or not. It is
+   * called repeatedly, and each call acts as a restart of the client.
    */
-  void live() throws IOException;
+  void runSession() throws IOException;
 
-  /** Whether everything it asked for has its outcome. */
+  /** Whether the outcome of every operation is known. */
   default boolean isDone() {
     return true;
   }
 
-  /** After the last life: what has no outcome is noted as unknown. */
-  default void bury() {}
+  /** Records all unresolved operations as unknown. Called after the last session. */
+  default void recordUnresolved() {}
 
-  /** When the newest of its operations that succeeded was asked for. */
+  /** Returns the start time of the latest successful operation. */
   long progressNanos();
 }

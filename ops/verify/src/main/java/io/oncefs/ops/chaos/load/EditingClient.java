@@ -28,7 +28,7 @@ import java.util.TreeMap;
 final class EditingClient implements Client {
   private static final String DIRECTORY = "/chaos/edits";
   private static final FileSettings SETTINGS = new FileSettings(0, 0, Limits.CHUNK_BYTES_MIN);
-  private static final Duration BETWEEN = Duration.ofMillis(100);
+  private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final int STEPS_PER_LIFE = 100;
   private static final int FILES_MIN = 3;
   private static final int FILES_MAX = 6;
@@ -56,7 +56,7 @@ final class EditingClient implements Client {
   }
 
   @Override
-  public void live() throws IOException {
+  public void runSession() throws IOException {
     lives++;
     files.clear();
     snapshotFiles.clear();
@@ -66,13 +66,13 @@ final class EditingClient implements Client {
         long invoked = context.now();
         step(fs);
         progressNanos = invoked;
-        context.pause(BETWEEN);
+        context.pause(INTERVAL);
       }
       compareAll(fs, files);
       compareAll(fs, snapshotFiles);
     } catch (DeadlineExceeded | OutcomeUnknown | Unavailable timedOut) {
       // The run still fails if this client makes no progress after the fault has ended.
-      context.pause(BETWEEN);
+      context.pause(INTERVAL);
     }
   }
 

@@ -10,20 +10,23 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
-/** Reads what a file has grown by, again and again, and remembers what all of it looked like. */
+/**
+ * Repeatedly reads the new bytes of a file, and records the length and checksum of the prefix that
+ * it has seen.
+ */
 final class GrowthReader implements Client {
-  private static final Duration BETWEEN = Duration.ofMillis(25);
-  private static final int LIFE = 400;
+  private static final Duration INTERVAL = Duration.ofMillis(25);
+  private static final int OPERATIONS_PER_SESSION = 400;
   private static final int STEP_BYTES = 4 << 20;
 
-  private final LoadContext desk;
+  private final LoadContext context;
   private final String path;
   private final AtomicLong progress = new AtomicLong();
   private final CRC32C crc = new CRC32C();
   private long position;
 
-  GrowthReader(LoadContext desk, String path) {
-    this.desk = desk;
+  GrowthReader(LoadContext context, String path) {
+    this.context = context;
     this.path = path;
   }
 
@@ -33,18 +36,19 @@ final class GrowthReader implements Client {
   }
 
   @Override
-  public void live() throws IOException {
-    try (OnceFs fs = desk.connect();
+  public void runSession() throws IOException {
+    try (OnceFs fs = context.connect();
         SeekableByteChannel channel = fs.channel(path)) {
-      for (int i = 0; i < LIFE && !desk.isStopping(); i++) {
-        long invoked = desk.now();
+      for (int i = 0; i < OPERATIONS_PER_SESSION && !context.isStopping(); i++) {
+        long invoked = context.now();
         long size = channel.size();
         while (position < size) {
           read(channel, (int) Math.min(size - position, STEP_BYTES));
         }
-        desk.read(
-            new Observation(path, invoked, desk.now(), position, (int) crc.getValue()), progress);
-        desk.pause(BETWEEN);
+        context.read(
+            new Observation(path, invoked, context.now(), position, (int) crc.getValue()),
+            progress);
+        context.pause(INTERVAL);
       }
     }
   }

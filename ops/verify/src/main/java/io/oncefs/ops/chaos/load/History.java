@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that clients asked and were told, and what was done to the cluster, as it happened: in
- * memory for the checker, and one JSON object a line in a file for people. For any number of
- * threads.
+ * Records the clients' operations and the injected faults, in memory for the checker and as JSON
+ * lines in a file. Thread-safe.
  */
 public final class History implements AutoCloseable {
   private final ObjectMapper json = new ObjectMapper();
@@ -27,12 +26,12 @@ public final class History implements AutoCloseable {
   private final List<String> errors = new ArrayList<>();
   private boolean closed;
 
-  /** Written from now on. */
+  /** Creates a history that writes to the file. */
   public History(Path file) throws IOException {
     this.out = Files.newBufferedWriter(file, UTF_8);
   }
 
-  /** An append has its outcome, or never will. */
+  /** Records an append whose outcome is known or will never be. */
   synchronized void append(Attempt attempt) throws IOException {
     attempts.add(attempt);
     Map<String, Object> line = line("append", attempt.file());
@@ -46,7 +45,7 @@ public final class History implements AutoCloseable {
     write(line);
   }
 
-  /** A reader has seen the file up to here. */
+  /** Records the prefix that a reader has seen. */
   synchronized void read(Observation read) throws IOException {
     reads.add(read);
     Map<String, Object> line = line("read", read.file());
@@ -57,12 +56,12 @@ public final class History implements AutoCloseable {
     write(line);
   }
 
-  /** A client got an error that no fault here should have caused. */
-  synchronized void error(long nanos, String who, String what) {
-    errors.add(who + ": " + what);
-    Map<String, Object> line = line("error", who);
+  /** Records an error that no fault should have caused. */
+  synchronized void error(long nanos, String client, String message) {
+    errors.add(client + ": " + message);
+    Map<String, Object> line = line("error", client);
     line.put("at", nanos);
-    line.put("what", what);
+    line.put("what", message);
     try {
       write(line);
     } catch (IOException unwritable) {
@@ -70,18 +69,18 @@ public final class History implements AutoCloseable {
     }
   }
 
-  /** Something was done to the cluster. */
-  public synchronized void event(long nanos, String fault, String what) throws IOException {
+  /** Records a step of a fault. */
+  public synchronized void event(long nanos, String fault, String message) throws IOException {
     Map<String, Object> line = line("event", fault);
     line.put("at", nanos);
-    line.put("what", what);
+    line.put("what", message);
     write(line);
   }
 
-  private static Map<String, Object> line(String kind, String about) {
+  private static Map<String, Object> line(String kind, String subject) {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("kind", kind);
-    line.put("about", about);
+    line.put("about", subject);
     return line;
   }
 
@@ -92,22 +91,22 @@ public final class History implements AutoCloseable {
     }
   }
 
-  /** Of one file. */
+  /** Returns the appends to one file. */
   public synchronized List<Attempt> attempts(String file) {
     return attempts.stream().filter(each -> each.file().equals(file)).toList();
   }
 
-  /** Of one file. */
+  /** Returns the reads of one file. */
   public synchronized List<Observation> reads(String file) {
     return reads.stream().filter(each -> each.file().equals(file)).toList();
   }
 
-  /** How many appends were acknowledged so far. */
+  /** Returns the number of acknowledged appends so far. */
   public synchronized long acknowledged() {
     return attempts.stream().filter(each -> each.outcome() == Attempt.Outcome.ACKNOWLEDGED).count();
   }
 
-  /** What clients were told that they should not have been. */
+  /** Returns the unexpected errors that clients received. */
   public synchronized List<String> errors() {
     return List.copyOf(errors);
   }

@@ -12,29 +12,29 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All clients, each on a thread of its own, living until the load ends. */
+/** Runs all clients of a chaos run, each on its own thread. */
 public final class Load {
-  private static final Duration AFTER_A_FAILURE = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final long CHUNK_BYTES = 4 << 20;
   private static final int SIZE = 512;
-  private static final Duration BETWEEN_SINGLE = Duration.ofMillis(60);
+  private static final Duration SINGLE_INTERVAL = Duration.ofMillis(60);
 
-  /** Chunkservers store units from 256 KiB on in another way than smaller ones. */
+  /** Chunkservers store units of 256 KiB or more through a different path. */
   private static final int LARGE_SIZE = 300_000;
 
-  private static final Duration BETWEEN_LARGE = Duration.ofSeconds(3);
-  private static final int FAREWELLS_MAX = 3;
+  private static final Duration LARGE_INTERVAL = Duration.ofSeconds(3);
+  private static final int EXTRA_SESSIONS_MAX = 3;
 
   private final Clock clock;
-  private final LoadContext desk;
+  private final LoadContext context;
   private final List<String> files;
   private final List<Client> clients = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 
   /**
-   * Makes the files; nobody writes yet.
+   * Creates the files and the clients, but does not start them.
    *
-   * @param between two appends of one writer
+   * @param interval the time between two appends of one writer
    */
   public Load(
       String masters,
@@ -42,12 +42,12 @@ public final class Load {
       History history,
       LongestWaits waits,
       List<String> files,
-      Duration between)
+      Duration interval)
       throws IOException {
     this.clock = clock;
-    this.desk = new LoadContext(masters, clock, history, waits);
+    this.context = new LoadContext(masters, clock, history, waits);
     this.files = List.copyOf(files);
-    try (OnceFs fs = desk.connect()) {
+    try (OnceFs fs = context.connect()) {
       for (String each : files) {
         fs.create(each, new FileSettings(0, 0, CHUNK_BYTES));
       }
@@ -57,19 +57,23 @@ public final class Load {
     }
     int writer = 0;
     for (String file : files) {
-      for (Duration life : List.of(Duration.ZERO, Duration.ofSeconds(7), Duration.ofSeconds(17))) {
-        clients.add(new NamedWriter(desk, file, ++writer, SIZE, new Pace(between, life)));
+      for (Duration sessionLength :
+          List.of(Duration.ZERO, Duration.ofSeconds(7), Duration.ofSeconds(17))) {
+        clients.add(
+            new NamedWriter(context, file, ++writer, SIZE, new Pace(interval, sessionLength)));
       }
       clients.add(
-          new OneByOneWriter(desk, file, ++writer, SIZE / 2, isConditional(file), BETWEEN_SINGLE));
-      clients.add(new GrowthReader(desk, file));
+          new OneByOneWriter(
+              context, file, ++writer, SIZE / 2, isConditional(file), SINGLE_INTERVAL));
+      clients.add(new GrowthReader(context, file));
     }
-    clients.add(new OneByOneWriter(desk, files.get(0), ++writer, LARGE_SIZE, false, BETWEEN_LARGE));
-    clients.add(new NamespaceClient(desk));
-    clients.add(new EditingClient(desk));
-    List<BankTeller> tellers = List.of(new BankTeller(desk, 0), new BankTeller(desk, 1));
+    clients.add(
+        new OneByOneWriter(context, files.get(0), ++writer, LARGE_SIZE, false, LARGE_INTERVAL));
+    clients.add(new NamespaceClient(context));
+    clients.add(new EditingClient(context));
+    List<BankTeller> tellers = List.of(new BankTeller(context, 0), new BankTeller(context, 1));
     clients.addAll(tellers);
-    clients.add(new BankAuditor(desk, tellers));
+    clients.add(new BankAuditor(context, tellers));
   }
 
   private boolean isConditional(String file) {
@@ -80,7 +84,7 @@ public final class Load {
     return files;
   }
 
-  /** All begin. */
+  /** Starts all clients. */
   public void start() {
     for (Client each : clients) {
       threads.add(Threads.start(each.name(), () -> run(each)));
@@ -88,45 +92,45 @@ public final class Load {
   }
 
   private void run(Client client) {
-    int farewells = 0;
-    while (!desk.isStopping() || (!client.isDone() && farewells++ < FAREWELLS_MAX)) {
+    int extraSessions = 0;
+    while (!context.isStopping() || (!client.isDone() && extraSessions++ < EXTRA_SESSIONS_MAX)) {
       try {
-        client.live();
+        client.runSession();
       } catch (IOException | RuntimeException failed) {
-        desk.error(client.name(), failed);
-        desk.pause(AFTER_A_FAILURE);
+        context.error(client.name(), failed);
+        context.pause(RETRY_DELAY);
       }
     }
   }
 
-  /** Keeps the clients from beginning their next operation, or lets them go on. */
+  /** Suspends the clients before their next operation, or resumes them. */
   public void suspend(boolean suspended) {
-    desk.suspend(suspended);
+    context.suspend(suspended);
   }
 
-  /** Waits until every client has succeeded with something it asked for after this call. */
+  /** Waits until every client has completed an operation that began after this call. */
   public void awaitProgress(Duration limit) throws TimedOut, InterruptedException {
     long since = clock.nanos();
     for (Client each : clients) {
-      Await.until(each.name() + " to get on", limit, () -> each.progressNanos() - since > 0);
+      Await.until(each.name() + " to make progress", limit, () -> each.progressNanos() - since > 0);
     }
   }
 
   /**
-   * Everybody finishes what is under way and leaves. Who cannot, because what it waits for will
-   * never come, is left behind.
+   * Lets the clients finish their operations and stops them. A client that does not finish in time
+   * is reported as an error.
    *
-   * @param limit for all of them together
+   * @param limit the total time for all clients
    */
-  public void end(Duration limit) throws InterruptedException {
-    desk.stop();
+  public void stop(Duration limit) throws InterruptedException {
+    context.stop();
     long deadline = clock.nanos() + limit.toNanos();
     for (Thread each : threads) {
       each.join(Math.max(1, (deadline - clock.nanos()) / 1_000_000));
       if (each.isAlive()) {
-        desk.error(each.getName(), new IllegalStateException("did not end within " + limit));
+        context.error(each.getName(), new IllegalStateException("did not end within " + limit));
       }
     }
-    clients.forEach(Client::bury);
+    clients.forEach(Client::recordUnresolved);
   }
 }

@@ -35,11 +35,11 @@ final class LoadContext {
     return clock.nanos();
   }
 
-  /** Notes that an append has its outcome. */
-  void append(Attempt attempt, long askedNanos, AtomicLong progress) {
+  /** Records a completed append. */
+  void append(Attempt attempt, long startNanos, AtomicLong progress) {
     if (attempt.outcome() != Attempt.Outcome.UNKNOWN) {
-      waits.took(Kind.APPEND, askedNanos, attempt.completed());
-      progress.accumulateAndGet(askedNanos, Math::max);
+      waits.record(Kind.APPEND, startNanos, attempt.completed());
+      progress.accumulateAndGet(startNanos, Math::max);
     }
     try {
       history.append(attempt);
@@ -48,7 +48,7 @@ final class LoadContext {
     }
   }
 
-  /** An append whose outcome nobody will know. */
+  /** Records an append whose outcome will stay unknown. */
   void unknown(String file, NumberedRecord record, long invoked, AtomicLong progress) {
     append(
         new Attempt(file, record, invoked, Long.MAX_VALUE, Attempt.Outcome.UNKNOWN, -1),
@@ -57,7 +57,7 @@ final class LoadContext {
   }
 
   void read(Observation read, AtomicLong progress) {
-    waits.took(Kind.READ, read.invoked(), read.completed());
+    waits.record(Kind.READ, read.invoked(), read.completed());
     progress.accumulateAndGet(read.invoked(), Math::max);
     try {
       history.read(read);
@@ -67,12 +67,12 @@ final class LoadContext {
   }
 
   void changed(long invoked, AtomicLong progress) {
-    waits.took(Kind.METADATA, invoked, now());
+    waits.record(Kind.METADATA, invoked, now());
     progress.accumulateAndGet(invoked, Math::max);
   }
 
-  void error(String who, Throwable what) {
-    history.error(now(), who, what.getClass().getSimpleName() + ": " + what.getMessage());
+  void error(String client, Throwable cause) {
+    history.error(now(), client, cause.getClass().getSimpleName() + ": " + cause.getMessage());
   }
 
   void stop() {
@@ -87,7 +87,7 @@ final class LoadContext {
     this.suspended = suspended;
   }
 
-  /** Waits a little between two operations, and for as long as the load is suspended. */
+  /** Waits between two operations, and for as long as the load is suspended. */
   void pause(Duration time) {
     try {
       do {

@@ -13,30 +13,30 @@ public final class LongestWaits {
   private final Longest phase = new Longest();
   private final Longest whole = new Longest();
 
-  /** What was waited for. */
+  /** The kind of operation. */
   public enum Kind {
     APPEND,
     READ,
     METADATA
   }
 
-  /** An operation is over, with whatever outcome. */
-  void took(Kind kind, long invokedNanos, long nowNanos) {
-    phase.took(kind, invokedNanos, nowNanos);
-    whole.took(kind, invokedNanos, nowNanos);
+  /** Records a completed operation, whatever its outcome. */
+  void record(Kind kind, long invokedNanos, long nowNanos) {
+    phase.record(kind, invokedNanos, nowNanos);
+    whole.record(kind, invokedNanos, nowNanos);
   }
 
-  /** The longest of the phase that ends; the next one counts from now. */
+  /** Returns the longest operations of the current phase, and starts the next phase. */
   public Map<Kind, Duration> restart(long nowNanos) {
     return phase.restart(nowNanos);
   }
 
-  /** The longest of the fault that ends; the next one counts from now. */
+  /** Returns the longest operations of the whole fault, and starts over. */
   public Map<Kind, Duration> restartWhole(long nowNanos) {
     return whole.restart(nowNanos);
   }
 
-  /** Since one moment. */
+  /** The longest operation of each kind since a given time. */
   private static final class Longest {
     private final Map<Kind, AtomicLong> longest = new EnumMap<>(Kind.class);
     private volatile long sinceNanos;
@@ -47,7 +47,7 @@ public final class LongestWaits {
       }
     }
 
-    void took(Kind kind, long invokedNanos, long nowNanos) {
+    void record(Kind kind, long invokedNanos, long nowNanos) {
       long counted = nowNanos - Math.max(invokedNanos, sinceNanos);
       longest.getOrDefault(kind, new AtomicLong()).accumulateAndGet(counted, Math::max);
     }

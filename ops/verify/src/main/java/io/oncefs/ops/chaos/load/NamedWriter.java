@@ -15,32 +15,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A writer with a name. It ends now and then in the middle of its appends, as if its process had
- * been killed; the next incarnation appends all that was not acknowledged again, under the same
- * numbers, and has to hear the original offsets.
+ * A named writer that periodically stops with appends in flight, as if it had been killed. Its next
+ * session resends all unacknowledged appends with the same sequence numbers, and must receive their
+ * original offsets.
  */
 final class NamedWriter implements Client {
   private static final long WINDOW_BYTES = 256 << 10;
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration MAX_BLOCK = Duration.ofMinutes(3);
 
-  private final LoadContext desk;
+  private final LoadContext context;
   private final String path;
   private final int writer;
   private final int size;
   private final Pace pace;
   private final AtomicLong progress = new AtomicLong();
-  private final ConcurrentSkipListMap<Long, Long> firstAsked = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, Long> unacknowledged = new ConcurrentSkipListMap<>();
   private long next = 1;
 
   /**
-   * How fast, and how long an incarnation lives.
+   * The writer's timing.
    *
-   * @param life 0 for ever
+   * @param sessionLength how long a session lasts, or zero for no limit
    */
-  record Pace(Duration between, Duration life) {}
+  record Pace(Duration interval, Duration sessionLength) {}
 
-  NamedWriter(LoadContext desk, String path, int writer, int size, Pace pace) {
-    this.desk = desk;
+  NamedWriter(LoadContext context, String path, int writer, int size, Pace pace) {
+    this.context = context;
     this.path = path;
     this.writer = writer;
     this.size = size;
@@ -53,59 +53,62 @@ final class NamedWriter implements Client {
   }
 
   @Override
-  public void live() throws IOException {
+  public void runSession() throws IOException {
     AtomicBoolean broken = new AtomicBoolean();
-    try (OnceFs fs = desk.connect()) {
+    try (OnceFs fs = context.connect()) {
       Appender appender =
           fs.appender(path)
               .writer("chaos-" + writer)
               .maxUnacked(WINDOW_BYTES)
-              .maxBlock(PATIENCE)
+              .maxBlock(MAX_BLOCK)
               .open();
-      for (long number : firstAsked.keySet()) {
+      for (long number : unacknowledged.keySet()) {
         send(appender, number, broken);
       }
-      long end = pace.life().isZero() ? Long.MAX_VALUE : desk.now() + pace.life().toNanos();
-      while (!desk.isStopping() && !broken.get() && desk.now() < end) {
+      long end =
+          pace.sessionLength().isZero()
+              ? Long.MAX_VALUE
+              : context.now() + pace.sessionLength().toNanos();
+      while (!context.isStopping() && !broken.get() && context.now() < end) {
         send(appender, next++, broken);
-        desk.pause(pace.between());
+        context.pause(pace.interval());
       }
-      if (desk.isStopping() && !broken.get()) {
+      if (context.isStopping() && !broken.get()) {
         appender.flush();
       }
-      // What is under way now fails, because the client is closed: that is no error.
+      // Closing the client fails the appends in flight, which is expected.
       broken.set(true);
     }
   }
 
   private void send(Appender appender, long number, AtomicBoolean broken) throws OnceFsException {
-    long now = desk.now();
-    firstAsked.putIfAbsent(number, now);
+    long now = context.now();
+    unacknowledged.putIfAbsent(number, now);
     NumberedRecord record = new NumberedRecord(writer, number, size);
     CompletableFuture<Void> unused =
         appender
             .appendAsync(number, record.bytes())
-            .handle((result, failure) -> note(record, now, result, failure, broken));
+            .handle((result, failure) -> onCompleted(record, now, result, failure, broken));
   }
 
-  private @Nullable Void note(
+  private @Nullable Void onCompleted(
       NumberedRecord record,
-      long asked,
+      long startNanos,
       @Nullable AppendResult result,
       @Nullable Throwable failure,
       AtomicBoolean broken) {
     if (result == null) {
       if (failure != null && !broken.getAndSet(true)) {
-        desk.error(name(), failure);
+        context.error(name(), failure);
       }
       return null;
     }
-    Long invoked = firstAsked.remove(record.number());
+    Long invoked = unacknowledged.remove(record.number());
     if (invoked != null) {
-      desk.append(
+      context.append(
           new Attempt(
-              path, record, invoked, desk.now(), Attempt.Outcome.ACKNOWLEDGED, result.offset()),
-          asked,
+              path, record, invoked, context.now(), Attempt.Outcome.ACKNOWLEDGED, result.offset()),
+          startNanos,
           progress);
     }
     return null;
@@ -113,15 +116,15 @@ final class NamedWriter implements Client {
 
   @Override
   public boolean isDone() {
-    return firstAsked.isEmpty();
+    return unacknowledged.isEmpty();
   }
 
   @Override
-  public void bury() {
-    firstAsked.forEach(
+  public void recordUnresolved() {
+    unacknowledged.forEach(
         (number, invoked) ->
-            desk.unknown(path, new NumberedRecord(writer, number, size), invoked, progress));
-    firstAsked.clear();
+            context.unknown(path, new NumberedRecord(writer, number, size), invoked, progress));
+    unacknowledged.clear();
   }
 
   @Override

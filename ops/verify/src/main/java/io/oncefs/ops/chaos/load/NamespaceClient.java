@@ -8,18 +8,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Creates, finds, renames and deletes files, and looks whether each has happened. */
+/** Creates, renames and deletes files, and checks the effect of each change. */
 final class NamespaceClient implements Client {
-  private static final Duration BETWEEN = Duration.ofMillis(50);
-  private static final int LIFE = 200;
+  private static final Duration INTERVAL = Duration.ofMillis(50);
+  private static final int OPERATIONS_PER_SESSION = 200;
   private static final String DIRECTORY = "/chaos/names";
 
-  private final LoadContext desk;
+  private final LoadContext context;
   private final AtomicLong progress = new AtomicLong();
   private long next = 1;
 
-  NamespaceClient(LoadContext desk) {
-    this.desk = desk;
+  NamespaceClient(LoadContext context) {
+    this.context = context;
   }
 
   @Override
@@ -28,12 +28,12 @@ final class NamespaceClient implements Client {
   }
 
   @Override
-  public void live() throws IOException {
-    try (OnceFs fs = desk.connect()) {
+  public void runSession() throws IOException {
+    try (OnceFs fs = context.connect()) {
       fs.mkdirs(DIRECTORY);
-      for (int i = 0; i < LIFE && !desk.isStopping(); i++) {
+      for (int i = 0; i < OPERATIONS_PER_SESSION && !context.isStopping(); i++) {
         change(fs, DIRECTORY + "/" + next++);
-        desk.pause(BETWEEN);
+        context.pause(INTERVAL);
       }
     }
   }
@@ -44,27 +44,28 @@ final class NamespaceClient implements Client {
     timed(() -> fs.rename(path, moved));
     timed(
         () -> {
-          expect(!fs.exists(path), path + " is there after its rename");
-          expect(fs.exists(moved), moved + " is not there after the rename to it");
+          expect(!fs.exists(path), path + " still exists after its rename");
+          expect(fs.exists(moved), moved + " does not exist after the rename");
         });
     timed(() -> fs.delete(moved, false));
-    timed(() -> expect(!fs.exists(moved), moved + " is there after it was deleted"));
+    timed(() -> expect(!fs.exists(moved), moved + " still exists after its deletion"));
   }
 
   private void timed(Change change) throws OnceFsException {
-    long invoked = desk.now();
+    long invoked = context.now();
     try {
-      change.make();
-    } catch (AlreadyExists | NotFound wrong) {
-      // Its retries carry the id of the first request: they may not meet what that one has done.
-      desk.error(name(), wrong);
+      change.run();
+    } catch (AlreadyExists | NotFound unexpected) {
+      // Retries carry the original request id, so they must not conflict with their own first
+      // attempt.
+      context.error(name(), unexpected);
     }
-    desk.changed(invoked, progress);
+    context.changed(invoked, progress);
   }
 
-  private void expect(boolean holds, String otherwise) {
+  private void expect(boolean holds, String message) {
     if (!holds) {
-      desk.error(name(), new IllegalStateException(otherwise));
+      context.error(name(), new IllegalStateException(message));
     }
   }
 
@@ -73,8 +74,8 @@ final class NamespaceClient implements Client {
     return progress.get();
   }
 
-  /** One operation. */
+  /** One timed operation. */
   private interface Change {
-    void make() throws OnceFsException;
+    void run() throws OnceFsException;
   }
 }

@@ -15,33 +15,37 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A writer that waits for each append before it makes the next: without a name, through the
- * client's shared appender, or with one and on the condition that nobody has appended since it
- * looked.
+ * A writer with one append in flight. It either uses the client's shared appender, or is a named
+ * writer whose appends are conditional on the file length that it just read.
  */
 final class OneByOneWriter implements Client {
-  private static final int LIFE = 400;
+  private static final int OPERATIONS_PER_SESSION = 400;
 
-  private final LoadContext desk;
+  private final LoadContext context;
   private final String path;
   private final int writer;
   private final int size;
   private final boolean conditional;
-  private final Duration between;
+  private final Duration interval;
   private final AtomicLong progress = new AtomicLong();
   private long next = 1;
 
   /**
-   * @param between two appends
+   * @param interval the time between two appends
    */
   OneByOneWriter(
-      LoadContext desk, String path, int writer, int size, boolean conditional, Duration between) {
-    this.desk = desk;
+      LoadContext context,
+      String path,
+      int writer,
+      int size,
+      boolean conditional,
+      Duration interval) {
+    this.context = context;
     this.path = path;
     this.writer = writer;
     this.size = size;
     this.conditional = conditional;
-    this.between = between;
+    this.interval = interval;
   }
 
   @Override
@@ -50,45 +54,48 @@ final class OneByOneWriter implements Client {
   }
 
   @Override
-  public void live() throws IOException {
-    try (OnceFs fs = desk.connect()) {
+  public void runSession() throws IOException {
+    try (OnceFs fs = context.connect()) {
       if (conditional) {
         try (Appender appender = fs.appender(path).writer(name()).open()) {
-          work(
+          appendRecords(
               () -> fs.length(path),
               (bytes, length) -> appender.append(bytes, AppendCondition.ifLength(length)));
         }
       } else {
-        work(() -> 0, (bytes, length) -> fs.append(path, bytes));
+        appendRecords(() -> 0, (bytes, length) -> fs.append(path, bytes));
       }
     }
   }
 
-  private void work(Look look, Way way) throws OnceFsException {
-    for (int i = 0; i < LIFE && !desk.isStopping(); i++) {
-      append(way, new NumberedRecord(writer, next++, size), look.length());
-      desk.pause(between);
+  private void appendRecords(LengthSource lengthSource, AppendCall call) throws OnceFsException {
+    for (int i = 0; i < OPERATIONS_PER_SESSION && !context.isStopping(); i++) {
+      append(call, new NumberedRecord(writer, next++, size), lengthSource.length());
+      context.pause(interval);
     }
   }
 
-  private void append(Way way, NumberedRecord record, long length) throws OnceFsException {
-    long asked = desk.now();
+  private void append(AppendCall call, NumberedRecord record, long length) throws OnceFsException {
+    long startNanos = context.now();
     try {
-      AppendResult result = way.append(record.bytes(), length);
-      note(record, asked, Outcome.ACKNOWLEDGED, result.offset());
+      AppendResult result = call.append(record.bytes(), length);
+      recordOutcome(record, startNanos, Outcome.ACKNOWLEDGED, result.offset());
     } catch (PreconditionFailed refused) {
-      note(record, asked, Outcome.REFUSED, -1);
-    } catch (Unavailable notDone) {
-      note(record, asked, Outcome.REFUSED, -1);
-      throw notDone;
-    } catch (OnceFsException unclear) {
-      desk.unknown(path, record, asked, progress);
-      throw unclear;
+      recordOutcome(record, startNanos, Outcome.REFUSED, -1);
+    } catch (Unavailable unavailable) {
+      recordOutcome(record, startNanos, Outcome.REFUSED, -1);
+      throw unavailable;
+    } catch (OnceFsException unknown) {
+      context.unknown(path, record, startNanos, progress);
+      throw unknown;
     }
   }
 
-  private void note(NumberedRecord record, long asked, Outcome outcome, long offset) {
-    desk.append(new Attempt(path, record, asked, desk.now(), outcome, offset), asked, progress);
+  private void recordOutcome(NumberedRecord record, long startNanos, Outcome outcome, long offset) {
+    context.append(
+        new Attempt(path, record, startNanos, context.now(), outcome, offset),
+        startNanos,
+        progress);
   }
 
   @Override
@@ -96,13 +103,13 @@ final class OneByOneWriter implements Client {
     return progress.get();
   }
 
-  /** What is looked at before an append. */
-  private interface Look {
+  /** Supplies the expected file length before an append. */
+  private interface LengthSource {
     long length() throws OnceFsException;
   }
 
-  /** How a record is appended. */
-  private interface Way {
+  /** Appends one record. */
+  private interface AppendCall {
     AppendResult append(byte[] bytes, long length) throws OnceFsException;
   }
 }

@@ -13,72 +13,70 @@ import java.util.SplittableRandom;
 /** Accepts connections for a server and forwards their data, subject to a fault. */
 public final class FaultProxy {
   private static final int BACKLOG = 64;
-  private static final int UNHARMED_MAX_BYTES = 64 << 10;
+  private static final int INTACT_BYTES_MAX = 64 << 10;
 
   private final InetSocketAddress server;
-  private final ProxyFault harm;
+  private final ProxyFault fault;
   private final Duration delay;
   private final Clock clock;
   private final SplittableRandom random;
 
   /**
-   * Nothing is taken yet.
-   *
-   * @param server whom the connections are meant for
-   * @param delay for {@link ProxyFault#DELAY}
-   * @param seed chooses which direction of a connection is hit, and after how many bytes
+   * @param server the address to forward to
+   * @param delay the delay for {@link ProxyFault#DELAY}
+   * @param seed determines which direction of a connection fails, and after how many bytes
    */
   public FaultProxy(
-      InetSocketAddress server, ProxyFault harm, Duration delay, Clock clock, long seed) {
+      InetSocketAddress server, ProxyFault fault, Duration delay, Clock clock, long seed) {
     this.server = server;
-    this.harm = harm;
+    this.fault = fault;
     this.delay = delay;
     this.clock = clock;
     this.random = new SplittableRandom(seed);
   }
 
   /**
-   * Takes connections until the process ends.
+   * Accepts connections until the process exits.
    *
-   * @param ready runs once they will be taken
+   * @param ready runs once the port is open
    */
   public void serve(InetAddress address, int port, Runnable ready) throws IOException {
     try (ServerSocket listening = new ServerSocket(port, BACKLOG, address)) {
       ready.run();
       while (true) {
-        pass(listening.accept());
+        proxy(listening.accept());
       }
     }
   }
 
-  private void pass(Socket client) throws IOException {
-    Socket onward = new Socket();
+  private void proxy(Socket client) throws IOException {
+    Socket upstream = new Socket();
     try {
-      onward.connect(server);
-    } catch (IOException notThere) {
-      onward.close();
-      ProxyLane.breakOff(client);
+      upstream.connect(server);
+    } catch (IOException unreachable) {
+      upstream.close();
+      ProxyLane.reset(client);
       return;
     }
     client.setTcpNoDelay(true);
-    onward.setTcpNoDelay(true);
-    boolean there = random.nextBoolean();
-    long unharmed = random.nextInt(1, UNHARMED_MAX_BYTES);
-    start(new ProxyLane(client, onward, clock), there, unharmed);
-    start(new ProxyLane(onward, client, clock), !there, unharmed);
+    upstream.setTcpNoDelay(true);
+    boolean failsUpstream = random.nextBoolean();
+    long intactBytes = random.nextInt(1, INTACT_BYTES_MAX);
+    start(new ProxyLane(client, upstream, clock), failsUpstream, intactBytes);
+    start(new ProxyLane(upstream, client, clock), !failsUpstream, intactBytes);
   }
 
-  private void start(ProxyLane lane, boolean isHit, long unharmed) {
-    boolean isDelayed = harm == ProxyFault.DELAY;
+  private void start(ProxyLane lane, boolean fails, long intactBytes) {
+    boolean isDelayed = fault == ProxyFault.DELAY;
     Threads.start(
         "lane",
         () -> {
           if (isDelayed) {
             lane.delay(delay);
-          } else if (isHit) {
-            lane.harm(harm, unharmed);
+          } else if (fails) {
+            lane.forwardThenFail(fault, intactBytes);
           } else {
-            lane.pass();
+            lane.forward();
           }
         });
   }

@@ -25,55 +25,60 @@ final class ProxyLane {
     this.clock = clock;
   }
 
-  /** What was read, and when it may go on; no bytes: the end. */
+  /**
+   * Data that was read, and the time to forward it. An empty buffer marks the end of the stream.
+   */
   private record Piece(ByteBuffer bytes, long dueNanos) {}
 
-  /** As if it were not here. */
-  void pass() {
-    harm(ProxyFault.HALF_CLOSE, Long.MAX_VALUE);
+  /** Forwards everything without a fault. */
+  void forward() {
+    forwardThenFail(ProxyFault.HALF_CLOSE, Long.MAX_VALUE);
   }
 
-  /** Passes so many bytes; what that leaves of a piece never arrives. */
-  void harm(ProxyFault harm, long unharmedBytes) {
+  /**
+   * Forwards the given number of bytes, and then applies the fault. The rest of the last read is
+   * dropped.
+   */
+  void forwardThenFail(ProxyFault fault, long intactBytes) {
     byte[] piece = new byte[STEP_BYTES];
-    long left = unharmedBytes;
+    long remaining = intactBytes;
     try {
-      int got = from.getInputStream().read(piece);
-      while (got >= 0 && left > 0) {
-        int passed = (int) Math.min(got, left);
-        to.getOutputStream().write(piece, 0, passed);
-        left -= passed;
-        if (left > 0) {
-          got = from.getInputStream().read(piece);
+      int count = from.getInputStream().read(piece);
+      while (count >= 0 && remaining > 0) {
+        int forwarded = (int) Math.min(count, remaining);
+        to.getOutputStream().write(piece, 0, forwarded);
+        remaining -= forwarded;
+        if (remaining > 0) {
+          count = from.getInputStream().read(piece);
         }
       }
-      switch (left > 0 ? ProxyFault.HALF_CLOSE : harm) {
+      switch (remaining > 0 ? ProxyFault.HALF_CLOSE : fault) {
         case RESET -> throw new IOException("reset");
         case HALF_CLOSE -> to.shutdownOutput();
-        // Nobody reads from here on: what is sent fills the buffers on the way.
+        // Stop reading, so that the sender's data fills the socket buffers.
         case STALL, DELAY -> {}
       }
     } catch (IOException broken) {
-      breakOff(from);
-      breakOff(to);
+      reset(from);
+      reset(to);
     }
   }
 
-  /** Everything arrives so much later. */
+  /** Forwards everything after a delay. */
   void delay(Duration delay) {
     BlockingQueue<Piece> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
     Threads.start("delayed", () -> deliver(waiting));
     byte[] piece = new byte[STEP_BYTES];
     try {
-      int got;
+      int count;
       do {
-        got = from.getInputStream().read(piece);
-        ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(piece, Math.max(0, got)));
+        count = from.getInputStream().read(piece);
+        ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(piece, Math.max(0, count)));
         waiting.put(new Piece(bytes, clock.nanos() + delay.toNanos()));
-      } while (got >= 0);
+      } while (count >= 0);
     } catch (IOException broken) {
-      breakOff(from);
-      breakOff(to);
+      reset(from);
+      reset(to);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
@@ -89,20 +94,20 @@ final class ProxyLane {
       }
       to.shutdownOutput();
     } catch (IOException broken) {
-      breakOff(from);
-      breakOff(to);
+      reset(from);
+      reset(to);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** The other end hears at once that it is broken, and what is on the way is lost. */
-  static void breakOff(Socket socket) {
+  /** Resets the connection, which discards unsent data. */
+  static void reset(Socket socket) {
     try {
       socket.setSoLinger(true, 0);
       socket.close();
-    } catch (IOException brokenAlready) {
-      // That is what was wanted.
+    } catch (IOException alreadyClosed) {
+      // The socket is already closed.
       return;
     }
   }

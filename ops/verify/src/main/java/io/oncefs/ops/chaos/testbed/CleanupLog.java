@@ -24,8 +24,8 @@ public final class CleanupLog implements AutoCloseable {
     this.file = file;
   }
 
-  /** What will remove the thing that is made next. */
-  public void note(String... command) throws IOException {
+  /** Registers the command that removes a resource. Call this before creating the resource. */
+  public void register(String... command) throws IOException {
     List<String> line = List.of(command);
     Files.writeString(
         file,
@@ -40,7 +40,7 @@ public final class CleanupLog implements AutoCloseable {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 
-  /** Removes everything, newest first. */
+  /** Runs the commands in reverse order. */
   @Override
   public void close() throws IOException {
     Collections.reverse(commands);

@@ -9,10 +9,10 @@ import java.util.List;
 public final class DiskImages {
   private static final String SIZE = "1G";
 
-  /** No file of a server's: those go when it needs their room. */
+  /** The file that fills the disk. A server would delete one of its own files to free space. */
   private static final String FILLER = "taken-by-others";
 
-  /** FS_IOC_SHUTDOWN with NOLOGFLUSH: nothing that was not synced reaches the disk any more. */
+  /** Calls FS_IOC_SHUTDOWN with NOLOGFLUSH, after which no unsynced data reaches the disk. */
   private static final String SHUTDOWN =
       "open(my $d, '<', $ARGV[0]) or die $!; my $flag = pack('L', 2);"
           + " ioctl($d, 0x8004587d, $flag) or die $!";
@@ -21,27 +21,27 @@ public final class DiskImages {
   private static final int FILL_STEPS_MAX = 64;
 
   private final Path directory;
-  private final CleanupLog undo;
+  private final CleanupLog cleanup;
 
-  DiskImages(Path directory, CleanupLog undo) {
+  DiskImages(Path directory, CleanupLog cleanup) {
     this.directory = directory;
-    this.undo = undo;
+    this.cleanup = cleanup;
   }
 
-  /** Makes an empty file system and mounts it there. */
+  /** Creates an empty file system and mounts it on the data directory. */
   void mountNew(String server, Path data) throws IOException, InterruptedException {
     Path image = image(server);
     Files.createDirectories(directory);
     Files.createDirectories(data);
-    Shell.must("truncate", "-s", SIZE, image.toString());
-    Shell.must("mkfs.ext4", "-q", "-F", image.toString());
-    undo.note("umount", "-l", data.toString());
+    Shell.runChecked("truncate", "-s", SIZE, image.toString());
+    Shell.runChecked("mkfs.ext4", "-q", "-F", image.toString());
+    cleanup.register("umount", "-l", data.toString());
     mount(server, data);
     Files.delete(data.resolve("lost+found"));
   }
 
   private void mount(String server, Path data) throws IOException, InterruptedException {
-    Shell.must("mount", "-o", "loop", image(server).toString(), data.toString());
+    Shell.runChecked("mount", "-o", "loop", image(server).toString(), data.toString());
   }
 
   private Path image(String server) {
@@ -49,26 +49,26 @@ public final class DiskImages {
   }
 
   /**
-   * What the server has not synced is gone from now on. It must stand still, so that no sync under
-   * way reports a success that it did not have.
+   * Discards all unsynced data. The server must be paused, so that no sync in progress can falsely
+   * report success.
    */
-  public void forgetUnsynced(Path data) throws IOException, InterruptedException {
-    Shell.must("perl", "-e", SHUTDOWN, data.toString());
+  public void discardUnsynced(Path data) throws IOException, InterruptedException {
+    Shell.runChecked("perl", "-e", SHUTDOWN, data.toString());
   }
 
-  /** Mounts it again after {@link #forgetUnsynced}, once the server is gone. */
+  /** Remounts the disk after {@link #discardUnsynced}. The server must have exited. */
   public void remount(String server, Path data) throws IOException, InterruptedException {
-    Shell.must("umount", data.toString());
+    Shell.runChecked("umount", data.toString());
     mount(server, data);
   }
 
-  /** Leaves so many bytes free; of 0, less than a block or two. */
-  public void fill(Path data, long left) throws IOException, InterruptedException {
+  /** Fills the disk until this many bytes are free. With 0, a block or two may remain. */
+  public void fill(Path data, long freeBytes) throws IOException, InterruptedException {
     Path filler = data.resolve(FILLER);
-    long free = Files.getFileStore(data).getUnallocatedSpace() - left;
-    // To the last block takes several steps: what one asks for may not be had in one piece. The
-    // server may free some meanwhile, so their number has an end.
-    for (int step = 0; step < (left > 0 ? 1 : FILL_STEPS_MAX) && free >= BLOCK; step++) {
+    long free = Files.getFileStore(data).getUnallocatedSpace() - freeBytes;
+    // Filling the last blocks takes several steps, because a large allocation may fail. The steps
+    // are limited, because the server may keep freeing space.
+    for (int step = 0; step < (freeBytes > 0 ? 1 : FILL_STEPS_MAX) && free >= BLOCK; step++) {
       String more = Long.toString(free / BLOCK * BLOCK);
       String length = Long.toString(Files.exists(filler) ? Files.size(filler) : 0);
       int exit =
@@ -77,9 +77,9 @@ public final class DiskImages {
     }
   }
 
-  /** Takes back {@link #fill}, durably: the next power cut must not fill the disk again. */
+  /** Reverts {@link #fill} durably, so that the next power cut does not bring the filler back. */
   public void free(Path data) throws IOException, InterruptedException {
     Files.deleteIfExists(data.resolve(FILLER));
-    Shell.must("sync", "--file-system", data.toString());
+    Shell.runChecked("sync", "--file-system", data.toString());
   }
 }

@@ -20,16 +20,16 @@ public final class FakeClocks {
     this.library = library("faketime/libfaketimeMT.so.1");
   }
 
-  /** A shared library of that name, where Linux distributions have them. */
+  /** Finds a shared library in the usual directories of Linux distributions. */
   private static Optional<Path> library(String name) {
-    try (DirectoryStream<Path> places =
+    try (DirectoryStream<Path> directories =
         Files.newDirectoryStream(Path.of("/usr/lib"), Files::isDirectory)) {
-      for (Path each : places) {
+      for (Path each : directories) {
         if (Files.exists(each.resolve(name))) {
           return Optional.of(each.resolve(name));
         }
       }
-    } catch (IOException notHere) {
+    } catch (IOException unreadable) {
       return Optional.empty();
     }
     return Optional.empty();
@@ -39,14 +39,14 @@ public final class FakeClocks {
     return library.isPresent() ? Optional.empty() : Optional.of("faketime is not installed");
   }
 
-  /** What the server's process preloads; only if it is not missing. */
+  /** Returns the library to preload. It must be installed. */
   Path library() {
     return library.orElseThrow();
   }
 
   /**
-   * For the server's process. Without the second line the library takes a wait on the monotonic
-   * clock for one on the wall clock: it returns at once, and whoever waits spins.
+   * Returns the server's environment variables. Without FAKETIME_FORCE_MONOTONIC_FIX=0, timed waits
+   * on the monotonic clock return at once and their threads spin.
    */
   List<String> environment(String server) {
     return List.of(
@@ -57,9 +57,9 @@ public final class FakeClocks {
   }
 
   /**
-   * Sets how far the server's clock is off.
+   * Sets the offset of the server's clock.
    *
-   * @param offset such as {@code -1h} or {@code +0}
+   * @param offset a value such as {@code -1h} or {@code +0}
    */
   public void set(String server, String offset) throws IOException {
     Files.createDirectories(directory);

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A network namespace for each server, joined by a bridge that this process and its clients stand
- * on too.
+ * Gives each server a network namespace. A bridge connects them with each other and with the
+ * clients in this process.
  *
  * <pre>
  * clients .1 --- bridge ---+--- veth --- master .11
@@ -22,81 +22,81 @@ public final class Namespaces {
 
   private final String id;
   private final String subnet;
-  private final CleanupLog undo;
+  private final CleanupLog cleanup;
   private final Map<String, Integer> hosts = new LinkedHashMap<>();
 
-  private Namespaces(String id, String subnet, CleanupLog undo) {
+  private Namespaces(String id, String subnet, CleanupLog cleanup) {
     this.id = id;
     this.subnet = subnet;
-    this.undo = undo;
+    this.cleanup = cleanup;
   }
 
   /**
-   * With a bridge and nobody else on it.
+   * Creates the bridge, with no servers yet.
    *
-   * @param number of this run, so that two runs do not meet
+   * @param number identifies this run, so that concurrent runs use different names and subnets
    */
-  static Namespaces open(int number, CleanupLog undo) throws IOException, InterruptedException {
+  static Namespaces open(int number, CleanupLog cleanup) throws IOException, InterruptedException {
     String id = String.format(Locale.ROOT, "ofs%04x", number & 0xffff);
     String subnet = "10." + (200 + (number >> 8) % 50) + "." + (number & 0xff) + ".";
-    if (Shell.must("ip", "-4", "-o", "addr").contains(" " + subnet)) {
+    if (Shell.runChecked("ip", "-4", "-o", "addr").contains(" " + subnet)) {
       throw new IOException("an interface has an address in " + subnet + "0" + MASK + " already");
     }
-    Namespaces opened = new Namespaces(id, subnet, undo);
-    undo.note("ip", "link", "del", id);
-    Shell.must("ip", "link", "add", id, "address", mac(CLIENT), "type", "bridge");
-    Shell.must("ip", "addr", "add", opened.client() + MASK, "dev", id);
-    Shell.must("ip", "link", "set", id, "up");
+    Namespaces opened = new Namespaces(id, subnet, cleanup);
+    cleanup.register("ip", "link", "del", id);
+    Shell.runChecked("ip", "link", "add", id, "address", mac(CLIENT), "type", "bridge");
+    Shell.runChecked("ip", "addr", "add", opened.client() + MASK, "dev", id);
+    Shell.runChecked("ip", "link", "set", id, "up");
     return opened;
   }
 
   /**
-   * Adds a server's.
+   * Adds a namespace for a server.
    *
-   * @param host last part of its address
+   * @param host the last octet of its address
    * @return its address
    */
   String add(String server, int host) throws IOException, InterruptedException {
     hosts.put(server, host);
     String namespace = namespace(server);
     String inside = port(server) + "i";
-    undo.note("ip", "netns", "del", namespace);
-    Shell.must("ip", "netns", "add", namespace);
-    undo.note("ip", "link", "del", port(server));
-    Shell.must("ip", "link", "add", port(server), "type", "veth", "peer", "name", inside);
-    Shell.must("ip", "link", "set", inside, "address", mac(host));
-    Shell.must("ip", "link", "set", inside, "netns", namespace);
-    Shell.must("ip", "link", "set", port(server), "master", id);
-    Shell.must("ip", "link", "set", port(server), "up");
-    Shell.must("ip", "-n", namespace, "addr", "add", address(server) + MASK, "dev", inside);
-    Shell.must("ip", "-n", namespace, "link", "set", inside, "up");
-    Shell.must("ip", "-n", namespace, "link", "set", "lo", "up");
+    cleanup.register("ip", "netns", "del", namespace);
+    Shell.runChecked("ip", "netns", "add", namespace);
+    cleanup.register("ip", "link", "del", port(server));
+    Shell.runChecked("ip", "link", "add", port(server), "type", "veth", "peer", "name", inside);
+    Shell.runChecked("ip", "link", "set", inside, "address", mac(host));
+    Shell.runChecked("ip", "link", "set", inside, "netns", namespace);
+    Shell.runChecked("ip", "link", "set", port(server), "master", id);
+    Shell.runChecked("ip", "link", "set", port(server), "up");
+    Shell.runChecked("ip", "-n", namespace, "addr", "add", address(server) + MASK, "dev", inside);
+    Shell.runChecked("ip", "-n", namespace, "link", "set", inside, "up");
+    Shell.runChecked("ip", "-n", namespace, "link", "set", "lo", "up");
     return address(server);
   }
 
-  /** What a command line begins with to run inside. */
+  /** Returns the command prefix that runs a program in the server's namespace. */
   List<String> enter(String server) {
     return List.of("nsenter", "--net=/run/netns/" + namespace(server));
   }
 
-  /** Where the clients are. */
+  /** Returns the clients' address. */
   public String client() {
     return subnet + CLIENT;
   }
 
-  /** Where a server is. */
+  /** Returns a server's address. */
   public String address(String server) {
     return subnet + hosts.getOrDefault(server, 0);
   }
 
-  /** Nothing goes in or out any more; connections hear nothing of it. */
+  /** Silently drops all packets to and from the server. */
   public void cut(String server) throws IOException, InterruptedException {
-    Shell.must("ip", "link", "set", port(server), "nomaster");
+    Shell.runChecked("ip", "link", "set", port(server), "nomaster");
   }
 
-  /** Takes back {@link #cut}. */
-  public void mend(String server) throws IOException, InterruptedException {
-    Shell.must("ip", "link", "set", port(server), "master", id);
+  /** Reverts {@link #cut}. */
+  public void reconnect(String server) throws IOException, InterruptedException {
+    Shell.runChecked("ip", "link", "set", port(server), "master", id);
   }
 
   /**
@@ -113,14 +113,14 @@ public final class Namespaces {
     }
   }
 
-  /** Takes back {@link #pinNeighbours}. */
+  /** Reverts {@link #pinNeighbours}. */
   public void unpinNeighbours() throws IOException, InterruptedException {
     for (Link link : links()) {
       neighbours(link, "flush", "nud", "permanent");
     }
   }
 
-  /** An interface with an address; that of the clients has no namespace. */
+  /** A network interface. The clients' interface is in the default namespace. */
   private record Link(List<String> namespaceOption, String device) {}
 
   private List<Link> links() {
@@ -138,21 +138,21 @@ public final class Namespaces {
     line.add("neigh");
     line.addAll(List.of(arguments));
     line.addAll(List.of("dev", link.device()));
-    Shell.must(line);
+    Shell.runChecked(line);
   }
 
   private static String mac(int host) {
     return String.format(Locale.ROOT, "02:00:00:00:00:%02x", host);
   }
 
-  /** What the server sends to that address is lost; what comes from there arrives. */
+  /** Drops the server's packets to an address. Packets from that address still arrive. */
   public void mute(String server, String address) throws IOException, InterruptedException {
-    Shell.must("ip", "-n", namespace(server), "route", "add", "blackhole", address + "/32");
+    Shell.runChecked("ip", "-n", namespace(server), "route", "add", "blackhole", address + "/32");
   }
 
-  /** Takes back {@link #mute}. */
+  /** Reverts {@link #mute}. */
   public void unmute(String server, String address) throws IOException, InterruptedException {
-    Shell.must("ip", "-n", namespace(server), "route", "del", "blackhole", address + "/32");
+    Shell.runChecked("ip", "-n", namespace(server), "route", "del", "blackhole", address + "/32");
   }
 
   /** Adds a rule to the server's packet filter, such as {@code -A INPUT -j DROP}. */
@@ -166,33 +166,32 @@ public final class Namespaces {
   }
 
   /**
-   * Who connects to that port of the server gets to another one; connections that are there break.
+   * Redirects new connections from one port of the server to another, and resets the existing ones.
    */
-  public void detour(String server, int port, int to) throws IOException, InterruptedException {
-    List<String> whoComes = whoComesTo(port);
-    nat(server, "-A", whoComes, List.of("-j", "REDIRECT", "--to-ports", Integer.toString(to)));
-    refuse(server, whoComes);
+  public void redirect(String server, int port, int to) throws IOException, InterruptedException {
+    List<String> match = matchRemote(port);
+    nat(server, "-A", match, List.of("-j", "REDIRECT", "--to-ports", Integer.toString(to)));
+    refuse(server, match);
   }
 
-  /** Nobody else is served at that port of the server until {@link #unfilter}. */
+  /** Rejects remote connections to a port of the server until {@link #unfilter}. */
   public void refuse(String server, int port) throws IOException, InterruptedException {
-    refuse(server, whoComesTo(port));
+    refuse(server, matchRemote(port));
   }
 
-  private void refuse(String server, List<String> whoComes)
-      throws IOException, InterruptedException {
-    List<String> broken = new ArrayList<>(List.of("-A", "INPUT"));
-    broken.addAll(whoComes);
-    broken.addAll(List.of("-j", "REJECT", "--reject-with", "tcp-reset"));
-    filter(server, broken);
+  private void refuse(String server, List<String> match) throws IOException, InterruptedException {
+    List<String> rule = new ArrayList<>(List.of("-A", "INPUT"));
+    rule.addAll(match);
+    rule.addAll(List.of("-j", "REJECT", "--reject-with", "tcp-reset"));
+    filter(server, rule);
   }
 
-  private static List<String> whoComesTo(int port) {
+  private static List<String> matchRemote(int port) {
     return List.of("!", "-i", "lo", "-p", "tcp", "--dport", Integer.toString(port));
   }
 
-  /** New connections to that port get there again; those on the detour go on. */
-  public void straighten(String server, int port) throws IOException, InterruptedException {
+  /** Lets new connections reach the port directly. Redirected connections continue. */
+  public void bypassRedirect(String server, int port) throws IOException, InterruptedException {
     unfilter(server);
     nat(
         server,
@@ -202,36 +201,36 @@ public final class Namespaces {
   }
 
   /**
-   * Forgets {@link #detour}. Connections that are still on it are not even told when it ends: the
-   * kernel no longer knows under what address their clients know it.
+   * Removes the rules of {@link #redirect}. Close the redirected connections first, because
+   * afterwards the kernel cannot translate their addresses and their clients would not see a reset.
    */
-  public void undetour(String server) throws IOException, InterruptedException {
+  public void removeRedirect(String server) throws IOException, InterruptedException {
     filter(server, List.of("-t", "nat", "-F"));
   }
 
-  private void nat(String server, String where, List<String> whoComes, List<String> target)
+  private void nat(String server, String operation, List<String> match, List<String> target)
       throws IOException, InterruptedException {
-    List<String> rule = new ArrayList<>(List.of("-t", "nat", where, "PREROUTING"));
-    rule.addAll(whoComes);
+    List<String> rule = new ArrayList<>(List.of("-t", "nat", operation, "PREROUTING"));
+    rule.addAll(match);
     rule.addAll(target);
     filter(server, rule);
   }
 
-  /** Lets so much through in each direction, with a short queue. */
-  public void slow(String server, String rate) throws IOException, InterruptedException {
+  /** Limits the bandwidth in both directions, with a short queue. */
+  public void throttle(String server, String rate) throws IOException, InterruptedException {
     List<String> bucket =
         List.of("root", "tbf", "rate", rate, "burst", "32kbit", "latency", "400ms");
     inside(server, List.of("tc", "qdisc", "add", "dev", port(server) + "i"), bucket);
-    List<String> outside = new ArrayList<>(List.of("tc", "qdisc", "add", "dev"));
-    outside.add(port(server));
-    outside.addAll(bucket);
-    Shell.must(outside);
+    List<String> bridgeSide = new ArrayList<>(List.of("tc", "qdisc", "add", "dev"));
+    bridgeSide.add(port(server));
+    bridgeSide.addAll(bucket);
+    Shell.runChecked(bridgeSide);
   }
 
-  /** Takes back {@link #slow}. */
-  public void quicken(String server) throws IOException, InterruptedException {
+  /** Reverts {@link #throttle}. */
+  public void unthrottle(String server) throws IOException, InterruptedException {
     inside(server, List.of("tc", "qdisc", "del", "dev", port(server) + "i", "root"), List.of());
-    Shell.must("tc", "qdisc", "del", "dev", port(server), "root");
+    Shell.runChecked("tc", "qdisc", "del", "dev", port(server), "root");
   }
 
   private void inside(String server, List<String> command, List<String> more)
@@ -239,14 +238,16 @@ public final class Namespaces {
     List<String> line = new ArrayList<>(enter(server));
     line.addAll(command);
     line.addAll(more);
-    Shell.must(line);
+    Shell.runChecked(line);
   }
 
   private String namespace(String server) {
     return id + "-" + hosts.get(server);
   }
 
-  /** The outer end of the server's cable; names of interfaces have at most 15 characters. */
+  /**
+   * Returns the bridge end of the server's veth pair. Interface names are limited to 15 characters.
+   */
   private String port(String server) {
     return id + "v" + hosts.get(server);
   }

@@ -24,27 +24,27 @@ public final class ProxyRedirect {
   private final Namespaces network;
   private final String server;
   private final int port;
-  private final Process detour;
+  private final Process proxy;
 
-  private ProxyRedirect(Namespaces network, String server, int port, Process detour) {
+  private ProxyRedirect(Namespaces network, String server, int port, Process proxy) {
     this.network = network;
     this.server = server;
     this.port = port;
-    this.detour = detour;
+    this.proxy = proxy;
   }
 
   /**
-   * From now on, until it is removed.
+   * Starts the proxy and redirects the port until {@link #remove} is called.
    *
-   * @param port of the server
-   * @param delay for {@link ProxyFault#DELAY}
-   * @param log what the process says
+   * @param port the server's port
+   * @param delay the delay for {@link ProxyFault#DELAY}
+   * @param log the file for the proxy's output
    */
-  public static ProxyRedirect put(
+  public static ProxyRedirect install(
       Namespaces network,
       String server,
       int port,
-      ProxyFault harm,
+      ProxyFault fault,
       Duration delay,
       long seed,
       Path log)
@@ -58,37 +58,37 @@ public final class ProxyRedirect {
                 network.address(server),
                 Integer.toString(port),
                 Integer.toString(LISTEN),
-                harm.name(),
+                fault.name(),
                 "--delay",
                 Long.toString(delay.toMillis()),
                 "--seed",
                 Long.toString(seed))));
     Files.deleteIfExists(log);
-    Process detour =
+    Process proxy =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-    ProxyRedirect sign = new ProxyRedirect(network, server, port, detour);
+    ProxyRedirect redirect = new ProxyRedirect(network, server, port, proxy);
     try {
       Await.until(
-          "the detour before " + server + " (see " + log + ")",
+          "the proxy for " + server + " (see " + log + ")",
           START_LIMIT,
           () -> Files.readString(log).contains(READY));
-      network.detour(server, port, LISTEN);
-      return sign;
+      network.redirect(server, port, LISTEN);
+      return redirect;
     } catch (IOException | InterruptedException | TimedOut failed) {
-      sign.remove();
+      redirect.remove();
       throw failed;
     }
   }
 
   @Override
   public String toString() {
-    return "connections to " + server + " are led over process " + detour.pid();
+    return "connections to " + server + " are redirected through process " + proxy.pid();
   }
 
-  /** All its connections break; the next ones go the usual way. */
+  /** Stops the proxy, which breaks its connections. New ones reach the server directly. */
   public void remove() throws IOException, InterruptedException {
-    network.straighten(server, port);
-    detour.destroyForcibly().waitFor();
-    network.undetour(server);
+    network.bypassRedirect(server, port);
+    proxy.destroyForcibly().waitFor();
+    network.removeRedirect(server);
   }
 }

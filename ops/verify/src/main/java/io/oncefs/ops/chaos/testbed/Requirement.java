@@ -2,18 +2,18 @@ package io.oncefs.ops.chaos.testbed;
 
 /** What a fault needs from the machine, beyond sending signals. */
 public enum Requirement {
-  /** Servers in network namespaces of their own, joined by a bridge. */
+  /** A network namespace for each server, joined by a bridge. */
   NAMESPACES,
-  /** {@code iptables} inside them. */
+  /** {@code iptables} inside the namespaces. */
   PACKET_FILTER,
   /** {@code tc} with a token bucket. */
   BANDWIDTH,
-  /** Servers whose data lies on disk images of their own. */
+  /** A disk image for each server. */
   IMAGES,
-  /** A file system that can be told to forget what was not synced. */
+  /** A file system that can discard unsynced data. */
   POWER,
   /** {@code libfaketime}. */
   CLOCK,
-  /** Syncs that can be made to fail or to be slow. */
+  /** The preloaded library that makes syncs fail or slow down. */
   SYNCS
 }

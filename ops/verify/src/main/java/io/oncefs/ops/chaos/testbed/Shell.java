@@ -9,61 +9,61 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Commands of the operating system, run to their end. */
+/** Runs operating system commands and waits for them. */
 public final class Shell {
-  /** No command used here takes long; one that hangs is ended. */
+  /** A command that takes longer is killed. */
   private static final String LIMIT_SECONDS = "60";
 
-  /** Where a system's commands are, also for those whose PATH lacks the last ones. */
-  private static final List<String> PLACES =
+  /** The directories of system commands, some of which may be missing from PATH. */
+  private static final List<String> DIRECTORIES =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
   private Shell() {}
 
   /**
-   * How a command ended.
+   * The result of a command.
    *
-   * @param output of both streams
+   * @param output its standard output and standard error
    */
-  public record Ran(int exit, String output) {}
+  public record Result(int exit, String output) {}
 
-  /** Runs it. */
-  public static Ran run(List<String> command) throws IOException, InterruptedException {
+  /** Runs a command, whatever its exit code. */
+  public static Result run(List<String> command) throws IOException, InterruptedException {
     List<String> limited = new ArrayList<>(List.of("timeout", LIMIT_SECONDS));
     limited.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(limited).redirectErrorStream(true);
     builder
         .environment()
-        .merge("PATH", String.join(":", PLACES), (path, more) -> path + ":" + more);
+        .merge("PATH", String.join(":", DIRECTORIES), (path, more) -> path + ":" + more);
     builder.redirectInput(Path.of("/dev/null").toFile());
     Process process = builder.start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-    return new Ran(process.waitFor(), output);
+    return new Result(process.waitFor(), output);
   }
 
   /**
-   * Runs what must succeed.
+   * Runs a command that must succeed.
    *
-   * @return what it printed
-   * @throws IOException with what it printed, if it fails
+   * @return its output
+   * @throws IOException with its output, if it fails
    */
-  public static String must(String... command) throws IOException, InterruptedException {
-    return must(List.of(command));
+  public static String runChecked(String... command) throws IOException, InterruptedException {
+    return runChecked(List.of(command));
   }
 
-  /** The same. */
-  public static String must(List<String> command) throws IOException, InterruptedException {
-    Ran ran = run(command);
-    if (ran.exit() != 0) {
-      throw new IOException(String.join(" ", command) + " failed: " + ran.output());
+  /** Like {@link #runChecked(String...)}. */
+  public static String runChecked(List<String> command) throws IOException, InterruptedException {
+    Result result = run(command);
+    if (result.exit() != 0) {
+      throw new IOException(String.join(" ", command) + " failed: " + result.output());
     }
-    return ran.output();
+    return result.output();
   }
 
-  /** Where a command is, if it is installed. */
+  /** Returns the path of a command, if it is installed. */
   public static Optional<Path> find(String command) {
-    return PLACES.stream()
-        .map(place -> Path.of(place, command))
+    return DIRECTORIES.stream()
+        .map(directory -> Path.of(directory, command))
         .filter(Files::isExecutable)
         .findFirst();
   }

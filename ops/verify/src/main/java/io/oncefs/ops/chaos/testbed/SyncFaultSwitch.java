@@ -15,7 +15,7 @@ import java.util.Optional;
  * {@code ops/chaos/run} compiles from {@code ops/chaos/disk.c}.
  */
 public final class SyncFaultSwitch {
-  /** What the compiled library is called, in the directory of the cluster. */
+  /** The file name of the compiled library in the cluster's directory. */
   private static final String LIBRARY = "disk.so";
 
   private final Path library;
@@ -32,35 +32,35 @@ public final class SyncFaultSwitch {
         : Optional.of("there is no cc to compile ops/chaos/disk.c with");
   }
 
-  /** What the server's process preloads. */
+  /** Returns the library to preload. */
   Path library() {
     return library;
   }
 
-  /** For the server's process. */
+  /** Returns the server's environment variables. */
   List<String> environment(String server) {
     return List.of("ONCEFS_DISK=" + file(server));
   }
 
-  /** Each of its syncs fails from now on, and makes nothing durable. */
+  /** Makes the server's syncs fail without writing anything. */
   public void fail(String server) throws IOException {
     set(server, "fail");
   }
 
-  /** Each of its syncs takes so much longer from now on. */
+  /** Delays each of the server's syncs. */
   public void delay(String server, Duration time) throws IOException {
     set(server, "delay " + time.toMillis());
   }
 
   /**
-   * Its syncs do nothing and report success. To be set before the server starts: files that it has
-   * open already may be written past the page cache.
+   * Makes the server's syncs succeed without doing anything. Call this before the server starts,
+   * because files that are already open may bypass the page cache.
    */
   void ignore(String server) throws IOException {
     set(server, "ignore");
   }
 
-  /** Its syncs are as they should be. */
+  /** Restores normal syncs. */
   public void restore(String server) throws IOException {
     set(server, "");
   }

@@ -35,12 +35,11 @@ public final class Testbed implements ServerEnvironment {
   private final boolean syncing;
 
   /**
-   * Takes what there is.
+   * Sets up whatever this machine supports.
    *
-   * @param directory of the cluster
-   * @param number of this run
-   * @param syncing false for a control run, whose servers are made to believe that every sync has
-   *     succeeded
+   * @param directory the cluster's directory
+   * @param number identifies this run
+   * @param syncing false for a control run, in which syncs do nothing and report success
    */
   public Testbed(
       Path directory,
@@ -48,22 +47,22 @@ public final class Testbed implements ServerEnvironment {
       int masterCount,
       int chunkserverCount,
       boolean syncing,
-      CleanupLog undo)
+      CleanupLog cleanup)
       throws IOException, InterruptedException {
     this.directory = directory;
     this.syncing = syncing;
-    this.images = new DiskImages(directory.resolve("images"), undo);
+    this.images = new DiskImages(directory.resolve("images"), cleanup);
     this.clocks = new FakeClocks(directory.resolve("clocks"));
     this.disks = new SyncFaultSwitch(directory);
     boolean root = Shell.run(List.of("id", "-u")).output().equals("0");
-    this.namespaces = namespaces(root, number, undo);
+    this.namespaces = namespaces(root, number, cleanup);
     if (namespaces == null) {
       Loopback loopback = Loopback.of(masterCount, chunkserverCount);
       masters.addAll(loopback.masters());
       chunkservers.addAll(loopback.chunkservers());
     } else {
-      settle(namespaces, masters, "master-", masterCount, MASTERS_FROM, MASTER_PORT);
-      settle(
+      addServers(namespaces, masters, "master-", masterCount, MASTERS_FROM, MASTER_PORT);
+      addServers(
           namespaces,
           chunkservers,
           "chunkserver-",
@@ -71,10 +70,10 @@ public final class Testbed implements ServerEnvironment {
           CHUNKSERVERS_FROM,
           CHUNKSERVER_PORT);
     }
-    lookForTools(root);
+    checkTools(root);
   }
 
-  private @Nullable Namespaces namespaces(boolean root, int number, CleanupLog undo)
+  private @Nullable Namespaces namespaces(boolean root, int number, CleanupLog cleanup)
       throws InterruptedException {
     if (!root) {
       missing.put(Requirement.NAMESPACES, "not root");
@@ -87,14 +86,14 @@ public final class Testbed implements ServerEnvironment {
       }
     }
     try {
-      return Namespaces.open(number, undo);
+      return Namespaces.open(number, cleanup);
     } catch (IOException refused) {
       missing.put(Requirement.NAMESPACES, String.valueOf(refused.getMessage()));
       return null;
     }
   }
 
-  private static void settle(
+  private static void addServers(
       Namespaces namespaces, List<String> addresses, String kind, int count, int host, int port)
       throws IOException, InterruptedException {
     for (int i = 0; i < count; i++) {
@@ -103,15 +102,15 @@ public final class Testbed implements ServerEnvironment {
     }
   }
 
-  private void lookForTools(boolean root) {
+  private void checkTools(boolean root) {
     String noNamespaces = missing.get(Requirement.NAMESPACES);
     need(Requirement.PACKET_FILTER, noNamespaces, "iptables");
     need(Requirement.BANDWIDTH, noNamespaces, "tc");
     String noRoot = root ? null : "not root";
     need(Requirement.IMAGES, noRoot, "mkfs.ext4", "mount", "umount", "truncate", "fallocate");
     need(Requirement.POWER, missing.get(Requirement.IMAGES), "perl");
-    clocks.missing().ifPresent(why -> missing.put(Requirement.CLOCK, why));
-    disks.missing().ifPresent(why -> missing.put(Requirement.SYNCS, why));
+    clocks.missing().ifPresent(reason -> missing.put(Requirement.CLOCK, reason));
+    disks.missing().ifPresent(reason -> missing.put(Requirement.SYNCS, reason));
   }
 
   private void need(Requirement need, @Nullable String reason, String... commands) {
@@ -127,12 +126,12 @@ public final class Testbed implements ServerEnvironment {
     }
   }
 
-  /** Why something cannot be had here; empty if it can. */
+  /** Returns why a requirement is unavailable, or empty if it is met. */
   public Optional<String> missing(Requirement need) {
     return Optional.ofNullable(missing.get(need));
   }
 
-  /** Only if it is not missing. */
+  /** Requires {@link Requirement#NAMESPACES}. */
   public Namespaces network() {
     if (namespaces == null) {
       throw new IllegalStateException("no namespaces: " + missing.get(Requirement.NAMESPACES));
@@ -148,7 +147,7 @@ public final class Testbed implements ServerEnvironment {
     return clocks;
   }
 
-  /** Only if it is not missing. */
+  /** Requires {@link Requirement#SYNCS}. */
   public SyncFaultSwitch disks() {
     return disks;
   }
@@ -182,7 +181,9 @@ public final class Testbed implements ServerEnvironment {
     }
   }
 
-  /** Seven Java machines on few cores: the optimizing compiler would take what the faults need. */
+  /**
+   * Disables the optimizing compiler, which would use too much CPU with seven JVMs on a few cores.
+   */
   @Override
   public String flags(String server) {
     return "-XX:TieredStopAtLevel=1";
@@ -215,7 +216,10 @@ public final class Testbed implements ServerEnvironment {
     return environment;
   }
 
-  /** The first master and the first chunkserver: a majority keeps the real time. */
+  /**
+   * Only the first master and the first chunkserver have fake clocks, so a majority keeps real
+   * time.
+   */
   public boolean isClockSettable(String server) {
     return missing(Requirement.CLOCK).isEmpty()
         && List.of(masters.get(0), chunkservers.get(0)).stream()
@@ -224,8 +228,8 @@ public final class Testbed implements ServerEnvironment {
 
   @Override
   public List<String> settings(String server) {
-    // A disk image has no room for the usual reserve of 1 GiB, and a run no time for the usual
-    // patience.
+    // A disk image is too small for the default reserve of 1 GiB, and a run is too short for the
+    // default repair delay.
     return server.startsWith("chunkserver")
         ? List.of("-Doncefs.chunkserver.reserve=64MiB", "-Doncefs.chunkserver.memory=64MiB")
         : List.of("-Doncefs.master.tables-cache=8MiB", "-Doncefs.master.repair-after=20s");

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code chaos}; hidden, because {@code ops/chaos/run} is what cleans up after it. */
+/** {@code chaos}. It is hidden, because only {@code ops/chaos/run} cleans up after it. */
 @Command(
     name = "chaos",
     hidden = true,
@@ -104,7 +104,7 @@ public final class ChaosCommand implements Callable<Integer> {
     if (list) {
       Grid grid = Grid.of("fault", "what", "needs", "run");
       for (ChaosFault each : FaultCatalogue.all()) {
-        grid.row(each.name(), each.what(), each.needs().toString(), each.span().toString());
+        grid.row(each.name(), each.description(), each.needs().toString(), each.span().toString());
       }
       options.output().print(grid);
       return ExitCode.OK.number();
@@ -113,30 +113,30 @@ public final class ChaosCommand implements Callable<Integer> {
     RealHost host = new RealHost(new HaltOnFault());
     Files.createDirectories(plan.work());
     Files.createDirectories(plan.report());
-    ChaosResult findings;
-    try (CleanupLog undo = new CleanupLog(plan.work().resolve("undo"))) {
-      Testbed ground =
+    ChaosResult result;
+    try (CleanupLog cleanup = new CleanupLog(plan.work().resolve("undo"))) {
+      Testbed testbed =
           new Testbed(
               plan.work(),
               (int) ProcessHandle.current().pid(),
               MASTERS,
               CHUNKSERVERS,
               plan.syncing(),
-              undo);
+              cleanup);
       if (secure) {
         List<String> hosts =
-            Stream.concat(ground.masters().stream(), ground.chunkservers().stream())
+            Stream.concat(testbed.masters().stream(), testbed.chunkservers().stream())
                 .map(Quorum::host)
                 .toList();
         DeploymentTls.create(new DeploymentHome(plan.work()), "chaos", hosts);
       }
-      findings = new ChaosRun(plan, host.clock(), options::say).run(ground);
+      result = new ChaosRun(plan, host.clock(), options::say).run(testbed);
     }
-    ChaosReport.write(plan.report(), findings);
-    findings.anomalies().forEach(each -> options.say("anomaly: " + each));
-    findings.errors().forEach(each -> options.say("client error: " + each));
-    options.say(findings.inOneLine() + "; " + plan.report().resolve("report.md"));
-    return exitCode(findings.verdict()).number();
+    ChaosReport.write(plan.report(), result);
+    result.anomalies().forEach(each -> options.say("anomaly: " + each));
+    result.errors().forEach(each -> options.say("client error: " + each));
+    options.say(result.summary() + "; " + plan.report().resolve("report.md"));
+    return exitCode(result.verdict()).number();
   }
 
   private static ExitCode exitCode(ChaosResult.Verdict verdict) {

@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code chaos-detour}; hidden, because {@code chaos} starts it in a server's network namespace.
- * Ends with its input.
+ * {@code chaos-detour}. It is hidden, because only {@code chaos} starts it, in a server's network
+ * namespace. It exits when its standard input closes.
  */
 @Command(
     name = "chaos-detour",
@@ -42,7 +42,7 @@ public final class ChaosDetourCommand implements Callable<Integer> {
       index = "3",
       paramLabel = "HARM",
       description = "The fault: ${COMPLETION-CANDIDATES}.")
-  private ProxyFault harm = ProxyFault.DELAY;
+  private ProxyFault fault = ProxyFault.DELAY;
 
   @Option(
       names = "--delay",
@@ -61,25 +61,25 @@ public final class ChaosDetourCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     RealHost host = new RealHost(new HaltOnFault());
-    InetAddress here = InetAddress.getByName(address);
-    FaultProxy detour =
+    InetAddress serverHost = InetAddress.getByName(address);
+    FaultProxy proxy =
         new FaultProxy(
-            new InetSocketAddress(here, port),
-            harm,
+            new InetSocketAddress(serverHost, port),
+            fault,
             Duration.ofMillis(delayMillis),
             host.clock(),
             seed);
-    Threads.start("parent", ChaosDetourCommand::endWithParent);
-    detour.serve(here, listen, () -> options.say("ready"));
+    Threads.start("parent", ChaosDetourCommand::exitWithParent);
+    proxy.serve(serverHost, listen, () -> options.say("ready"));
     return 0;
   }
 
-  /** Whoever started this holds the other end of its input, however it comes to its own end. */
-  private static void endWithParent() {
+  /** Exits when the parent process does, which closes this process's standard input. */
+  private static void exitWithParent() {
     try {
       System.in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException broken) {
-      // That is an end as well.
+      // A broken pipe also means that the parent has exited.
     }
     Runtime.getRuntime().halt(0);
   }

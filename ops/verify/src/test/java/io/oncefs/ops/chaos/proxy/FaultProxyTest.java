@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class FaultProxyTest {
-  private static final int MUCH = 256 << 10;
+  private static final int PAYLOAD_BYTES = 256 << 10;
   private static final Duration DELAY = Duration.ofMillis(60);
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
 
   @Test
-  void whatIsDelayedArrivesWholeAndLate() throws Exception {
+  void delaysDataWithoutChangingIt() throws Exception {
     try (ServerSocket server = echo();
         Socket client = connect(server, ProxyFault.DELAY, 1)) {
       long start = clock.nanos();
@@ -47,7 +47,7 @@ class FaultProxyTest {
   }
 
   @Test
-  void aResetIsHeardAfterAPartOfWhatWasSent() throws Exception {
+  void resetsTheConnectionMidStream() throws Exception {
     for (long seed = 1; seed <= 4; seed++) {
       try (ServerSocket server = echo();
           Socket client = connect(server, ProxyFault.RESET, seed)) {
@@ -57,48 +57,48 @@ class FaultProxyTest {
   }
 
   @Test
-  void itEndsWithWhoeverStartedIt() throws Exception {
+  void exitsWithItsParent() throws Exception {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = free.getLocalPort();
     }
     List<String> arguments =
         List.of("chaos-detour", "127.0.0.1", "1", Integer.toString(port), "DELAY");
-    Process detour =
+    Process proxy =
         new ProcessBuilder(JavaCommand.sameClassPath("64m", arguments))
             .redirectErrorStream(true)
             .start();
-    try (BufferedReader said = detour.inputReader(StandardCharsets.UTF_8)) {
-      String line = said.readLine();
+    try (BufferedReader output = proxy.inputReader(StandardCharsets.UTF_8)) {
+      String line = output.readLine();
       assertTrue(line != null && line.contains("ready"), line);
-      // As the kernel does when the process at the other end is killed.
-      detour.getOutputStream().close();
-      assertTrue(detour.waitFor(10, TimeUnit.SECONDS), "it would stay for ever");
+      // The kernel does the same when the parent is killed.
+      proxy.getOutputStream().close();
+      assertTrue(proxy.waitFor(10, TimeUnit.SECONDS), "the proxy did not exit");
     } finally {
-      detour.destroyForcibly();
+      proxy.destroyForcibly();
     }
   }
 
   @Test
-  void ofAHalfClosedConnectionTheOtherHalfGoesOn() throws Exception {
+  void halfCloseEndsOnlyOneDirection() throws Exception {
     for (long seed = 1; seed <= 4; seed++) {
       try (ServerSocket server = echo();
           Socket client = connect(server, ProxyFault.HALF_CLOSE, seed)) {
-        int back = exchange(client).back();
-        assertTrue(back > 0 && back < MUCH, back + " octets came back");
+        int echoed = exchange(client).echoed();
+        assertTrue(echoed > 0 && echoed < PAYLOAD_BYTES, echoed + " bytes were echoed");
         assertEquals(-1, client.getInputStream().read());
       }
     }
   }
 
   /**
-   * How much came back before the end, and what broke the sender. A system tells of a reset once,
-   * to whoever asks first: after the sender has heard it the reader may see a plain end.
+   * The number of bytes echoed, and the sender's failure. The kernel reports a reset only once, so
+   * the reader may see a normal end of stream if the sender saw the reset first.
    */
-  private record Exchange(int back, @Nullable IOException sendingBroken) {
+  private record Exchange(int echoed, @Nullable IOException sendFailure) {
     void orThrow() throws IOException {
-      if (sendingBroken != null) {
-        throw sendingBroken;
+      if (sendFailure != null) {
+        throw sendFailure;
       }
     }
   }
@@ -109,17 +109,17 @@ class FaultProxyTest {
         "sender",
         () -> {
           try {
-            client.getOutputStream().write(new byte[MUCH]);
+            client.getOutputStream().write(new byte[PAYLOAD_BYTES]);
             sending.complete(null);
           } catch (IOException broken) {
             sending.complete(broken);
           }
         });
-    int back = client.getInputStream().readNBytes(MUCH).length;
-    return new Exchange(back, sending.get());
+    int echoed = client.getInputStream().readNBytes(PAYLOAD_BYTES).length;
+    return new Exchange(echoed, sending.get());
   }
 
-  /** Sends back what it gets, and goes on reading when nobody takes that. */
+  /** Starts a server that echoes the data of one connection. */
   private static ServerSocket echo() throws IOException {
     ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     Threads.start(
@@ -128,30 +128,30 @@ class FaultProxyTest {
           try (Socket client = server.accept()) {
             client.getInputStream().transferTo(client.getOutputStream());
           } catch (IOException broken) {
-            // The test hears it at the other end.
+            // The test observes the failure on the client side.
             return;
           }
         });
     return server;
   }
 
-  private Socket connect(ServerSocket server, ProxyFault harm, long seed) throws Exception {
-    InetAddress here = InetAddress.getLoopbackAddress();
+  private Socket connect(ServerSocket server, ProxyFault fault, long seed) throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
     int port = new Ports().freeRange(1);
-    FaultProxy detour =
+    FaultProxy proxy =
         new FaultProxy(
-            new InetSocketAddress(here, server.getLocalPort()), harm, DELAY, clock, seed);
+            new InetSocketAddress(loopback, server.getLocalPort()), fault, DELAY, clock, seed);
     CountDownLatch ready = new CountDownLatch(1);
     Threads.start(
         "detour",
         () -> {
           try {
-            detour.serve(here, port, ready::countDown);
+            proxy.serve(loopback, port, ready::countDown);
           } catch (IOException failed) {
             throw new UncheckedIOException(failed);
           }
         });
     ready.await();
-    return new Socket(here, port);
+    return new Socket(loopback, port);
   }
 }

@@ -13,13 +13,13 @@ class CleanupLogTest {
   @TempDir private Path directory;
 
   @Test
-  void removesTheNewestFirstAndGoesOnWhenSomethingIsGone() throws Exception {
+  void runsCommandsInReverseAndIgnoresFailures() throws Exception {
     Path file = directory.resolve("undo");
     Path parent = Files.createDirectory(directory.resolve("it's one"));
-    try (CleanupLog undo = new CleanupLog(file)) {
-      undo.note("rmdir", parent.toString());
-      undo.note("rmdir", directory.resolve("never made").toString());
-      undo.note("rmdir", Files.createDirectory(parent.resolve("child")).toString());
+    try (CleanupLog cleanup = new CleanupLog(file)) {
+      cleanup.register("rmdir", parent.toString());
+      cleanup.register("rmdir", directory.resolve("never made").toString());
+      cleanup.register("rmdir", Files.createDirectory(parent.resolve("child")).toString());
       assertTrue(Files.exists(file));
     }
     assertTrue(Files.notExists(parent));
@@ -27,10 +27,10 @@ class CleanupLogTest {
   }
 
   @Test
-  void aShellUnderstandsWhatIsNoted() throws Exception {
+  void quotesCommandsForTheShell() throws Exception {
     Path file = directory.resolve("undo");
     Path odd = Files.createDirectory(directory.resolve("it's $HOME; one"));
-    new CleanupLog(file).note("rmdir", odd.toString());
+    new CleanupLog(file).register("rmdir", odd.toString());
     assertEquals(0, Shell.run(List.of("sh", file.toString())).exit());
     assertTrue(Files.notExists(odd));
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ops/chaos/disk.c} under {@code dd}. */
+/** Tests {@code ops/chaos/disk.c} by preloading it into {@code dd}. */
 class SyncFaultSwitchTest {
   private static final String SERVER = "a-server";
   private static final String SYNC_AFTERWARDS = "conv=fsync";
@@ -28,7 +28,7 @@ class SyncFaultSwitchTest {
     assumeTrue(Shell.find("cc").isPresent(), "cc is not installed");
     assertTrue(new SyncFaultSwitch(directory).missing().isPresent());
     Path library = directory.resolve("disk.so");
-    Shell.must("cc", "-shared", "-fPIC", "-o", library.toString(), "../chaos/disk.c", "-ldl");
+    Shell.runChecked("cc", "-shared", "-fPIC", "-o", library.toString(), "../chaos/disk.c", "-ldl");
     disks = new SyncFaultSwitch(directory);
     assertTrue(disks.missing().isEmpty());
   }
@@ -50,7 +50,7 @@ class SyncFaultSwitchTest {
   }
 
   @Test
-  void slowSyncsSucceedInTheEnd() throws Exception {
+  void delayedSyncsSucceed() throws Exception {
     disks.delay(SERVER, Duration.ofMillis(2));
     assertEquals(0, write(SYNC_AFTERWARDS));
     assertEquals(0, write(SYNCED_WRITES));
@@ -63,12 +63,12 @@ class SyncFaultSwitchTest {
     assertEquals(0, write(SYNCED_WRITES));
   }
 
-  private int write(String how) throws Exception {
+  private int write(String syncOption) throws Exception {
     List<String> command = new ArrayList<>(List.of("env"));
     command.addAll(disks.environment(SERVER));
     command.add("LD_PRELOAD=" + disks.library());
     command.addAll(List.of("dd", "if=/dev/zero", "of=" + directory.resolve("file")));
-    command.addAll(List.of("bs=4096", "count=2", how));
+    command.addAll(List.of("bs=4096", "count=2", syncOption));
     return Shell.run(command).exit();
   }
 }

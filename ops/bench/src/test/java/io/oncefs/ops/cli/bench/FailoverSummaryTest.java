@@ -10,35 +10,35 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class FaultOptionsTest {
-  private final FaultOptions strikes = new FaultOptions();
+class FailoverSummaryTest {
+  private final FailoverSummary summary = new FailoverSummary();
 
   private static Failover.Result result(double millis, Anomaly... anomalies) {
-    Map<String, Object> notes = Map.of(Failover.METADATA_MILLIS, 7L, Failover.CALM_MILLIS, 5L);
+    Map<String, Object> notes = Map.of(Failover.METADATA_MILLIS, 7L, Failover.BASELINE_MILLIS, 5L);
     return new Failover.Result(
         new Figures("k", millis, "ms", 1, Map.of(), 0, Map.of(), 0, 0, 0, notes, Map.of()),
         List.of(anomalies));
   }
 
   @Test
-  void theMedianStandsBesideAllFigures() {
-    assertEquals(List.of("leader: 30 ms"), strikes.add("leader", result(30)));
-    strikes.add("leader", result(10));
-    strikes.add("leader", result(20));
+  void listsAllResultsAndTheirMedian() {
+    assertEquals(List.of("leader: 30 ms"), summary.add("leader", result(30)));
+    summary.add("leader", result(10));
+    summary.add("leader", result(20));
     assertEquals(
         List.of(
             "leader: appends 10 20 30 ms, median 20; before the fault 5 5 5 ms, median 5;"
                 + " metadata 7 7 7 ms, median 7"),
-        strikes.summary());
-    assertEquals(ExitCode.OK, strikes.exitCode());
+        summary.lines());
+    assertEquals(ExitCode.OK, summary.exitCode());
   }
 
   @Test
-  void aRecordThatIsLostIsNamedAndNoLaterStrikeMakesUpForIt() {
+  void reportsALostRecordAndFailsDespiteLaterSuccesses() {
     Anomaly lost = new Anomaly(Anomaly.Kind.LOST, "record 5");
     assertEquals(
-        List.of("replica: 10 ms", "LOST: record 5"), strikes.add("replica", result(10, lost)));
-    strikes.add("replica", result(10));
-    assertEquals(ExitCode.FAILED, strikes.exitCode());
+        List.of("replica: 10 ms", "LOST: record 5"), summary.add("replica", result(10, lost)));
+    summary.add("replica", result(10));
+    assertEquals(ExitCode.FAILED, summary.exitCode());
   }
 }

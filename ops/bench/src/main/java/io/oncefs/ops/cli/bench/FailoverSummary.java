@@ -11,26 +11,26 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** Collects and summarizes the results of all faults in one failover benchmark. */
-final class FaultOptions {
-  private final Map<String, List<Figures>> all = new LinkedHashMap<>();
+final class FailoverSummary {
+  private final Map<String, List<Figures>> byFault = new LinkedHashMap<>();
   private ExitCode exitCode = ExitCode.OK;
 
-  /** Takes note of one, and says what is to be told at once: above all which records are wrong. */
-  List<String> add(String what, Failover.Result result) {
-    all.computeIfAbsent(what, unused -> new ArrayList<>()).add(result.figures());
+  /** Adds a result, and returns the lines to print at once: the pause and any anomalies. */
+  List<String> add(String faultName, Failover.Result result) {
+    byFault.computeIfAbsent(faultName, unused -> new ArrayList<>()).add(result.figures());
     List<String> lines = new ArrayList<>();
-    lines.add(what + ": " + Math.round(result.figures().value()) + " ms");
-    result.anomalies().forEach(wrong -> lines.add(wrong.toString()));
+    lines.add(faultName + ": " + Math.round(result.figures().value()) + " ms");
+    result.anomalies().forEach(anomaly -> lines.add(anomaly.toString()));
     if (!result.anomalies().isEmpty()) {
       exitCode = ExitCode.FAILED;
     }
     return lines;
   }
 
-  /** How the figures of each kind of strike spread. */
-  List<String> summary() {
+  /** Returns one line for each fault, with the distribution of its results. */
+  List<String> lines() {
     List<String> lines = new ArrayList<>();
-    all.forEach((what, figures) -> lines.add(summary(what, figures)));
+    byFault.forEach((faultName, figures) -> lines.add(summary(faultName, figures)));
     return lines;
   }
 
@@ -38,23 +38,23 @@ final class FaultOptions {
     return exitCode;
   }
 
-  private static String summary(String what, List<Figures> figures) {
-    return what
+  private static String summary(String faultName, List<Figures> figures) {
+    return faultName
         + ": appends "
-        + spread(figures.stream().mapToLong(each -> Math.round(each.value())))
+        + distribution(figures.stream().mapToLong(each -> Math.round(each.value())))
         + "; before the fault "
-        + spread(noted(figures, Failover.CALM_MILLIS))
+        + distribution(noteValues(figures, Failover.BASELINE_MILLIS))
         + "; metadata "
-        + spread(noted(figures, Failover.METADATA_MILLIS));
+        + distribution(noteValues(figures, Failover.METADATA_MILLIS));
   }
 
-  private static LongStream noted(List<Figures> figures, String note) {
+  private static LongStream noteValues(List<Figures> figures, String note) {
     return figures.stream()
         .map(each -> each.notes().get(note))
         .mapToLong(each -> ((Number) each).longValue());
   }
 
-  private static String spread(LongStream millis) {
+  private static String distribution(LongStream millis) {
     List<Long> sorted = millis.sorted().boxed().toList();
     return sorted.stream().map(String::valueOf).collect(Collectors.joining(" "))
         + " ms, median "

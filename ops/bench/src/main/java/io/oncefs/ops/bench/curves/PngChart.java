@@ -16,17 +16,17 @@ import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.Styler.ChartTheme;
 import org.knowm.xchart.style.Styler.LegendPosition;
 
-/** One sheet of curves as a PNG; both axes are logarithmic, so what is flat looks flat. */
-public final class Picture {
+/** Draws one sheet of curves as a PNG chart with logarithmic axes. */
+public final class PngChart {
   private static final int WIDTH = 900;
   private static final int HEIGHT = 420;
 
   /** A logarithmic axis has no zero. */
-  private static final double LEAST = 1e-3;
+  private static final double MIN_VALUE = 1e-3;
 
-  private Picture() {}
+  private PngChart() {}
 
-  /** Draws it into a file, which is replaced. */
+  /** Writes the chart, replacing any existing file. */
   public static void draw(Curves curves, Sheet sheet, Path file) throws IOException {
     XYChart chart =
         new XYChartBuilder()
@@ -47,7 +47,7 @@ public final class Picture {
           .forEach(
               (number, value) -> {
                 numbers.add((double) number);
-                values.add(Math.max(LEAST, value));
+                values.add(Math.max(MIN_VALUE, value));
               });
       chart.addSeries(each.getKey(), numbers, values);
     }

@@ -11,28 +11,31 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Everything any replica of a chunk ever held. */
+/** Records everything that any replica of a chunk has stored. */
 final class ChunkHistory {
   @Nullable FirstBatch first;
   final Map<Long, Position> after = new HashMap<>();
   final TreeMap<Long, Batch> batches = new TreeMap<>();
-  final Map<StoreId, Long> standing = new HashMap<>();
+  final Map<StoreId, Long> durableLsn = new HashMap<>();
   final EpochOrder epochs = new EpochOrder();
   @Nullable Position sealedAt;
 
-  /** The LSN below which everything that was acknowledged lies. */
+  /** All acknowledged appends lie below this LSN. */
   long acknowledgedTo;
 
-  /** Invariant 3: one LSN holds the same on every replica. Whether this is the first to hold it. */
-  boolean agree(ChunkId chunk, Position before, Position now) {
-    Position earlier = after.putIfAbsent(before.lsn(), now);
+  /**
+   * Checks invariant 3: an LSN holds the same batch on every replica. Returns whether the batch is
+   * new.
+   */
+  boolean recordBatch(ChunkId chunk, Position before, Position next) {
+    Position earlier = after.putIfAbsent(before.lsn(), next);
     Checks.invariant(
-        earlier == null || earlier.equals(now),
+        earlier == null || earlier.equals(next),
         "%s has two batches at lsn %s: %s and %s",
         chunk,
         before.lsn(),
         earlier,
-        now);
+        next);
     return earlier == null;
   }
 }

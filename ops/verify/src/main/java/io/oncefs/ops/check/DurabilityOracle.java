@@ -20,9 +20,9 @@ import java.util.function.Consumer;
  * acknowledged append is lost.
  *
  * <ul>
- *   <li>A vote, and the position in a fence's answer, are durable when they are told.
- *   <li>A replica that has answered a fence never grows again, also not after a restart.
- *   <li>Nobody is given bytes that are not committed.
+ *   <li>The position in a vote or a fence reply is durable when it is sent.
+ *   <li>A replica that has answered a fence never grows again, even after a restart.
+ *   <li>No read returns uncommitted bytes.
  * </ul>
  */
 public final class DurabilityOracle {
@@ -36,7 +36,7 @@ public final class DurabilityOracle {
 
   private record ReplicaKey(ChunkId chunk, StoreId store) {}
 
-  /** A unit is durable on this store. */
+  /** Records a unit that is durable on this store. */
   public void committed(StoreId store, WriteUnit unit) {
     for (Change each : unit.changes()) {
       ChunkId chunk = Change.chunkOf(each);
@@ -45,9 +45,9 @@ public final class DurabilityOracle {
       }
       ReplicaKey replica = new ReplicaKey(chunk, store);
       if (each instanceof Change.Create create) {
-        grows(replica, create.after());
+        checkNotFenced(replica, create.after());
       } else if (each instanceof Change.Append append) {
-        grows(replica, append.after());
+        checkNotFenced(replica, append.after());
       } else if (each instanceof Change.BeginCopy) {
         fencedAt.remove(replica);
         copying.add(replica);
@@ -60,7 +60,7 @@ public final class DurabilityOracle {
     }
   }
 
-  private void grows(ReplicaKey replica, Position to) {
+  private void checkNotFenced(ReplicaKey replica, Position to) {
     Long fenced = fencedAt.get(replica);
     invariant(
         fenced == null || to.lsn() <= fenced,
@@ -71,25 +71,25 @@ public final class DurabilityOracle {
         fenced);
   }
 
-  /** A request is about to be heard; what should hear its answer instead. */
-  public Consumer<ChunkReply> heard(
+  /** Wraps the reply callback of a request, so that the reply is checked. */
+  public Consumer<ChunkReply> onRequest(
       StoreId store, ChunkRequest request, Consumer<ChunkReply> answer) {
     if (request instanceof ChunkRequest.Prepare
         || request instanceof ChunkRequest.Fence
         || request instanceof ChunkRequest.Read) {
       return reply -> {
-        said(new ReplicaKey(request.chunk(), store), request, reply);
+        checkReply(new ReplicaKey(request.chunk(), store), request, reply);
         answer.accept(reply);
       };
     }
     return answer;
   }
 
-  private void said(ReplicaKey replica, ChunkRequest request, ChunkReply reply) {
+  private void checkReply(ReplicaKey replica, ChunkRequest request, ChunkReply reply) {
     if (reply instanceof ChunkReply.Vote vote) {
-      isDurable(replica, vote.prepared(), "vote");
+      checkDurable(replica, vote.prepared(), "vote");
     } else if (reply instanceof ChunkReply.Fenced fenced) {
-      isDurable(replica, fenced.prepared(), "answer to a fence");
+      checkDurable(replica, fenced.prepared(), "answer to a fence");
       if (!copying.contains(replica)) {
         fencedAt.merge(replica, fenced.prepared().lsn(), Math::min);
       }
@@ -108,19 +108,22 @@ public final class DurabilityOracle {
     }
   }
 
-  /** Once the chunk's end is decided, which may have cut the replica, nobody relies on it. */
-  private void isDurable(ReplicaKey replica, Position told, String what) {
+  /**
+   * Checks that a reported position is durable. Skips sealed chunks, because the seal may have
+   * truncated the replica.
+   */
+  private void checkDurable(ReplicaKey replica, Position reported, String what) {
     if (oracle.isDecided(replica.chunk())) {
       return;
     }
-    long stands = oracle.standing(replica.chunk(), replica.store());
+    long durable = oracle.durableLsn(replica.chunk(), replica.store());
     invariant(
-        told.lsn() <= stands,
+        reported.lsn() <= durable,
         "the %s of %s on %s says %s; durable is lsn %s",
         what,
         replica.chunk(),
         replica.store(),
-        told,
-        stands);
+        reported,
+        durable);
   }
 }

@@ -10,24 +10,24 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Behind the record that opened a writer nothing of its older incarnations may be stored: what a
- * newer one has been told of them would not stay true.
+ * Checks that no record of an older epoch is stored after the record that opened a writer. Such a
+ * record would invalidate the last sequence number that the new epoch was given.
  */
 final class EpochOrder {
   private final Map<WriterId, Long> epochs = new HashMap<>();
 
-  /** The chunk begins with these writers. */
+  /** Starts with the chunk's initial writer table. */
   void begin(WriterTable table) {
     table.rows().forEach(row -> epochs.put(row.writer(), row.epoch().value()));
   }
 
-  /** The next record of the chunk. */
+  /** Checks the next record of the chunk. */
   void next(ChunkId chunk, IdempotencyRecord record) {
     if (record.kind() == RecordKind.APPEND || record.kind() == RecordKind.REFUSED) {
       long current = epochs.getOrDefault(record.writer(), 0L);
       Checks.invariant(
           record.epoch().value() >= current,
-          "%s stores %s behind the opening of epoch %s",
+          "%s stores %s after the opening of epoch %s",
           chunk,
           record,
           current);

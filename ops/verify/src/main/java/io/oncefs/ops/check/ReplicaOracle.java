@@ -22,15 +22,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Sees every unit that any replica makes durable, and every acknowledgement, at the moment it
- * happens, and stops the run at the first that breaks an invariant of the protocol.
+ * Observes every durable write unit and every acknowledgement as it happens, and fails the run at
+ * the first violation of a protocol invariant.
  */
 public final class ReplicaOracle {
   private final Map<ChunkId, ChunkHistory> chunks = new TreeMap<>();
-  private final Map<AppendKey, List<Place>> places = new HashMap<>();
+  private final Map<AppendKey, List<Location>> locations = new HashMap<>();
   private final Map<AppendKey, Long> acknowledged = new HashMap<>();
 
-  /** A unit is durable on this store. */
+  /** Records a unit that is durable on this store. */
   public void committed(StoreId store, WriteUnit unit) {
     for (Change each : unit.changes()) {
       if (each instanceof Change.Create create) {
@@ -46,18 +46,18 @@ public final class ReplicaOracle {
   private void created(StoreId store, Change.Create create) {
     ChunkDescription description = create.first().chunk();
     ChunkHistory history = chunks.computeIfAbsent(description.chunk(), chunk -> new ChunkHistory());
-    history.agree(description.chunk(), Position.ZERO, create.after());
+    history.recordBatch(description.chunk(), Position.ZERO, create.after());
     if (history.first == null) {
       history.first = create.first();
       history.epochs.begin(create.first().writers());
-      WriterTableOracle.check(create.first(), this::known);
+      WriterTableOracle.check(create.first(), this::history);
     }
-    history.standing.put(store, create.after().lsn());
+    history.durableLsn.put(store, create.after().lsn());
   }
 
   private void appended(StoreId store, Change.Append append) {
-    ChunkHistory history = known(append.chunk());
-    boolean isNew = history.agree(append.chunk(), append.before(), append.after());
+    ChunkHistory history = history(append.chunk());
+    boolean isNew = history.recordBatch(append.chunk(), append.before(), append.after());
     FirstBatch first = history.first;
     Checks.invariant(first != null, "%s grows before its batch 0", append.chunk());
     if (isNew) {
@@ -66,22 +66,22 @@ public final class ReplicaOracle {
       for (IdempotencyRecord each : append.batch().records()) {
         history.epochs.next(append.chunk(), each);
         if (each.sequence() > 0) {
-          places
+          locations
               .computeIfAbsent(
                   new AppendKey(file, each.writer(), each.sequence()), key -> new ArrayList<>())
-              .add(new Place(append.chunk(), append.before().lsn(), each));
+              .add(new Location(append.chunk(), append.before().lsn(), each));
         }
       }
     }
-    history.standing.put(store, append.after().lsn());
+    history.durableLsn.put(store, append.after().lsn());
   }
 
   private void sealed(StoreId store, Change.Seal seal) {
     decided(seal.chunk(), seal.at());
-    known(seal.chunk()).standing.put(store, seal.at().lsn());
+    history(seal.chunk()).durableLsn.put(store, seal.at().lsn());
   }
 
-  /** Invariant 7, and that a decision keeps what was acknowledged. */
+  /** Checks invariant 7, and that the seal keeps every acknowledged append. */
   public void decided(ChunkId chunk, Position at) {
     ChunkHistory history = chunks.computeIfAbsent(chunk, fresh -> new ChunkHistory());
     Position earlier = history.sealedAt;
@@ -97,30 +97,36 @@ public final class ReplicaOracle {
   }
 
   /**
-   * The log has decided, for the first time, where the chunk ends. Those it calls valid have it all
-   * on their disks by now.
+   * Records the first logged seal of a chunk, and checks that the valid replicas have stored
+   * everything below it.
    */
   public void logged(ChunkId chunk, Position at, List<StoreId> valid) {
     decided(chunk, at);
     for (StoreId each : at.lsn() == 0 ? List.<StoreId>of() : valid) {
-      long stands = standing(chunk, each);
+      long durable = durableLsn(chunk, each);
       Checks.invariant(
-          stands >= at.lsn(),
-          "%s is sealed at %s and %s is called valid, which stands at lsn %s",
+          durable >= at.lsn(),
+          "%s is sealed at %s and %s is called valid, but has only lsn %s",
           chunk,
           at,
           each,
-          stands);
+          durable);
     }
   }
 
-  /** The LSN up to which a store has made the chunk durable; 0 if it has nothing of it. */
-  long standing(ChunkId chunk, StoreId store) {
+  /**
+   * Returns the LSN up to which the chunk is durable on a store, or 0 if the store does not have
+   * it.
+   */
+  long durableLsn(ChunkId chunk, StoreId store) {
     ChunkHistory history = chunks.get(chunk);
-    return history == null ? 0 : history.standing.getOrDefault(store, 0L);
+    return history == null ? 0 : history.durableLsn.getOrDefault(store, 0L);
   }
 
-  /** How many bytes of the chunk are committed: all that is below its end, or on every replica. */
+  /**
+   * Returns the committed length: the sealed length, or else the length that every replica has
+   * stored.
+   */
   long committedLength(ChunkId chunk) {
     ChunkHistory history = chunks.get(chunk);
     if (history == null) {
@@ -133,7 +139,7 @@ public final class ReplicaOracle {
     }
     long everywhere = Long.MAX_VALUE;
     for (ReplicaLocation each : first.chunk().replicas()) {
-      everywhere = Math.min(everywhere, history.standing.getOrDefault(each.store(), 0L));
+      everywhere = Math.min(everywhere, history.durableLsn.getOrDefault(each.store(), 0L));
     }
     Position committed = history.after.get(everywhere - 1);
     return committed == null ? 0 : committed.length();
@@ -141,18 +147,21 @@ public final class ReplicaOracle {
 
   /** Returns the batches of a chunk below its logged end, in order. */
   public List<Batch> sealedBatches(ChunkId chunk) {
-    ChunkHistory history = known(chunk);
+    ChunkHistory history = history(chunk);
     return List.copyOf(
         history.batches.headMap(Objects.requireNonNull(history.sealedAt).lsn()).values());
   }
 
-  /** Whether it is known where the chunk ends. */
+  /** Whether the chunk's end has been decided. */
   public boolean isDecided(ChunkId chunk) {
     ChunkHistory history = chunks.get(chunk);
     return history != null && history.sealedAt != null;
   }
 
-  /** Invariants 2 and 4: what is acknowledged is on every replica, and at one offset for ever. */
+  /**
+   * Checks invariants 2 and 4: an acknowledged append is on every replica, and its offset never
+   * changes.
+   */
   public void acknowledged(FileId file, WriterId writer, long sequence, long offset) {
     AppendKey key = new AppendKey(file, writer, sequence);
     Long earlier = acknowledged.putIfAbsent(key, offset);
@@ -163,10 +172,10 @@ public final class ReplicaOracle {
         earlier,
         offset);
     boolean everywhere = false;
-    for (Place each : places.getOrDefault(key, List.of())) {
+    for (Location each : locations.getOrDefault(key, List.of())) {
       if (each.record.offset() == offset && isOnAllReplicas(each)) {
         everywhere = true;
-        ChunkHistory history = known(each.chunk);
+        ChunkHistory history = history(each.chunk);
         history.acknowledgedTo = Math.max(history.acknowledgedTo, each.lsn + 1);
       }
     }
@@ -174,42 +183,42 @@ public final class ReplicaOracle {
         everywhere, "%s was acknowledged at %s but is not on every replica", key, offset);
   }
 
-  private boolean isOnAllReplicas(Place place) {
-    ChunkHistory history = known(place.chunk);
+  private boolean isOnAllReplicas(Location location) {
+    ChunkHistory history = history(location.chunk);
     if (history.sealedAt != null) {
-      return place.lsn < history.sealedAt.lsn();
+      return location.lsn < history.sealedAt.lsn();
     }
     FirstBatch first = history.first;
     if (first == null) {
       return false;
     }
     for (ReplicaLocation each : first.chunk().replicas()) {
-      if (history.standing.getOrDefault(each.store(), 0L) <= place.lsn) {
+      if (history.durableLsn.getOrDefault(each.store(), 0L) <= location.lsn) {
         return false;
       }
     }
     return true;
   }
 
-  private ChunkHistory known(ChunkId chunk) {
+  private ChunkHistory history(ChunkId chunk) {
     ChunkHistory history = chunks.get(chunk);
     Checks.invariant(history != null, "%s was never created anywhere", chunk);
     return history;
   }
 
   /**
-   * How many appends were recorded more than once before cuts: retries that the protocol had to
-   * sort out.
+   * Returns the number of appends that were stored more than once, counting copies that a seal cut
+   * off.
    */
   public long retriesRecordedAgain() {
-    return places.values().stream().filter(each -> each.size() > 1).count();
+    return locations.values().stream().filter(each -> each.size() > 1).count();
   }
 
   /**
-   * What of its memory decides about what it will say: everything else follows from the digests in
-   * it. For comparing states.
+   * Returns the state that determines future checks, for the explorer's fingerprints. Everything
+   * else follows from the digests in it.
    */
-  public Object essence() {
+  public Object stateKey() {
     List<Object> all = new ArrayList<>();
     chunks.forEach(
         (chunk, history) ->
@@ -218,7 +227,7 @@ public final class ReplicaOracle {
                     chunk,
                     history.first == null ? "unknown" : history.first.chunk(),
                     history.after,
-                    history.standing,
+                    history.durableLsn,
                     history.sealedAt == null ? "open" : history.sealedAt,
                     history.acknowledgedTo)));
     all.add(acknowledged);
@@ -231,8 +240,8 @@ public final class ReplicaOracle {
 
   private record AppendKey(FileId file, WriterId writer, long sequence) {}
 
-  private record Place(ChunkId chunk, long lsn, IdempotencyRecord record) {
-    Place {
+  private record Location(ChunkId chunk, long lsn, IdempotencyRecord record) {
+    Location {
       Checks.argument(
           record.kind() == RecordKind.APPEND || record.kind() == RecordKind.REFUSED,
           "only appends have a sequence");

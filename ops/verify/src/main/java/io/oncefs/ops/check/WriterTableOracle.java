@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class WriterTableOracle {
   private WriterTableOracle() {}
 
-  static void check(FirstBatch first, Function<ChunkId, ChunkHistory> known) {
+  static void check(FirstBatch first, Function<ChunkId, ChunkHistory> histories) {
     Map<WriterId, Long> last = new HashMap<>();
     long epoch = 0;
-    for (IdempotencyRecord each : recordsBefore(first.chunk(), known)) {
+    for (IdempotencyRecord each : recordsBefore(first.chunk(), histories)) {
       epoch = Math.max(epoch, each.epoch().value());
       switch (each.kind()) {
         case APPEND, REFUSED -> {
           Long earlier = last.put(each.writer(), each.sequence());
           Checks.invariant(
               earlier == null || earlier < each.sequence(),
-              "%s: seq %s of %s is committed behind seq %s",
+              "%s: seq %s of %s is committed after seq %s",
               first.chunk().chunk(),
               each.sequence(),
               each.writer(),
@@ -39,7 +39,7 @@ final class WriterTableOracle {
         case OPEN_WRITER -> last.putIfAbsent(each.writer(), 0L);
         case EVICT_WRITER -> last.remove(each.writer());
         case CLOSE_WRITER, EXPIRE_WRITER -> {
-          // The row stays and only says so.
+          // The row stays in the table.
         }
       }
     }
@@ -60,18 +60,18 @@ final class WriterTableOracle {
   }
 
   private static List<IdempotencyRecord> recordsBefore(
-      ChunkDescription chunk, Function<ChunkId, ChunkHistory> known) {
+      ChunkDescription chunk, Function<ChunkId, ChunkHistory> histories) {
     List<ChunkDescription.Predecessor> ancestors = new ArrayList<>();
     ChunkDescription.@Nullable Predecessor each = chunk.predecessor();
     while (each != null) {
       ancestors.add(0, each);
-      FirstBatch first = known.apply(each.chunk()).first;
+      FirstBatch first = histories.apply(each.chunk()).first;
       Checks.invariant(first != null, "%s is a predecessor without a batch 0", each.chunk());
       each = first.chunk().predecessor();
     }
     List<IdempotencyRecord> records = new ArrayList<>();
     for (ChunkDescription.Predecessor ancestor : ancestors) {
-      known.apply(ancestor.chunk()).batches.headMap(ancestor.sealedAt().lsn()).values().stream()
+      histories.apply(ancestor.chunk()).batches.headMap(ancestor.sealedAt().lsn()).values().stream()
           .flatMap(batch -> batch.records().stream())
           .forEach(records::add);
     }

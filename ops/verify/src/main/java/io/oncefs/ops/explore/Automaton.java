@@ -9,62 +9,62 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Part} as a table that fills itself: states and events are numbers, and the production
- * code runs once for each pair that comes up. A small world has few states of each part and very
- * many combinations of them, so that nearly all steps of an exploration are looked up.
+ * Memoizes the transitions of a {@link Part}. States and events are numbered, and the production
+ * code runs once for each pair that occurs. Each part has few states but the world has many
+ * combinations of them, so nearly every step of an exploration is a table lookup.
  *
- * <p>A state is known by the way that first led to it, and is made again by going that way; the
- * latest ones are kept alive.
+ * <p>A state is stored as the events that first led to it, and is rebuilt by replaying them. The
+ * most recent instances are cached.
  */
 final class Automaton {
-  private static final int ALIVE_MAX = 4_000;
+  private static final int INSTANCES_MAX = 4_000;
 
-  private final Supplier<Part> beginning;
-  private final ValueInterner names;
+  private final Supplier<Part> initial;
+  private final ValueInterner interner;
   private final Function<Output, Step> steps;
   private final LongTable<Integer> states = new LongTable<>();
   private final List<State> known = new ArrayList<>();
   private final LongTable<Reaction> reactions = new LongTable<>();
-  private final Map<Integer, Part> alive =
+  private final Map<Integer, Part> instances =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Integer, Part> eldest) {
-          return size() > ALIVE_MAX;
+          return size() > INSTANCES_MAX;
         }
       };
 
   /**
-   * @param event which, heard in the state {@code before}, led here first
-   * @param lasting a fingerprint of what would be left of it
+   * @param event the event that first led here from the state {@code before}
+   * @param finalState the fingerprint of {@link Part#finalState}
    */
-  private record State(int before, int event, Object view, long lasting) {}
+  private record State(int before, int event, Object view, long finalState) {}
 
   /**
-   * What comes of an event.
+   * The result of an event.
    *
-   * @param broken the invariant that does not hold any more; null if all do
+   * @param violation the violated invariant, or null
    */
-  record Reaction(int state, List<Step> steps, @Nullable String broken) {}
+  record Reaction(int state, List<Step> steps, @Nullable String violation) {}
 
   /**
-   * @param steps turns what a part does to others into numbers
+   * @param steps converts the part's outputs to numbers
    */
-  Automaton(Supplier<Part> beginning, ValueInterner names, Function<Output, Step> steps) {
-    this.beginning = beginning;
-    this.names = names;
+  Automaton(Supplier<Part> initial, ValueInterner interner, Function<Output, Step> steps) {
+    this.initial = initial;
+    this.interner = interner;
     this.steps = steps;
-    Part first = beginning.get();
-    alive.put(stateOf(first, -1, -1), first);
+    Part first = initial.get();
+    instances.put(stateOf(first, -1, -1), first);
   }
 
-  /** The state in which it begins. */
-  int beginning() {
+  /** Returns the initial state. */
+  int initial() {
     return 0;
   }
 
-  /** How many states of it are known. */
+  /** Returns the number of known states. */
   int size() {
     return known.size();
   }
@@ -73,56 +73,56 @@ final class Automaton {
     return known.get(state).view();
   }
 
-  /** A fingerprint of what would be left of it. */
-  long lasting(int state) {
-    return known.get(state).lasting();
+  /** Returns the fingerprint of {@link Part#finalState}. */
+  long finalState(int state) {
+    return known.get(state).finalState();
   }
 
-  /** What comes of hearing the event, by its name, in the state. */
+  /** Returns the result of a numbered event in a state. */
   Reaction react(int state, int event) {
     long key = (long) state << 32 | event;
     Reaction reaction = reactions.get(key);
     if (reaction == null) {
-      reaction = hear(state, event);
+      reaction = handle(state, event);
       reactions.put(key, reaction);
     }
     return reaction;
   }
 
-  private Reaction hear(int state, int event) {
-    Part part = alive.remove(state);
-    part = part == null ? again(state) : part;
+  private Reaction handle(int state, int event) {
+    Part part = instances.remove(state);
+    part = part == null ? replay(state) : part;
     List<Output> outputs = new ArrayList<>();
     try {
-      part.hear(names.meaning(event), outputs);
-    } catch (IllegalStateException broken) {
-      return new Reaction(state, List.of(), String.valueOf(broken.getMessage()));
+      part.handle(interner.value(event), outputs);
+    } catch (IllegalStateException violation) {
+      return new Reaction(state, List.of(), String.valueOf(violation.getMessage()));
     }
     int next = stateOf(part, state, event);
-    alive.put(next, part);
+    instances.put(next, part);
     return new Reaction(next, outputs.stream().map(steps).toList(), null);
   }
 
   private int stateOf(Part part, int before, int event) {
-    long fingerprint = names.fingerprint(part.essence());
+    long fingerprint = interner.fingerprint(part.stateKey());
     Integer state = states.get(fingerprint);
     if (state == null) {
       state = known.size();
       states.put(fingerprint, state);
-      known.add(new State(before, event, part.view(), names.fingerprint(part.lasting())));
+      known.add(new State(before, event, part.view(), interner.fingerprint(part.finalState())));
     }
     return state;
   }
 
-  /** Goes the way that led to the state first. */
-  private Part again(int state) {
-    List<Integer> way = new ArrayList<>();
+  /** Rebuilds a state by replaying the events that first led to it. */
+  private Part replay(int state) {
+    List<Integer> events = new ArrayList<>();
     for (State each = known.get(state); each.before() >= 0; each = known.get(each.before())) {
-      way.add(each.event());
+      events.add(each.event());
     }
-    Part part = beginning.get();
-    for (int i = way.size() - 1; i >= 0; i--) {
-      part.hear(names.meaning(way.get(i)), new ArrayList<>());
+    Part part = initial.get();
+    for (int i = events.size() - 1; i >= 0; i--) {
+      part.handle(interner.value(events.get(i)), new ArrayList<>());
     }
     return part;
   }

@@ -2,7 +2,7 @@ package io.oncefs.ops.explore;
 
 import java.util.Arrays;
 
-/** What may happen next in a state of a world, in an order that depends on the state only. */
+/** Lists the possible next steps in a state, in an order that depends only on the state. */
 final class Choices {
   private final World world;
   private final int[] state;
@@ -33,7 +33,7 @@ final class Choices {
     boolean sealing = masters.isSealing(world.scope());
     for (int i = 0; i < Scope.SERVERS; i++) {
       addIf(sealing && masters.mayFence(i), Choice.event(world.fence(i)));
-      addIf(masters.mayTell(i), Choice.event(world.tell(i)));
+      addIf(masters.mayNotify(i), Choice.event(world.notification(i)));
     }
     for (int from = 1; from < 1 << Scope.SERVERS; from++) {
       addIf(sealing && (from & ~masters.answered()) == 0, Choice.event(world.conclude(from)));

@@ -5,26 +5,25 @@ public enum CoverageGoal {
   SEALED_WITHOUT_APPENDS("the chunk was sealed below every append"),
   SEALED_WITH_SOME("the chunk was sealed between the appends"),
   SEALED_WITH_ALL("the chunk was sealed above every append"),
-  ONE_VALID_COPY("one replica was all the coordinator had"),
+  ONE_VALID_COPY("the coordinator had only one valid replica"),
   LATER_PROPOSAL("a second proposal was logged and changed nothing"),
-  OTHER_PROPOSAL("it had wanted another position"),
+  OTHER_PROPOSAL("the second proposal had a different position"),
   ACKNOWLEDGED("an append was acknowledged in the first chunk"),
   ACKNOWLEDGED_AFTER_DECISION("an append was acknowledged after the decision"),
-  RETRY_FOUND("the retry got its place in the first chunk"),
+  RETRY_FOUND("the retry got its offset in the first chunk"),
   RETRY_APPENDED("the retry was appended to the next chunk"),
-  TURN_RETURNED(
-      "a writer that sent its append to all replicas itself got all votes and returned the turn"),
-  TURN_BROKEN("such a writer gave up"),
-  OTHER_ACKNOWLEDGED("another writer's append was acknowledged beside that");
+  TURN_RETURNED("a direct write got all votes and returned its turn"),
+  TURN_BROKEN("a direct write was abandoned"),
+  OTHER_ACKNOWLEDGED("another writer's append was acknowledged concurrently");
 
-  private final String what;
+  private final String description;
 
-  CoverageGoal(String what) {
-    this.what = what;
+  CoverageGoal(String description) {
+    this.description = description;
   }
 
-  /** What was seen, as a clause. */
-  public String what() {
-    return what;
+  /** Returns the description for reports. */
+  public String description() {
+    return description;
   }
 }

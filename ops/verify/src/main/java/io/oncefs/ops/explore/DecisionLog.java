@@ -30,24 +30,24 @@ import java.util.Map;
  * explorations share this cache.
  */
 final class DecisionLog implements Fingerprinted {
-  private final Map<List<Command>, Logged> known;
+  private final Map<List<Command>, Logged> cache;
   private final List<Command> commands = new ArrayList<>();
   private final long[] generations = new long[Scope.SERVERS];
   private ByteBuffer image = ByteBuffer.allocate(0);
 
   /**
-   * What came of the last of some commands.
+   * The result of the last command of a sequence.
    *
-   * @param image of the tables after it
+   * @param image the content of the tables afterwards
    */
   record Logged(Result result, ByteBuffer image) {}
 
-  DecisionLog(Map<List<Command>, Logged> known) {
-    this.known = known;
+  DecisionLog(Map<List<Command>, Logged> cache) {
+    this.cache = cache;
   }
 
-  /** A shared memory of results. */
-  static Map<List<Command>, Logged> memory() {
+  /** Returns an empty cache of results. */
+  static Map<List<Command>, Logged> newCache() {
     return new HashMap<>();
   }
 
@@ -65,12 +65,12 @@ final class DecisionLog implements Fingerprinted {
     return "c" + (server + 1) + ":1";
   }
 
-  /** A file, its servers, its first chunk. */
+  /** Registers the servers, creates a file, and opens its first chunk. */
   ChunkInfo begin() {
     for (int i = 0; i < Scope.SERVERS; i++) {
       started(i);
     }
-    Result made =
+    Result created =
         log(
             new Command.Change(
                 new MasterRequest.CreateFile(
@@ -79,14 +79,14 @@ final class DecisionLog implements Fingerprinted {
                     new FileOptions(Scope.SERVERS, Scope.SERVERS, 64 << 10),
                     true,
                     true)));
-    Checks.invariant(made instanceof Result.Entry, "the file was not made: %s", made);
-    FileId file = ((Result.Entry) made).status().file();
+    Checks.invariant(created instanceof Result.Entry, "the file was not made: %s", created);
+    FileId file = ((Result.Entry) created).status().file();
     Result tail = log(new Command.OpenTail(file, null, candidates(0)));
     Checks.invariant(tail instanceof Result.Tail, "no tail: %s", tail);
     return ((Result.Tail) tail).chunk();
   }
 
-  /** A server has started (again): logged before it takes part. */
+  /** Registers a server that has started or restarted. */
   void started(int server) {
     generations[server]++;
     log(
@@ -94,7 +94,7 @@ final class DecisionLog implements Fingerprinted {
             store(server), new Generation(generations[server]), 0, address(server), "", "", null));
   }
 
-  /** All servers, as they are registered now, this one first. */
+  /** Returns all servers in their current generations, starting with {@code first}. */
   List<Candidate> candidates(int first) {
     List<Candidate> candidates = new ArrayList<>();
     for (int i = 0; i < Scope.SERVERS; i++) {
@@ -104,7 +104,7 @@ final class DecisionLog implements Fingerprinted {
     return candidates;
   }
 
-  /** As candidates, in the order of {@link #candidates}: what a chunk opened there is made of. */
+  /** Returns the replicas of a chunk that is opened on {@link #candidates}. */
   List<Replica> replicas(int first) {
     return candidates(first).stream()
         .map(each -> new Replica(each.store(), each.generation()))
@@ -113,10 +113,10 @@ final class DecisionLog implements Fingerprinted {
 
   Result log(Command command) {
     commands.add(command);
-    Logged logged = known.get(commands);
+    Logged logged = cache.get(commands);
     if (logged == null) {
       logged = apply();
-      known.put(List.copyOf(commands), logged);
+      cache.put(List.copyOf(commands), logged);
     }
     image = logged.image();
     return logged.result();
@@ -134,9 +134,12 @@ final class DecisionLog implements Fingerprinted {
     return new Logged(last[0], ByteBuffer.wrap(memory.image().get()).asReadOnlyBuffer());
   }
 
-  /** What the tables hold: a command that changes nothing in them leaves no trace. */
+  /**
+   * Returns the content of the tables, so that a command without effect does not create a new
+   * state.
+   */
   @Override
-  public Object essence() {
+  public Object stateKey() {
     byte[] bytes = new byte[image.remaining()];
     image.duplicate().get(bytes);
     return List.of(generations, bytes);

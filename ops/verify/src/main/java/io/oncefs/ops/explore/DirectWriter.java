@@ -11,7 +11,7 @@ import io.oncefs.client.core.WriterEffect.Succeed;
 import io.oncefs.client.core.WriterSession;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.common.Checks;
-import io.oncefs.ops.explore.Message.Back;
+import io.oncefs.ops.explore.Message.ReplyTo;
 import io.oncefs.ops.explore.Message.Stream;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
@@ -28,26 +28,26 @@ import java.util.List;
  * chunk; {@link Writer} sends the retry to the next one.
  */
 final class DirectWriter implements Part {
-  /** The application appends. */
+  /** The application submits an append. */
   record Offered(long sequence) {}
 
   /**
-   * A replica answers.
+   * A replica's reply arrives.
    *
-   * @param replica its place in the chunk's description
+   * @param replica its index in the chunk's description
    */
-  record Heard(long request, int replica, ChunkReply reply) {}
+  record Replied(long request, int replica, ChunkReply reply) {}
 
   /**
-   * Its connection to the primary has broken: no answer comes on it any more, and what is sent from
-   * now on may overtake what was sent before.
+   * The connection to the primary breaks. No more replies arrive on it, and later requests may
+   * overtake earlier ones.
    */
   record Disconnected() {}
 
   /**
-   * What may happen next.
+   * The state that determines the possible next steps.
    *
-   * @param waits for answers on a connection that has not broken yet
+   * @param waits whether the writer awaits replies on an unbroken connection
    */
   record View(boolean waits) {}
 
@@ -62,7 +62,7 @@ final class DirectWriter implements Part {
   private boolean broken;
 
   /**
-   * @param last of its appends
+   * @param last the sequence number of the last append
    */
   DirectWriter(ChunkDescription chunk, long last) {
     this.chunk = chunk;
@@ -70,7 +70,7 @@ final class DirectWriter implements Part {
   }
 
   @Override
-  public void hear(Object event, List<Output> outputs) {
+  public void handle(Object event, List<Output> outputs) {
     if (event instanceof Offered offered) {
       AppendRecord record = Writer.record(offered.sequence());
       session.offer(
@@ -80,8 +80,8 @@ final class DirectWriter implements Part {
           record.crc32c(),
           record.ifLength(),
           NOW);
-    } else if (event instanceof Heard heard) {
-      hear(heard);
+    } else if (event instanceof Replied replied) {
+      handle(replied);
     } else {
       Checks.invariant(event instanceof Disconnected, "not for a writer: %s", event);
       broken = true;
@@ -95,15 +95,15 @@ final class DirectWriter implements Part {
     }
   }
 
-  private void hear(Heard heard) {
-    if (heard.replica() > 0) {
-      session.onVote(heard.request(), heard.replica(), heard.reply(), NOW);
+  private void handle(Replied replied) {
+    if (replied.replica() > 0) {
+      session.onVote(replied.request(), replied.replica(), replied.reply(), NOW);
     } else {
-      session.onReply(heard.request(), heard.reply(), NOW);
+      session.onReply(replied.request(), replied.reply(), NOW);
     }
   }
 
-  /** Time passes only behind the last append: until what is left to the writer is returned. */
+  /** Time advances only after the last append, to the moment when the unused grant is returned. */
   private long nowNanos() {
     long wake = session.wakeNanos();
     return session.lastRecorded() == last && wake < Long.MAX_VALUE ? wake : NOW;
@@ -112,30 +112,32 @@ final class DirectWriter implements Part {
   private void run(WriterEffect<Long> effect, List<Output> outputs) {
     if (effect instanceof Send<Long> send) {
       request = send.number();
-      outputs.add(sent(send.to(), send.append(), new Back.ToLoneWriter(request, 0)));
+      outputs.add(sent(send.to(), send.append(), new ReplyTo.ToDirectWriter(request, 0)));
     } else if (effect instanceof SendPrepare<Long> send) {
-      Back back = new Back.ToLoneWriter(send.number(), send.replica());
-      outputs.add(sent(send.to(), send.prepare(), back));
-    } else if (effect instanceof ReturnTurn<Long> back) {
-      outputs.add(sent(back.to(), back.turn(), new Back.Nobody()));
+      ReplyTo replyTo = new ReplyTo.ToDirectWriter(send.number(), send.replica());
+      outputs.add(sent(send.to(), send.prepare(), replyTo));
+    } else if (effect instanceof ReturnTurn<Long> returned) {
+      outputs.add(sent(returned.to(), returned.turn(), new ReplyTo.Nobody()));
       outputs.add(
-          new Output.Saw(
-              back.turn().everywhere() ? CoverageGoal.TURN_RETURNED : CoverageGoal.TURN_BROKEN));
+          new Output.Reached(
+              returned.turn().everywhere()
+                  ? CoverageGoal.TURN_RETURNED
+                  : CoverageGoal.TURN_BROKEN));
     } else if (effect instanceof Succeed<Long> succeed) {
-      outputs.add(new Output.Told(World.JUDGE, judged(succeed.appended())));
+      outputs.add(new Output.Delivered(World.ORACLE, oracleEvent(succeed.appended())));
     } else if (effect instanceof NeedTail<Long> need && session.tail() == null) {
       session.onTail(need.lookupId(), new Tail(new ChunkInfo(chunk, null), NOW), NOW);
     }
   }
 
-  private Output.Sent sent(Destination to, ChunkRequest what, Back back) {
+  private Output.Sent sent(Destination to, ChunkRequest what, ReplyTo replyTo) {
     int server = DecisionLog.number(to.store());
     return new Output.Sent(
         new Stream(connection, "s" + server, what.lane().name()),
-        new Message.Request(server, what, back));
+        new Message.Request(server, what, replyTo));
   }
 
-  private OraclePart.Answered judged(Appended appended) {
+  private OraclePart.Answered oracleEvent(Appended appended) {
     AppendOutcome outcome =
         new AppendOutcome(
             appended.duplicate() ? AppendOutcome.Kind.DUPLICATE : AppendOutcome.Kind.COMMITTED,
@@ -151,14 +153,14 @@ final class DirectWriter implements Part {
     return new View(!session.isIdle() && !broken);
   }
 
-  /** What was said to its application is known to the oracle. */
+  /** Returns nothing, because the oracle records the acknowledgements. */
   @Override
-  public Object lasting() {
+  public Object finalState() {
     return "";
   }
 
   @Override
-  public Object essence() {
+  public Object stateKey() {
     return List.of(session, request, broken);
   }
 }

@@ -10,15 +10,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Depth first through every order; a state that has the fingerprint of another was there before. If
- * servers may crash, each of them has a {@link World} in which it is the one.
+ * Searches all orderings depth first, and skips states whose fingerprint it has seen. If crashes
+ * are allowed, it explores one {@link World} for each server that may crash.
  */
 public final class Explorer {
   private final Scope scope;
   private final boolean reduced;
-  private final BooleanSupplier goOn;
-  private final Map<List<Command>, DecisionLog.Logged> memory = DecisionLog.memory();
-  private final Set<CoverageGoal> witnesses = EnumSet.noneOf(CoverageGoal.class);
+  private final BooleanSupplier shouldContinue;
+  private final Map<List<Command>, DecisionLog.Logged> resultCache = DecisionLog.newCache();
+  private final Set<CoverageGoal> reachedGoals = EnumSet.noneOf(CoverageGoal.class);
   private final List<Integer> path = new ArrayList<>();
   private LongSet states = new LongSet();
   private long statesBefore;
@@ -32,31 +32,32 @@ public final class Explorer {
   private boolean complete = true;
 
   /**
-   * @param goOn asked at every state; once it says no, the exploration ends incomplete
+   * @param shouldContinue called for every state; if it returns false, the exploration ends
+   *     incomplete
    */
-  public Explorer(Scope scope, BooleanSupplier goOn) {
-    this(scope, true, goOn);
+  public Explorer(Scope scope, BooleanSupplier shouldContinue) {
+    this(scope, true, shouldContinue);
   }
 
   /**
-   * @param reduced whether orders are left out that differ from others in nothing that is checked
+   * @param reduced whether to skip orderings that cannot affect any check
    */
-  public Explorer(Scope scope, boolean reduced, BooleanSupplier goOn) {
+  public Explorer(Scope scope, boolean reduced, BooleanSupplier shouldContinue) {
     this.scope = scope;
     this.reduced = reduced;
-    this.goOn = goOn;
+    this.shouldContinue = shouldContinue;
   }
 
   /**
-   * What came of an exploration.
+   * The result of an exploration.
    *
-   * @param complete whether every order was tried
-   * @param states of all worlds
-   * @param partStates how many states single servers, the masters and the oracle were in
-   * @param ends states in which nothing can happen any more
-   * @param endings in how many ways they differ on the disks, in the log, and to the oracle
-   * @param endingsDigest of all those ways
-   * @param violation an invariant that broke, and the choices that lead there; null if none did
+   * @param complete whether every ordering was tried
+   * @param states the number of states in all worlds
+   * @param partStates the number of states of single servers, the masters and the oracle
+   * @param ends the number of terminal states
+   * @param endings the number of terminal states that differ on disk, in the log or in the oracle
+   * @param endingsDigest a digest of those distinct terminal states
+   * @param violation a violated invariant with the choices that led to it, or null
    */
   public record Outcome(
       boolean complete,
@@ -68,9 +69,9 @@ public final class Explorer {
       long endingsDigest,
       int depthMax,
       @Nullable String violation,
-      Set<CoverageGoal> witnesses) {}
+      Set<CoverageGoal> reachedGoals) {}
 
-  /** Explores until all is seen, something is broken, or there is no more time. */
+  /** Explores until all states are visited, an invariant is violated, or time runs out. */
   public Outcome run() {
     if (scope.crashes() == 0) {
       explore(World.NOBODY);
@@ -88,10 +89,10 @@ public final class Explorer {
         endingsDigest,
         depthMax,
         violation,
-        Set.copyOf(witnesses));
+        Set.copyOf(reachedGoals));
   }
 
-  /** How many there were so far. */
+  /** Returns the number of states so far. */
   public long states() {
     return statesBefore + states.size();
   }
@@ -103,31 +104,31 @@ public final class Explorer {
     statesBefore = states();
     states = new LongSet();
     try {
-      World world = new World(scope, crashing, reduced, memory);
-      visit(world, world.beginning());
-      witnesses.addAll(world.witnesses());
+      World world = new World(scope, crashing, reduced, resultCache);
+      visit(world, world.initialState());
+      reachedGoals.addAll(world.reachedGoals());
       partStates += world.partStates();
-    } catch (IllegalStateException broken) {
-      violation = broken.getMessage() + " (before the first choice)";
+    } catch (IllegalStateException violated) {
+      violation = violated.getMessage() + " (before the first choice)";
     }
   }
 
-  private void visit(World world, int[] here) {
-    if (!states.add(World.fingerprint(here))) {
+  private void visit(World world, int[] current) {
+    if (!states.add(World.fingerprint(current))) {
       return;
     }
-    if (!goOn.getAsBoolean()) {
+    if (!shouldContinue.getAsBoolean()) {
       complete = false;
       return;
     }
     depthMax = Math.max(depthMax, path.size());
-    int[] choices = world.choices(here);
+    int[] choices = world.choices(current);
     if (choices.length == 0) {
-      end(world, here);
+      end(world, current);
     }
-    int[] next = new int[here.length];
+    int[] next = new int[current.length];
     for (int i = 0; i < choices.length && violation == null && complete; i++) {
-      System.arraycopy(here, 0, next, 0, here.length);
+      System.arraycopy(current, 0, next, 0, current.length);
       path.add(choices[i]);
       if (step(world, next, choices[i])) {
         visit(world, next);
@@ -138,8 +139,8 @@ public final class Explorer {
 
   private void end(World world, int[] state) {
     ends++;
-    long lasting = world.lasting(state);
-    endingsDigest += endings.add(lasting) ? lasting : 0;
+    long finalState = world.finalState(state);
+    endingsDigest += endings.add(finalState) ? finalState : 0;
   }
 
   private boolean step(World world, int[] state, int choice) {
@@ -147,9 +148,9 @@ public final class Explorer {
     try {
       world.act(state, choice);
       return true;
-    } catch (IllegalStateException broken) {
-      List<String> way = path.stream().map(world::inWords).toList();
-      violation = broken.getMessage() + " (after " + String.join("; ", way) + ")";
+    } catch (IllegalStateException violated) {
+      List<String> trace = path.stream().map(world::describe).toList();
+      violation = violated.getMessage() + " (after " + String.join("; ", trace) + ")";
       return false;
     }
   }

@@ -16,28 +16,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * 64 bits over everything an object refers to, by value: two states with the same fingerprint are
- * taken for the same state. With a million states the chance that two differ in spite of it is one
- * in thirty million. Maps and sets count without their order; what refers back to something that is
- * being counted counts as a mark. One thread.
+ * Computes a 64-bit hash of an object graph by value. States with the same fingerprint are treated
+ * as equal; among a million states, the chance of a collision is one in thirty million. The order
+ * of maps and sets is ignored, and a cyclic reference hashes to a constant. Not thread-safe.
  */
 final class Fingerprint {
   private static final long NULL = 0x5bd1e995L;
-  private static final long BACK = 0x2545f491L;
+  private static final long CYCLE = 0x2545f491L;
 
   private final Map<Class<?>, Type> types = new HashMap<>();
-  private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Object> visiting = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /**
-   * What is known of a class.
+   * How to hash a class.
    *
-   * @param brief what stands for one of its objects; null if its fields do
+   * @param summary reduces an instance to the value to hash; null to hash its fields
    */
   private record Type(
-      long hash, boolean isRecord, @Nullable Function<Object, Object> brief, List<Field> fields) {}
+      long hash,
+      boolean isRecord,
+      @Nullable Function<Object, Object> summary,
+      List<Field> fields) {}
 
   long of(Object root) {
-    open.clear();
+    visiting.clear();
     return hash(root);
   }
 
@@ -81,22 +83,22 @@ final class Fingerprint {
   private long object(Object value) {
     Type type = types.computeIfAbsent(value.getClass(), Fingerprint::type);
     if (type.isRecord()) {
-      // Never part of a circle by itself.
+      // A record alone cannot form a cycle.
       return inner(type, value);
-    } else if (!open.add(value)) {
-      return BACK;
+    } else if (!visiting.add(value)) {
+      return CYCLE;
     }
     long hash = inner(type, value);
-    open.remove(value);
+    visiting.remove(value);
     return hash;
   }
 
   private long inner(Type type, Object value) {
-    Function<Object, Object> brief = type.brief();
-    if (value instanceof Fingerprinted partly) {
-      return mix(type.hash(), hash(partly.essence()));
-    } else if (brief != null) {
-      return mix(type.hash(), hash(brief.apply(value)));
+    Function<Object, Object> summary = type.summary();
+    if (value instanceof Fingerprinted fingerprinted) {
+      return mix(type.hash(), hash(fingerprinted.stateKey()));
+    } else if (summary != null) {
+      return mix(type.hash(), hash(summary.apply(value)));
     }
     long all = type.hash();
     for (Field each : type.fields()) {
@@ -110,10 +112,10 @@ final class Fingerprint {
   }
 
   private static Type type(Class<?> type) {
-    Function<Object, Object> brief = ValueSummaries.of(type);
-    boolean byFields = brief == null && !Fingerprinted.class.isAssignableFrom(type);
+    Function<Object, Object> summary = ValueSummaries.of(type);
+    boolean byFields = summary == null && !Fingerprinted.class.isAssignableFrom(type);
     return new Type(
-        type.getName().hashCode(), type.isRecord(), brief, byFields ? fields(type) : List.of());
+        type.getName().hashCode(), type.isRecord(), summary, byFields ? fields(type) : List.of());
   }
 
   private static List<Field> fields(Class<?> type) {
@@ -123,9 +125,10 @@ final class Fingerprint {
         if (!Modifier.isStatic(field.getModifiers())) {
           try {
             field.setAccessible(true);
-          } catch (InaccessibleObjectException ofTheJdk) {
+          } catch (InaccessibleObjectException inaccessible) {
             throw new IllegalStateException(
-                "a fingerprint cannot see into " + type + "; name its essence", ofTheJdk);
+                "a fingerprint cannot see into " + type + "; implement Fingerprinted",
+                inaccessible);
           }
           fields.add(field);
         }

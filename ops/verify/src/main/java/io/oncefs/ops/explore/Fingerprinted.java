@@ -1,7 +1,7 @@
 package io.oncefs.ops.explore;
 
-/** Something of whose state only a part matters to what can happen next. */
+/** An object whose future behaviour depends on only a part of its state. */
 interface Fingerprinted {
-  /** That part. */
-  Object essence();
+  /** Returns that part, which is hashed instead of the object's fields. */
+  Object stateKey();
 }

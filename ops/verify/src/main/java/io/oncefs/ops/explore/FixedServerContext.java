@@ -10,7 +10,7 @@ import io.oncefs.common.StoreId;
 
 /** The context of a registered server that does not change during one incarnation. */
 record FixedServerContext(StoreId store, Generation generation) implements ServerContext {
-  /** The next LSN is left to a writer after its second append: time does not pass. */
+  /** Grants a direct write after a writer's second append, because time does not pass here. */
   private static final CoreSettings SETTINGS =
       CoreSettings.DEFAULT.withDirectWrites(new DirectWriteSettings(1, 1));
 

@@ -1,28 +1,28 @@
 package io.oncefs.ops.explore;
 
-/** A set of longs that takes ten to twenty bytes for each. */
+/** A compact set of longs that uses 10 to 20 bytes per element. */
 final class LongSet {
-  private static final int SHARES = 64;
+  private static final int SEGMENTS = 64;
 
-  private final long[][] shares = new long[SHARES][1 << 8];
-  private final int[] sizes = new int[SHARES];
+  private final long[][] segments = new long[SEGMENTS][1 << 8];
+  private final int[] sizes = new int[SEGMENTS];
   private long size;
 
-  /** Whether it was not there. */
+  /** Adds a value, and returns whether it was absent. */
   boolean add(long value) {
-    // Zero marks a free place.
+    // Zero marks an empty slot.
     long key = value == 0 ? 1 : value;
     long spread = spread(key);
-    int share = (int) (spread >>> 58);
-    long[] keys = shares[share];
+    int segment = (int) (spread >>> 58);
+    long[] keys = segments[segment];
     int at = slot(keys, key, spread);
     if (keys[at] == key) {
       return false;
     }
     keys[at] = key;
     size++;
-    if (++sizes[share] > keys.length / 5 * 4) {
-      grow(share);
+    if (++sizes[segment] > keys.length / 5 * 4) {
+      grow(segment);
     }
     return true;
   }
@@ -31,16 +31,16 @@ final class LongSet {
     return size;
   }
 
-  /** A share at a time, so that the whole set is never there twice. */
-  private void grow(int share) {
-    long[] old = shares[share];
-    long[] more = new long[old.length * 2];
+  /** Grows one segment, so that the whole set is never held twice. */
+  private void grow(int segment) {
+    long[] old = segments[segment];
+    long[] grown = new long[old.length * 2];
     for (long key : old) {
       if (key != 0) {
-        more[slot(more, key, spread(key))] = key;
+        grown[slot(grown, key, spread(key))] = key;
       }
     }
-    shares[share] = more;
+    segments[segment] = grown;
   }
 
   private static int slot(long[] keys, long key, long spread) {

@@ -3,7 +3,7 @@ package io.oncefs.ops.explore;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A map from longs, without an object for each key. */
+/** A hash map with unboxed long keys. */
 final class LongTable<V> {
   private long[] keys = new long[1 << 10];
   private @Nullable Object[] values = new Object[1 << 10];
@@ -27,17 +27,17 @@ final class LongTable<V> {
   }
 
   private void grow() {
-    long[] more = new long[keys.length * 2];
-    @Nullable Object[] moreValues = Arrays.copyOf(new Object[0], more.length);
+    long[] newKeys = new long[keys.length * 2];
+    @Nullable Object[] newValues = Arrays.copyOf(new Object[0], newKeys.length);
     for (int i = 0; i < keys.length; i++) {
       if (values[i] != null) {
-        int at = slot(more, moreValues, keys[i]);
-        more[at] = keys[i];
-        moreValues[at] = values[i];
+        int at = slot(newKeys, newValues, keys[i]);
+        newKeys[at] = keys[i];
+        newValues[at] = values[i];
       }
     }
-    keys = more;
-    values = moreValues;
+    keys = newKeys;
+    values = newValues;
   }
 
   private static int slot(long[] keys, @Nullable Object[] values, long key) {

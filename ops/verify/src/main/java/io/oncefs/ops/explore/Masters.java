@@ -10,7 +10,7 @@ import io.oncefs.master.model.Replica;
 import io.oncefs.master.model.Result;
 import io.oncefs.master.seal.SealCoordinator;
 import io.oncefs.master.seal.SealEffect;
-import io.oncefs.ops.explore.Message.Back;
+import io.oncefs.ops.explore.Message.ReplyTo;
 import io.oncefs.ops.explore.Message.Stream;
 import io.oncefs.protocol.ChunkDescription;
 import io.oncefs.protocol.ChunkInfo;
@@ -26,10 +26,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Masters that seal the first chunk. A fence may reach any replica at any moment. A coordinator may
- * conclude at any moment from any of the answers ever given: the others are late, or their leases
- * have expired. So it does not matter which coordinator sent which fence, and the coordinators
- * differ only in what they conclude from. Sets of servers are bits.
+ * Models the masters that seal the first chunk. A fence may reach any replica at any time. A
+ * coordinator may conclude at any time from any subset of the replies so far, as if the others were
+ * late or their leases had expired. It therefore does not matter which coordinator sent which
+ * fence. Sets of servers are bit masks.
  */
 final class Masters implements Part {
   /** A fence reaches a server. */
@@ -38,27 +38,28 @@ final class Masters implements Part {
   /** A server answers a fence. */
   record Answered(int server, ChunkReply reply) {}
 
-  /** A coordinator concludes from the answers of these servers. */
+  /** A coordinator concludes from the replies of these servers. */
   record Conclude(int from) {}
 
-  /** A server hears of the decision. */
-  record Tell(int server) {}
+  /** A server learns the seal decision. */
+  record Notify(int server) {}
 
-  /** A server has started again, which is logged before it takes part. */
+  /** A server has restarted, and registers before it takes part. */
   record Started(int server) {}
 
-  /** A core asks what a chunk is. */
-  record Asked(int server, long life, ChunkId asking, MasterQuery question, ChunkId about) {}
+  /** A core asks for a chunk's description. */
+  record Describe(
+      int server, long generation, ChunkId requester, MasterQuery question, ChunkId about) {}
 
   /**
-   * What may happen next.
+   * The state that determines the possible next steps.
    *
-   * @param fencing servers that have heard a fence and not answered
-   * @param answered servers that have
-   * @param told servers that have heard of the decision
+   * @param fencing the servers that have received a fence and not replied
+   * @param answered the servers that have replied
+   * @param notified the servers that know the decision
    */
-  record View(int fencing, int answered, int told, int proposals, boolean decided) {
-    /** Whether a coordinator has not concluded yet. */
+  record View(int fencing, int answered, int notified, int proposals, boolean decided) {
+    /** Whether some coordinator has yet to conclude. */
     boolean isSealing(Scope scope) {
       return proposals < scope.coordinators();
     }
@@ -67,52 +68,52 @@ final class Masters implements Part {
       return ((fencing | answered) & 1 << server) == 0;
     }
 
-    boolean mayTell(int server) {
-      return decided && (told & 1 << server) == 0;
+    boolean mayNotify(int server) {
+      return decided && (notified & 1 << server) == 0;
     }
   }
 
   private final Scope scope;
-  private final DecisionLog ledger;
+  private final DecisionLog decisionLog;
   private final TreeMap<ChunkId, ChunkInfo> chunks = new TreeMap<>();
   private final ChunkDescription first;
   private final ChunkId chunk;
   private final List<Replica> replicas;
   private final TreeMap<Integer, Fenced> answers = new TreeMap<>();
   private int fencing;
-  private int told;
+  private int notified;
   private int proposals;
   private @Nullable Position decided;
 
-  /** With the first chunk logged. */
-  Masters(Scope scope, Map<List<Command>, DecisionLog.Logged> memory) {
+  /** Creates the masters with the first chunk already logged. */
+  Masters(Scope scope, Map<List<Command>, DecisionLog.Logged> resultCache) {
     this.scope = scope;
-    this.ledger = new DecisionLog(memory);
-    ChunkInfo begun = ledger.begin();
-    this.first = begun.description();
+    this.decisionLog = new DecisionLog(resultCache);
+    ChunkInfo initial = decisionLog.begin();
+    this.first = initial.description();
     this.chunk = first.chunk();
-    this.replicas = ledger.replicas(0);
-    chunks.put(chunk, begun);
+    this.replicas = decisionLog.replicas(0);
+    chunks.put(chunk, initial);
   }
 
   ChunkDescription firstChunk() {
     return first;
   }
 
-  /** The order to begin with a chunk that was just logged. */
+  /** Returns the request that tells a primary to open a newly logged chunk. */
   static Output.Sent open(ChunkDescription chunk) {
     int primary = DecisionLog.number(chunk.primary().store());
     ChunkRequest order = new ChunkRequest.OpenChunk(chunk);
     return new Output.Sent(
         new Stream("master", "s" + primary, order.lane().name()),
-        new Message.Request(primary, order, new Back.Nobody()));
+        new Message.Request(primary, order, new ReplyTo.Nobody()));
   }
 
   @Override
-  public void hear(Object event, List<Output> outputs) {
+  public void handle(Object event, List<Output> outputs) {
     if (event instanceof Fence fence) {
       fencing |= 1 << fence.server();
-      heard(fence.server(), new ChunkRequest.Fence(chunk), new Back.ToCoordinators(), outputs);
+      deliver(fence.server(), new ChunkRequest.Fence(chunk), new ReplyTo.ToCoordinators(), outputs);
     } else if (event instanceof Answered answered) {
       fencing &= ~(1 << answered.server());
       if (answered.reply() instanceof Fenced fenced) {
@@ -120,36 +121,38 @@ final class Masters implements Part {
       }
     } else if (event instanceof Conclude conclude) {
       conclude(conclude.from(), outputs);
-    } else if (event instanceof Tell tell) {
-      told |= 1 << tell.server();
+    } else if (event instanceof Notify notification) {
+      notified |= 1 << notification.server();
       Position at = decided;
-      Checks.invariant(at != null, "nothing is decided that server %s could be told", tell);
-      heard(tell.server(), new ChunkRequest.Sealed(chunk, at), new Back.Nobody(), outputs);
+      Checks.invariant(at != null, "nothing is decided that server %s could be told", notification);
+      deliver(
+          notification.server(), new ChunkRequest.Sealed(chunk, at), new ReplyTo.Nobody(), outputs);
     } else if (event instanceof Started started) {
-      // What it had heard and not answered is asked again.
+      // Requests that the server lost in its crash may be sent again.
       fencing &= ~(1 << started.server());
-      told &= ~(1 << started.server());
-      ledger.started(started.server());
+      notified &= ~(1 << started.server());
+      decisionLog.started(started.server());
     } else {
-      describe((Asked) event, outputs);
+      describe((Describe) event, outputs);
     }
   }
 
-  private static void heard(int server, ChunkRequest request, Back back, List<Output> outputs) {
-    outputs.add(new Output.Told(server, new Message.Request(server, request, back)));
+  private static void deliver(
+      int server, ChunkRequest request, ReplyTo replyTo, List<Output> outputs) {
+    outputs.add(new Output.Delivered(server, new Message.Request(server, request, replyTo)));
   }
 
-  private void describe(Asked asked, List<Output> outputs) {
-    ChunkInfo info = chunks.get(asked.about());
-    Checks.invariant(info != null, "server %s asks for an unknown chunk", asked);
+  private void describe(Describe query, List<Output> outputs) {
+    ChunkInfo info = chunks.get(query.about());
+    Checks.invariant(info != null, "server %s asks for an unknown chunk", query);
     outputs.add(
         new Output.Sent(
-            new Stream("master", "s" + asked.server(), "TOLD"),
-            new Message.Told(
-                asked.server(),
-                asked.life(),
-                asked.asking(),
-                asked.question(),
+            new Stream("master", "s" + query.server(), "TOLD"),
+            new Message.MasterAnswer(
+                query.server(),
+                query.generation(),
+                query.requester(),
+                query.question(),
                 new MasterReply.Chunk(info))));
   }
 
@@ -162,11 +165,11 @@ final class Masters implements Part {
         effects.addAll(coordinator.fenced(DecisionLog.store(each.getKey()), each.getValue(), 0));
       }
     }
-    Set<StoreId> gone = Set.copyOf(coordinator.awaited());
-    effects.addAll(coordinator.wake(gone, 0));
+    Set<StoreId> expired = Set.copyOf(coordinator.awaited());
+    effects.addAll(coordinator.wake(expired, 0));
     for (SealEffect each : effects) {
       Checks.invariant(
-          !(each instanceof SealEffect.Alarm), "nothing was damaged, and still: %s", each);
+          !(each instanceof SealEffect.Alarm), "an alarm was raised without any damage: %s", each);
       if (each instanceof SealEffect.Propose propose) {
         log(propose, outputs);
       }
@@ -175,12 +178,12 @@ final class Masters implements Part {
 
   private void log(SealEffect.Propose propose, List<Output> outputs) {
     Result result =
-        ledger.log(
+        decisionLog.log(
             new Command.Seal(
                 chunk,
                 propose.at(),
                 propose.valid(),
-                scope.retry() ? ledger.candidates(1) : null,
+                scope.retry() ? decisionLog.candidates(1) : null,
                 null));
     if (!(result instanceof Result.Decided decision)) {
       throw new IllegalStateException("a seal was not logged: " + result);
@@ -190,20 +193,20 @@ final class Masters implements Part {
       throw new IllegalStateException("a decision without a position: " + decision);
     }
     outputs.add(
-        new Output.Told(
-            World.JUDGE, new OraclePart.Sealed(chunk, at, decision.first(), propose.valid())));
+        new Output.Delivered(
+            World.ORACLE, new OraclePart.Sealed(chunk, at, decision.first(), propose.valid())));
     if (decision.first()) {
       decided = at;
       chunks.put(chunk, decision.chunk());
     }
-    look(propose, decision.first(), at, outputs);
+    reportGoals(propose, decision.first(), at, outputs);
     Result.Tail tail = decision.nextTail();
     if (tail != null && tail.opened()) {
       ChunkDescription next = tail.chunk().description();
       chunks.put(next.chunk(), tail.chunk());
       outputs.add(open(next));
       if (scope.begins(Scope.Beginning.OPENING)) {
-        // What it had granted in the first chunk may have been cut off.
+        // The record that opened the writer in the first chunk may have been cut off.
         outputs.add(Writer.open(next));
       }
       outputs.add(Writer.retry(next, scope));
@@ -213,18 +216,19 @@ final class Masters implements Part {
     }
   }
 
-  private void look(SealEffect.Propose propose, boolean first, Position at, List<Output> outputs) {
+  private void reportGoals(
+      SealEffect.Propose propose, boolean first, Position at, List<Output> outputs) {
     if (first) {
-      // Batch 0 and the record that opened the writer come before the appends.
+      // Batch 0 and the record that opened the writer precede the appends.
       long appends = at.lsn() - 2 - scope.appendsBefore();
-      outputs.add(new Output.Saw(sealed(Math.max(0, appends))));
+      outputs.add(new Output.Reached(sealed(Math.max(0, appends))));
       if (propose.valid().size() == 1) {
-        outputs.add(new Output.Saw(CoverageGoal.ONE_VALID_COPY));
+        outputs.add(new Output.Reached(CoverageGoal.ONE_VALID_COPY));
       }
     } else {
-      outputs.add(new Output.Saw(CoverageGoal.LATER_PROPOSAL));
+      outputs.add(new Output.Reached(CoverageGoal.LATER_PROPOSAL));
       if (!propose.at().equals(at)) {
-        outputs.add(new Output.Saw(CoverageGoal.OTHER_PROPOSAL));
+        outputs.add(new Output.Reached(CoverageGoal.OTHER_PROPOSAL));
       }
     }
   }
@@ -241,22 +245,25 @@ final class Masters implements Part {
     for (int each : answers.keySet()) {
       answered |= 1 << each;
     }
-    return new View(fencing, answered, told, proposals, decided != null);
+    return new View(fencing, answered, notified, proposals, decided != null);
   }
 
   @Override
-  public Object lasting() {
-    return List.of(ledger, decided == null ? List.of() : decided);
+  public Object finalState() {
+    return List.of(decisionLog, decided == null ? List.of() : decided);
   }
 
-  /** Once all coordinators have concluded, nobody asks any more what the answers were. */
+  /**
+   * Omits the fence replies once all coordinators have concluded, because nothing reads them any
+   * more.
+   */
   @Override
-  public Object essence() {
+  public Object stateKey() {
     boolean over = proposals == scope.coordinators();
     return List.of(
-        ledger,
+        decisionLog,
         over ? List.of() : List.of(fencing, answers),
-        told,
+        notified,
         proposals,
         decided == null ? List.of() : decided);
   }

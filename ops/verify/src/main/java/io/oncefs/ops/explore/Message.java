@@ -8,41 +8,46 @@ import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
 import io.oncefs.protocol.MasterReply;
 
-/** What is on its way to a server. */
+/** A message in flight to a server. */
 sealed interface Message {
-  /** To a server: it answers to {@code back}. */
-  record Request(int server, ChunkRequest request, Back back) implements Message {}
+  /** A request, whose reply goes to {@code replyTo}. */
+  record Request(int server, ChunkRequest request, ReplyTo replyTo) implements Message {}
 
-  /** An answer to a server's core, if it still lives the life in which it asked. */
-  record Answer(int server, long life, ChunkId chunk, AwaitedReply awaited, ChunkReply reply)
+  /**
+   * A reply to a server's core. It is dropped if the server has restarted since it sent the
+   * request.
+   */
+  record Answer(int server, long generation, ChunkId chunk, AwaitedReply awaited, ChunkReply reply)
       implements Message {}
 
   /** The master's answer to a server's core. */
-  record Told(int server, long life, ChunkId chunk, MasterQuery question, MasterReply reply)
+  record MasterAnswer(
+      int server, long generation, ChunkId chunk, MasterQuery question, MasterReply reply)
       implements Message {}
 
-  /** Where an answer goes. */
-  sealed interface Back {
-    /** To the core that asked. */
-    record ToCore(int server, long life, ChunkId chunk, AwaitedReply awaited) implements Back {}
+  /** The recipient of a reply. */
+  sealed interface ReplyTo {
+    /** The core that sent the request. */
+    record ToCore(int server, long generation, ChunkId chunk, AwaitedReply awaited)
+        implements ReplyTo {}
 
-    /** To whoever seals the first chunk. */
-    record ToCoordinators() implements Back {}
+    /** The coordinators that seal the first chunk. */
+    record ToCoordinators() implements ReplyTo {}
 
-    /** To a writer: one append of its first attempt, or all in its retry. */
-    record ToWriter(ChunkId chunk, WriterId writer) implements Back {}
+    /** A writer that sends through the primary. */
+    record ToWriter(ChunkId chunk, WriterId writer) implements ReplyTo {}
 
-    /** To the writer that sends to all replicas itself, from this place in the description. */
-    record ToLoneWriter(long request, int replica) implements Back {}
+    /** The direct writer. {@code replica} is the sender's index in the chunk's description. */
+    record ToDirectWriter(long request, int replica) implements ReplyTo {}
 
-    /** Nobody listens. */
-    record Nobody() implements Back {}
+    /** The reply is discarded. */
+    record Nobody() implements ReplyTo {}
   }
 
-  /** A stream: what it carries arrives in order. */
+  /** An ordered channel of messages. */
   record Stream(String from, String to, String lane) implements Comparable<Stream> {
-    /** The one beside it for the next chunk. */
-    Stream late() {
+    /** Returns the parallel stream for messages about the next chunk. */
+    Stream forNextChunk() {
       return new Stream(from, to, lane + " of the next chunk");
     }
 

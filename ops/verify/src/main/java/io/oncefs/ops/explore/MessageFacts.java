@@ -1,7 +1,7 @@
 package io.oncefs.ops.explore;
 
 import io.oncefs.common.ChunkId;
-import io.oncefs.ops.explore.Message.Back;
+import io.oncefs.ops.explore.Message.ReplyTo;
 import io.oncefs.protocol.ChunkReply.Refused;
 import io.oncefs.protocol.ChunkRequest;
 import java.util.Arrays;
@@ -9,64 +9,64 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores what the explorer needs to know about each numbered message. */
 final class MessageFacts {
-  /** The life of a message that is for any. */
-  static final long ANY_LIFE = -1;
+  /** Marks a message that any generation of its server may receive. */
+  static final long ANY_GENERATION = -1;
 
-  private final ValueInterner names;
+  private final ValueInterner interner;
   private final ChunkId firstChunk;
-  private @Nullable Of[] known = new Of[1 << 10];
+  private @Nullable Info[] known = new Info[1 << 10];
 
-  /** What kind of message it is, as far as {@link PartialOrderReduction} has to know. */
+  /** The kinds of message that {@link PartialOrderReduction} distinguishes. */
   enum Kind {
     PREPARE,
-    /** Of a writer that leaves its place to the primary, and so says nothing about votes. */
+    /** A writer's request that the primary orders, as opposed to a direct write. */
     APPEND,
-    /** For the writer table: the decision comes with it. */
+    /** A request for the writer table, which carries the seal decision. */
     FETCH,
-    /** A replica's answer to a prepare that is not its vote. */
+    /** A replica's refusal of a prepare. */
     REFUSAL,
     OTHER
   }
 
   /**
-   * Of one message.
+   * The facts about one message.
    *
-   * @param server it is for
-   * @param life of that server it is for
-   * @param late whether it is about the next chunk, or an answer of the masters
-   * @param asker the server whose core waits for an answer, or {@link World#NOBODY}
+   * @param server the recipient
+   * @param generation the generation of the recipient that it is for
+   * @param late whether it concerns the next chunk, or is a reply from the masters
+   * @param asker the server whose core awaits the reply, or {@link World#NOBODY}
    */
-  record Of(int server, long life, boolean late, Kind kind, int asker) {}
+  record Info(int server, long generation, boolean late, Kind kind, int asker) {}
 
-  MessageFacts(ValueInterner names, ChunkId firstChunk) {
-    this.names = names;
+  MessageFacts(ValueInterner interner, ChunkId firstChunk) {
+    this.interner = interner;
     this.firstChunk = firstChunk;
   }
 
-  Of of(int message) {
+  Info info(int message) {
     if (message >= known.length) {
       known = Arrays.copyOf(known, Math.max(2 * known.length, message + 1));
     }
-    Of of = known[message];
-    if (of == null) {
-      of = of((Message) names.meaning(message));
-      known[message] = of;
+    Info info = known[message];
+    if (info == null) {
+      info = info((Message) interner.value(message));
+      known[message] = info;
     }
-    return of;
+    return info;
   }
 
-  private Of of(Message message) {
+  private Info info(Message message) {
     if (message instanceof Message.Request request) {
       boolean late = !request.request().chunk().equals(firstChunk);
-      int asker = request.back() instanceof Back.ToCore core ? core.server() : World.NOBODY;
-      return new Of(request.server(), ANY_LIFE, late, kind(request.request()), asker);
+      int asker = request.replyTo() instanceof ReplyTo.ToCore core ? core.server() : World.NOBODY;
+      return new Info(request.server(), ANY_GENERATION, late, kind(request.request()), asker);
     } else if (message instanceof Message.Answer answer) {
       boolean late = !answer.chunk().equals(firstChunk);
       Kind kind = answer.reply() instanceof Refused ? Kind.REFUSAL : Kind.OTHER;
-      return new Of(answer.server(), answer.life(), late, kind, World.NOBODY);
+      return new Info(answer.server(), answer.generation(), late, kind, World.NOBODY);
     }
-    Message.Told told = (Message.Told) message;
-    return new Of(told.server(), told.life(), true, Kind.OTHER, World.NOBODY);
+    Message.MasterAnswer fromMaster = (Message.MasterAnswer) message;
+    return new Info(fromMaster.server(), fromMaster.generation(), true, Kind.OTHER, World.NOBODY);
   }
 
   private static Kind kind(ChunkRequest request) {
@@ -75,9 +75,9 @@ final class MessageFacts {
     } else if (request instanceof ChunkRequest.FetchWriters) {
       return Kind.FETCH;
     }
-    boolean places =
+    boolean orderedByPrimary =
         request instanceof ChunkRequest.OpenWriter
             || (request instanceof ChunkRequest.Append append && append.prepared() == null);
-    return places ? Kind.APPEND : Kind.OTHER;
+    return orderedByPrimary ? Kind.APPEND : Kind.OTHER;
   }
 }

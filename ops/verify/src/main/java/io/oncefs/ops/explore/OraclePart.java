@@ -17,15 +17,13 @@ import java.util.List;
  * which is the strictest moment.
  */
 final class OraclePart implements Part {
-  /** A unit is durable. */
+  /** A write unit is durable. */
   record Stored(StoreId store, List<Change> changes) {}
 
-  /**
-   * A writer is answered by the primary of that chunk, or knows by the votes of all its replicas.
-   */
+  /** A writer receives a primary's reply, or the votes of all replicas. */
   record Answered(ChunkId chunk, WriterId writer, ChunkReply reply) {}
 
-  /** A seal was logged; the first decides. */
+  /** A seal was logged. Only the first one takes effect. */
   record Sealed(ChunkId chunk, Position at, boolean first, List<StoreId> valid) {}
 
   private final ReplicaOracle oracle = new ReplicaOracle();
@@ -36,7 +34,7 @@ final class OraclePart implements Part {
   }
 
   @Override
-  public void hear(Object event, List<Output> outputs) {
+  public void handle(Object event, List<Output> outputs) {
     if (event instanceof Stored stored) {
       WriteUnit unit = new WriteUnit();
       stored.changes().forEach(unit::add);
@@ -54,25 +52,25 @@ final class OraclePart implements Part {
 
   private void acknowledged(Answered answered, AppendOutcome outcome, List<Output> outputs) {
     if (outcome.kind() == AppendOutcome.Kind.OLDER_THAN_ROW) {
-      // Its writer has said that it knows the place: nothing is said of that any more.
+      // The writer has confirmed that it knows the offset, so the reply carries none.
       return;
     }
     ChunkId chunk = answered.chunk();
     oracle.acknowledged(firstChunk.file(), answered.writer(), outcome.sequence(), outcome.offset());
     if (!chunk.equals(firstChunk.chunk())) {
       outputs.add(
-          new Output.Saw(
+          new Output.Reached(
               outcome.kind() == AppendOutcome.Kind.DUPLICATE
                   ? CoverageGoal.RETRY_FOUND
                   : CoverageGoal.RETRY_APPENDED));
     } else {
       outputs.add(
-          new Output.Saw(
+          new Output.Reached(
               answered.writer().equals(Writer.OTHER)
                   ? CoverageGoal.OTHER_ACKNOWLEDGED
                   : CoverageGoal.ACKNOWLEDGED));
       if (oracle.isDecided(chunk)) {
-        outputs.add(new Output.Saw(CoverageGoal.ACKNOWLEDGED_AFTER_DECISION));
+        outputs.add(new Output.Reached(CoverageGoal.ACKNOWLEDGED_AFTER_DECISION));
       }
     }
   }
@@ -83,12 +81,12 @@ final class OraclePart implements Part {
   }
 
   @Override
-  public Object essence() {
-    return oracle.essence();
+  public Object stateKey() {
+    return oracle.stateKey();
   }
 
   @Override
-  public Object lasting() {
-    return essence();
+  public Object finalState() {
+    return stateKey();
   }
 }

@@ -2,14 +2,17 @@ package io.oncefs.ops.explore;
 
 import io.oncefs.ops.explore.Message.Stream;
 
-/** What a {@link Part} does to others. */
+/** An effect of a {@link Part} on other parts. */
 sealed interface Output {
-  /** Another part hears it at once: its moment makes no difference, or earlier proves more. */
-  record Told(int part, Object event) implements Output {}
+  /**
+   * An event that another part handles at once, because its timing is irrelevant or the earliest
+   * moment is the strictest.
+   */
+  record Delivered(int part, Object event) implements Output {}
 
-  /** It is on its way, and arrives at any later moment, in the order of its stream. */
-  record Sent(Stream on, Message message) implements Output {}
+  /** A message that arrives at any later time, in the order of its stream. */
+  record Sent(Stream stream, Message message) implements Output {}
 
-  /** Something interesting has happened. */
-  record Saw(CoverageGoal witness) implements Output {}
+  /** A coverage goal was reached. */
+  record Reached(CoverageGoal goal) implements Output {}
 }

@@ -3,23 +3,22 @@ package io.oncefs.ops.explore;
 import java.util.List;
 
 /**
- * A piece of the world whose next state, and whatever it does to others, follow from its state and
- * from what it hears, and from nothing else. {@link Automaton} rests on that: it lets a part hear
- * one thing in one state once, and remembers what came of it.
+ * A deterministic component of the world. Its next state and its outputs depend only on its state
+ * and the event. {@link Automaton} relies on this to memoize transitions.
  */
 interface Part extends Fingerprinted {
   /**
-   * Hears something, at once and for good.
+   * Handles an event.
    *
-   * @param event a value: two with one fingerprint are the same
-   * @param outputs takes what the part does to others, in order
-   * @throws IllegalStateException if an invariant does not hold any more
+   * @param event a value; events with the same fingerprint are equal
+   * @param outputs receives the effects on other parts, in order
+   * @throws IllegalStateException if an invariant is violated
    */
-  void hear(Object event, List<Output> outputs);
+  void handle(Object event, List<Output> outputs);
 
-  /** What the world has to know of its state to say what may happen next: a value. */
+  /** Returns the value from which the world derives the possible next steps. */
   Object view();
 
-  /** What is left of it when nothing can happen any more: a value. */
-  Object lasting();
+  /** Returns the value by which terminal states are compared. */
+  Object finalState();
 }

@@ -7,16 +7,16 @@ package io.oncefs.ops.explore;
  * forever. Only servers that can no longer crash qualify.
  *
  * <ul>
- *   <li>A replica that is {@link Stage#CLOSED} refuses every prepare and every writer, fenced or
- *       sealed alike, and stays as it is. Its answers have a stream of their own.
- *   <li>Such a replica seals itself, by the decision or by the question for the writer table that
- *       holds it, and then answers fences differently: at once only if no fence will ask any more
- *       where it stands. The question is not answered at once to a server that may crash: it might
- *       have ended without knowing the table.
- *   <li>A primary that has {@link Stage#RESIGNED} keeps writers waiting and refuses them in the
- *       end, whenever they came; and a replica's refusal can make it resign no second time.
- *   <li>One that has {@link Stage#ENDED} has told all it ever tells. Votes change nothing that is
- *       asked of it any more.
+ *   <li>A {@link Stage#CLOSED} replica refuses every prepare and every writer without changing its
+ *       state, whether it is fenced or sealed. Its replies have their own stream.
+ *   <li>The seal decision, or a request for the writer table that carries it, changes how such a
+ *       replica answers fences. These are delivered at once only if no further fence reply matters.
+ *       A request from a server that may crash is not answered at once, because that server might
+ *       crash before it learns the table.
+ *   <li>A {@link Stage#RESIGNED} primary holds writers' requests and eventually refuses them,
+ *       whenever they arrive. A replica's refusal cannot make it resign again.
+ *   <li>An {@link Stage#ENDED} primary has sent all its outcomes, and votes no longer affect its
+ *       replies.
  * </ul>
  *
  * <p>Tests in small scopes check that the final disks, log and oracle are the same with and without
@@ -25,35 +25,35 @@ package io.oncefs.ops.explore;
 final class PartialOrderReduction {
   private PartialOrderReduction() {}
 
-  /** Whether a message that comes next on its stream is heard at once. */
-  static boolean isHeardAtOnce(World world, int[] state, MessageFacts.Of of) {
+  /** Whether the next message of a stream is delivered at once. */
+  static boolean isDeliveredAtOnce(World world, int[] state, MessageFacts.Info info) {
     int crashing = world.crashing(state);
-    if (of.server() == crashing) {
+    if (info.server() == crashing) {
       return false;
     }
-    boolean fetch = of.kind() == MessageFacts.Kind.FETCH;
-    if (fetch && crashing != World.NOBODY && of.asker() == crashing) {
+    boolean fetch = info.kind() == MessageFacts.Kind.FETCH;
+    if (fetch && crashing != World.NOBODY && info.asker() == crashing) {
       return false;
     }
-    return switch (world.stage(state, of.server())) {
+    return switch (world.stage(state, info.server())) {
       case OPEN -> false;
-      case CLOSED -> !fetch || isSettled(world, state, of.server());
+      case CLOSED -> !fetch || isSettled(world, state, info.server());
       case RESIGNED ->
-          of.kind() == MessageFacts.Kind.APPEND || of.kind() == MessageFacts.Kind.REFUSAL;
+          info.kind() == MessageFacts.Kind.APPEND || info.kind() == MessageFacts.Kind.REFUSAL;
       case ENDED -> true;
     };
   }
 
-  /** Whether a server hears of the decision at once. */
-  static boolean isToldAtOnce(World world, int[] state, int server) {
-    if (!world.masters(state).mayTell(server) || server == world.crashing(state)) {
+  /** Whether a server learns the seal decision at once. */
+  static boolean isNotifiedAtOnce(World world, int[] state, int server) {
+    if (!world.masters(state).mayNotify(server) || server == world.crashing(state)) {
       return false;
     }
     Stage stage = world.stage(state, server);
     return stage == Stage.ENDED || (stage == Stage.CLOSED && isSettled(world, state, server));
   }
 
-  /** Whether no fence will ask any more where the server stands. */
+  /** Whether no coordinator still needs a fence reply from the server. */
   private static boolean isSettled(World world, int[] state, int server) {
     Masters.View masters = world.masters(state);
     return !masters.isSealing(world.scope()) || (masters.answered() & 1 << server) != 0;

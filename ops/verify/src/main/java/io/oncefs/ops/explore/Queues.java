@@ -2,7 +2,10 @@ package io.oncefs.ops.explore;
 
 import java.util.Arrays;
 
-/** What streams carry, as numbers: 0 is nothing, every other one a message and what follows it. */
+/**
+ * Interns immutable message queues as numbers. The empty queue is 0, and every other queue is a
+ * first message followed by a queue.
+ */
 final class Queues {
   private final LongTable<Integer> numbers = new LongTable<>();
   private final LongTable<Integer> appended = new LongTable<>();
@@ -10,29 +13,30 @@ final class Queues {
   private int[] rests = new int[1 << 10];
   private int size = 1;
 
-  /** The message that comes next. */
+  /** Returns the first message. */
   int first(int queue) {
     return firsts[queue];
   }
 
-  /** What is left behind the first. */
+  /** Returns the queue without its first message. */
   int rest(int queue) {
     return rests[queue];
   }
 
-  /** With one more message at the end. */
+  /** Returns the queue with one more message at its end. */
   int append(int queue, int message) {
     long key = (long) queue << 32 | message;
     Integer longer = appended.get(key);
     if (longer == null) {
-      longer = queue == 0 ? before(message, 0) : before(first(queue), append(rest(queue), message));
+      longer =
+          queue == 0 ? prepend(message, 0) : prepend(first(queue), append(rest(queue), message));
       appended.put(key, longer);
     }
     return longer;
   }
 
-  /** Equal contents have one number: a message in front of a queue is what makes it. */
-  private int before(int message, int queue) {
+  /** Returns the queue with a message in front. Equal contents get the same number. */
+  private int prepend(int message, int queue) {
     long key = (long) message << 32 | queue;
     Integer known = numbers.get(key);
     if (known == null) {

@@ -1,15 +1,14 @@
 package io.oncefs.ops.explore;
 
 /**
- * How much happens in an exploration.
+ * The bounds of an exploration.
  *
- * @param appends of one named writer, under way at once when the exploration begins
- * @param coordinators masters that seal the chunk at the same time
- * @param crashes how often one server, any of them, ends at any moment, loses what was not stored,
- *     and starts again
- * @param retry whether the writer asks again in the next chunk
- * @param beginning how far the chunk is when it begins
- * @param overtaking whether an append may arrive before the one it follows
+ * @param appends the appends of one named writer that are in flight at the start
+ * @param coordinators the masters that seal the chunk concurrently
+ * @param crashes how often one server may crash, lose its unsynced writes and restart
+ * @param retry whether the writer retries in the next chunk
+ * @param beginning the chunk's initial state
+ * @param overtaking whether an append may arrive before its predecessor
  */
 public record Scope(
     int appends,
@@ -20,29 +19,32 @@ public record Scope(
     boolean overtaking) {
   static final int SERVERS = 3;
 
-  /** How far the chunk is when an exploration begins. */
+  /** The chunk's state when an exploration begins. */
   public enum Beginning {
-    /** It was just logged, and no server has it. */
+    /** The chunk has just been logged, and no server has it yet. */
     OPENING,
-    /** It serves, and the writer is open. */
+    /** The chunk accepts appends, and the writer is open. */
     SERVING,
     /**
-     * The next LSN is left to the writer, which sends its appends to all replicas itself, one after
-     * the other; its connection may break once. Another writer appends, too.
+     * The writer holds a direct-write grant and sends its appends to all replicas, one at a time.
+     * Its connection may break once. A second writer also appends.
      */
     TURN
   }
 
-  /** Of a chunk that serves already, and appends that arrive in order. */
+  /** Creates a scope in which the chunk accepts appends, and they arrive in order. */
   public Scope(int appends, int coordinators, int crashes, boolean retry) {
     this(appends, coordinators, crashes, retry, Beginning.SERVING, false);
   }
 
-  boolean begins(Beginning how) {
-    return beginning == how;
+  boolean begins(Beginning state) {
+    return beginning == state;
   }
 
-  /** How many appends the writer has made before: two, for the next LSN to be left to it. */
+  /**
+   * Returns the number of appends before the exploration. A writer needs two to be granted a direct
+   * write.
+   */
   long appendsBefore() {
     return begins(Beginning.TURN) ? 2 : 0;
   }
@@ -52,14 +54,14 @@ public record Scope(
     return SERVERS
         + " replicas, "
         + appends
-        + " appends under way, "
+        + " appends in flight, "
         + coordinators
         + " coordinators, "
         + crashes
         + (crashes == 1 ? " crash, " : " crashes of one server, ")
         + (retry ? "a retry in the next chunk" : "no retry")
         + (begins(Beginning.OPENING) ? ", from the opening of the chunk" : "")
-        + (begins(Beginning.TURN) ? ", a writer that has the turn, another one" : "")
+        + (begins(Beginning.TURN) ? ", a direct writer and a second writer" : "")
         + (overtaking ? ", appends that overtake" : "");
   }
 }

@@ -15,7 +15,7 @@ import io.oncefs.common.ChunkId;
 import io.oncefs.common.ClusterId;
 import io.oncefs.common.Id128;
 import io.oncefs.common.StoreId;
-import io.oncefs.ops.explore.Message.Back;
+import io.oncefs.ops.explore.Message.ReplyTo;
 import io.oncefs.ops.explore.Message.Stream;
 import io.oncefs.protocol.ChunkReply;
 import io.oncefs.protocol.ChunkRequest;
@@ -31,39 +31,40 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chunkserver: the production cores over a disk in memory, and the same small driver as a shard
- * is: hear what waits, one unit at a time on its way to the disk, tell what waited for it.
+ * Models a chunkserver with the production cores on an in-memory disk. Like a shard, it dispatches
+ * queued events, keeps one write unit in flight, and runs the effects that waited for the unit once
+ * it is durable.
  */
 final class Server implements Part {
-  /** What its disk does to it. */
+  /** The events of the disk. */
   enum Disk {
-    /** The unit on its way is durable. */
+    /** The unit in flight becomes durable. */
     STORED,
-    /** What was on its way is lost, and all that was in memory; it starts again. */
+    /** The server loses its memory and the unit in flight, and restarts. */
     CRASHED
   }
 
   /**
-   * What matters of it to others.
+   * The state that the world can see.
    *
-   * @param storing whether something is on its way to its disk
-   * @param life which start of it this is
-   * @param stages of its chunks
+   * @param storing whether a unit is in flight
+   * @param generation the number of this start
+   * @param stages the stage of each chunk
    */
-  record View(boolean storing, long life, Map<ChunkId, Stage> stages) {
+  record View(boolean storing, long generation, Map<ChunkId, Stage> stages) {
     Stage stage(ChunkId chunk) {
       return stages.getOrDefault(chunk, Stage.OPEN);
     }
   }
 
-  /** Something a core hears. */
+  /** An event for a core. */
   interface Step {
     void on(ChunkCore core, Effects effects);
   }
 
   private record Event(ChunkId chunk, Step step) {}
 
-  private record Todo(ChunkId chunk, Effect effect) {}
+  private record PendingEffect(ChunkId chunk, Effect effect) {}
 
   private static final long NOW = 0;
 
@@ -72,44 +73,47 @@ final class Server implements Part {
   private final StoreId id;
   private List<Output> outputs = new ArrayList<>();
   private ChunkStore store;
-  private ServerContext standing;
-  private long life;
+  private ServerContext context;
+  private long generation;
 
   private final TreeMap<ChunkId, ChunkCore> cores = new TreeMap<>();
   private final ArrayDeque<Event> inbox = new ArrayDeque<>();
   private final TreeSet<ChunkId> touched = new TreeSet<>();
-  private final List<Todo> atOnce = new ArrayList<>();
-  private List<Todo> onceDurable = new ArrayList<>();
+  private final List<PendingEffect> immediate = new ArrayList<>();
+  private List<PendingEffect> afterNextUnit = new ArrayList<>();
   private WriteUnit unit = new WriteUnit();
 
-  private @Nullable WriteUnit onItsWay;
-  private List<ChunkId> inUnit = new ArrayList<>();
-  private List<Todo> waitForUnit = new ArrayList<>();
+  private @Nullable WriteUnit unitInFlight;
+  private List<ChunkId> chunksInFlight = new ArrayList<>();
+  private List<PendingEffect> afterUnitInFlight = new ArrayList<>();
 
   Server(int number) {
     this.number = number;
     this.id = DecisionLog.store(number);
     this.disk = new MemoryDisk(new ClusterId(new Id128(1, 1)), id);
     this.store = disk.open();
-    this.life = store.generation().value();
-    this.standing = new FixedServerContext(id, store.generation());
+    this.generation = store.generation().value();
+    this.context = new FixedServerContext(id, store.generation());
   }
 
   @Override
-  public void hear(Object event, List<Output> outputs) {
+  public void handle(Object event, List<Output> outputs) {
     this.outputs = outputs;
     if (event instanceof Message.Request request) {
-      ChunkRequest asked = request.request();
-      Answering answer = new Answering(life, request.back());
-      hear(asked.chunk(), (core, effects) -> core.onRequest(asked, answer, NOW, effects));
+      ChunkRequest chunkRequest = request.request();
+      ReplyRouter answer = new ReplyRouter(generation, request.replyTo());
+      handle(
+          chunkRequest.chunk(),
+          (core, effects) -> core.onRequest(chunkRequest, answer, NOW, effects));
     } else if (event instanceof Message.Answer answer) {
-      hear(
+      handle(
           answer.chunk(),
           (core, effects) -> core.onReply(answer.awaited(), answer.reply(), NOW, effects));
-    } else if (event instanceof Message.Told told) {
-      hear(
-          told.chunk(),
-          (core, effects) -> core.onMaster(told.question(), told.reply(), NOW, effects));
+    } else if (event instanceof Message.MasterAnswer fromMaster) {
+      handle(
+          fromMaster.chunk(),
+          (core, effects) ->
+              core.onMaster(fromMaster.question(), fromMaster.reply(), NOW, effects));
     } else if (event == Disk.STORED) {
       stored();
     } else {
@@ -121,20 +125,20 @@ final class Server implements Part {
   private void crash() {
     disk.crash();
     store = disk.open();
-    life = store.generation().value();
-    standing = new FixedServerContext(id, store.generation());
+    generation = store.generation().value();
+    context = new FixedServerContext(id, store.generation());
     cores.clear();
     inbox.clear();
     touched.clear();
-    atOnce.clear();
-    onceDurable.clear();
+    immediate.clear();
+    afterNextUnit.clear();
     unit = new WriteUnit();
-    onItsWay = null;
-    inUnit = new ArrayList<>();
-    waitForUnit = new ArrayList<>();
+    unitInFlight = null;
+    chunksInFlight = new ArrayList<>();
+    afterUnitInFlight = new ArrayList<>();
   }
 
-  private void hear(ChunkId chunk, Step step) {
+  private void handle(ChunkId chunk, Step step) {
     inbox.add(new Event(chunk, step));
     drain();
   }
@@ -144,65 +148,65 @@ final class Server implements Part {
     for (Event each = inbox.poll(); each != null; each = inbox.poll()) {
       touched.add(each.chunk());
       each.step().on(core(each.chunk()), effects);
-      sort(each.chunk(), effects);
+      route(each.chunk(), effects);
     }
     for (ChunkId each : new ArrayList<>(touched)) {
       core(each).endOfDrain(NOW, effects);
-      sort(each, effects);
+      route(each, effects);
     }
-    doAtOnce();
+    runImmediate();
     commit();
   }
 
-  /** The disk has one unit at a time; what comes meanwhile is for the next. */
+  /** Starts the next write, unless one is in flight. Later changes go into the following unit. */
   private void commit() {
-    if (onItsWay != null) {
+    if (unitInFlight != null) {
       return;
     }
-    inUnit = new ArrayList<>(touched);
+    chunksInFlight = new ArrayList<>(touched);
     touched.clear();
-    waitForUnit = onceDurable;
-    onceDurable = new ArrayList<>();
-    if (unit.isEmpty() && waitForUnit.isEmpty()) {
+    afterUnitInFlight = afterNextUnit;
+    afterNextUnit = new ArrayList<>();
+    if (unit.isEmpty() && afterUnitInFlight.isEmpty()) {
       return;
     }
-    inUnit.forEach(each -> core(each).storing());
+    chunksInFlight.forEach(each -> core(each).storing());
     if (unit.isEmpty()) {
-      // It waited for the unit before, which is durable.
-      durable();
+      // The effects waited only for the previous unit, which is durable.
+      onDurable();
     } else {
-      onItsWay = unit;
+      unitInFlight = unit;
       unit = new WriteUnit();
     }
   }
 
-  private void sort(ChunkId chunk, Effects effects) {
+  private void route(ChunkId chunk, Effects effects) {
     while (!effects.isEmpty()) {
       for (Effect each : effects.take()) {
         if (each instanceof Effect.Persist persist) {
           persist.changes().forEach(unit::add);
-          persist.then().forEach(then -> onceDurable.add(new Todo(chunk, then)));
+          persist.then().forEach(then -> afterNextUnit.add(new PendingEffect(chunk, then)));
         } else if (each instanceof Effect.LocalVote vote) {
           touched.add(chunk);
           core(chunk).onOwnVote(vote, NOW, effects);
         } else {
-          atOnce.add(new Todo(chunk, each));
+          immediate.add(new PendingEffect(chunk, each));
         }
       }
     }
   }
 
-  private void doAtOnce() {
-    List<Todo> now = List.copyOf(atOnce);
-    atOnce.clear();
+  private void runImmediate() {
+    List<PendingEffect> now = List.copyOf(immediate);
+    immediate.clear();
     now.forEach(each -> run(each.chunk(), each.effect()));
   }
 
   private void run(ChunkId chunk, Effect effect) {
     if (effect instanceof Effect.Reply reply) {
       reply.to().accept(reply.reply());
-    } else if (effect instanceof Effect.SendWriterTable give) {
-      giveWriters(give);
+    } else if (effect instanceof Effect.SendWriterTable send) {
+      sendWriterTable(send);
     } else if (effect instanceof Effect.Send send) {
       int to = DecisionLog.number(send.to().store());
       ChunkRequest request = send.request();
@@ -210,55 +214,55 @@ final class Server implements Part {
           new Output.Sent(
               new Stream("s" + number, "s" + to, request.lane().name()),
               new Message.Request(
-                  to, request, new Back.ToCore(number, life, chunk, send.awaited()))));
+                  to, request, new ReplyTo.ToCore(number, generation, chunk, send.awaited()))));
     } else if (effect instanceof Effect.AskMaster ask
         && ask.request() instanceof DescribeChunk describe) {
       outputs.add(
-          new Output.Told(
+          new Output.Delivered(
               World.MASTERS,
-              new Masters.Asked(number, life, chunk, ask.query(), describe.chunk())));
+              new Masters.Describe(number, generation, chunk, ask.query(), describe.chunk())));
     }
-    // Timers do not run, and seals need not be asked for: coordinators begin at any moment.
+    // Timers and seal requests are ignored, because coordinators may start at any moment anyway.
   }
 
-  private void giveWriters(Effect.SendWriterTable give) {
+  private void sendWriterTable(Effect.SendWriterTable send) {
     try {
-      WriterTable table = ChunkLoader.writersAsOf(store, give.chunk(), give.sealedAt(), 0);
-      Checks.invariant(table != null, "%s is sealed and has no table", give.chunk());
-      give.to().accept(new ChunkReply.Writers(table));
+      WriterTable table = ChunkLoader.writersAsOf(store, send.chunk(), send.sealedAt(), 0);
+      Checks.invariant(table != null, "%s is sealed and has no table", send.chunk());
+      send.to().accept(new ChunkReply.Writers(table));
     } catch (StoreException failed) {
-      throw new IllegalStateException("a disk in memory can be read", failed);
+      throw new IllegalStateException("an in-memory disk failed to read", failed);
     }
   }
 
   private void stored() {
-    WriteUnit done = onItsWay;
-    Checks.invariant(done != null, "nothing is on its way to the disk");
+    WriteUnit done = unitInFlight;
+    Checks.invariant(done != null, "no unit is in flight");
     try {
       store.commit(done);
     } catch (StoreException failed) {
-      throw new IllegalStateException("a disk in memory takes everything", failed);
+      throw new IllegalStateException("an in-memory disk failed to write", failed);
     }
-    outputs.add(new Output.Told(World.JUDGE, new OraclePart.Stored(id, done.changes())));
-    onItsWay = null;
-    durable();
+    outputs.add(new Output.Delivered(World.ORACLE, new OraclePart.Stored(id, done.changes())));
+    unitInFlight = null;
+    onDurable();
   }
 
-  private void durable() {
-    inUnit.forEach(each -> core(each).persisted());
+  private void onDurable() {
+    chunksInFlight.forEach(each -> core(each).persisted());
     Effects effects = new Effects();
-    List<Todo> ready = waitForUnit;
-    waitForUnit = new ArrayList<>();
-    for (Todo each : ready) {
+    List<PendingEffect> ready = afterUnitInFlight;
+    afterUnitInFlight = new ArrayList<>();
+    for (PendingEffect each : ready) {
       if (each.effect() instanceof Effect.LocalVote vote) {
         touched.add(each.chunk());
         core(each.chunk()).onOwnVote(vote, NOW, effects);
       } else {
-        atOnce.add(each);
+        immediate.add(each);
       }
-      sort(each.chunk(), effects);
+      route(each.chunk(), effects);
     }
-    doAtOnce();
+    runImmediate();
     drain();
   }
 
@@ -267,80 +271,81 @@ final class Server implements Part {
         chunk,
         fresh -> {
           try {
-            return new ChunkCore(standing, fresh, ChunkLoader.load(store, fresh));
+            return new ChunkCore(context, fresh, ChunkLoader.load(store, fresh));
           } catch (StoreException failed) {
-            throw new IllegalStateException("a disk in memory can be read", failed);
+            throw new IllegalStateException("an in-memory disk failed to read", failed);
           }
         });
   }
 
-  /** Takes an answer to where the question came from, if the server that gives it lives still. */
-  private final class Answering implements Consumer<ChunkReply>, Fingerprinted {
-    private final long given;
-    private final Back back;
+  /** Routes a reply to the requester, unless this server has restarted since the request. */
+  private final class ReplyRouter implements Consumer<ChunkReply>, Fingerprinted {
+    private final long requestGeneration;
+    private final ReplyTo replyTo;
 
-    Answering(long life, Back back) {
-      this.given = life;
-      this.back = back;
+    ReplyRouter(long generation, ReplyTo replyTo) {
+      this.requestGeneration = generation;
+      this.replyTo = replyTo;
     }
 
     @Override
     public void accept(ChunkReply reply) {
-      if (given != life) {
+      if (requestGeneration != generation) {
         return;
       }
-      if (back instanceof Back.ToCore core) {
+      if (replyTo instanceof ReplyTo.ToCore core) {
         outputs.add(
             new Output.Sent(
                 new Stream("s" + number, "s" + core.server(), "ANSWERS"),
                 new Message.Answer(
-                    core.server(), core.life(), core.chunk(), core.awaited(), reply)));
-      } else if (back instanceof Back.ToCoordinators) {
-        outputs.add(new Output.Told(World.MASTERS, new Masters.Answered(number, reply)));
-      } else if (back instanceof Back.ToWriter to) {
+                    core.server(), core.generation(), core.chunk(), core.awaited(), reply)));
+      } else if (replyTo instanceof ReplyTo.ToCoordinators) {
+        outputs.add(new Output.Delivered(World.MASTERS, new Masters.Answered(number, reply)));
+      } else if (replyTo instanceof ReplyTo.ToWriter to) {
         outputs.add(
-            new Output.Told(World.JUDGE, new OraclePart.Answered(to.chunk(), to.writer(), reply)));
-      } else if (back instanceof Back.ToLoneWriter to) {
+            new Output.Delivered(
+                World.ORACLE, new OraclePart.Answered(to.chunk(), to.writer(), reply)));
+      } else if (replyTo instanceof ReplyTo.ToDirectWriter to) {
         outputs.add(
-            new Output.Told(
-                World.WRITER, new DirectWriter.Heard(to.request(), to.replica(), reply)));
+            new Output.Delivered(
+                World.WRITER, new DirectWriter.Replied(to.request(), to.replica(), reply)));
       }
     }
 
     @Override
-    public Object essence() {
-      return List.of(given, back);
+    public Object stateKey() {
+      return List.of(requestGeneration, replyTo);
     }
   }
 
   @Override
   public View view() {
     Map<ChunkId, Stage> stages = new TreeMap<>();
-    cores.forEach((chunk, core) -> stages.put(chunk, Stage.of(core, id, standing.generation())));
-    return new View(onItsWay != null, life, stages);
+    cores.forEach((chunk, core) -> stages.put(chunk, Stage.of(core, id, context.generation())));
+    return new View(unitInFlight != null, generation, stages);
   }
 
   @Override
-  public List<StoredReplica> lasting() {
+  public List<StoredReplica> finalState() {
     List<StoredReplica> stored = new ArrayList<>();
     try {
       store.forEachReplica(stored::add);
     } catch (StoreException failed) {
-      throw new IllegalStateException("a disk in memory can be read", failed);
+      throw new IllegalStateException("an in-memory disk failed to read", failed);
     }
     return stored;
   }
 
   @Override
-  public Object essence() {
+  public Object stateKey() {
     return List.of(
-        life,
-        lasting(),
+        generation,
+        finalState(),
         cores,
         new ArrayList<>(inbox),
         touched,
-        onItsWay == null ? List.of() : onItsWay.changes(),
-        inUnit,
-        waitForUnit);
+        unitInFlight == null ? List.of() : unitInFlight.changes(),
+        chunksInFlight,
+        afterUnitInFlight);
   }
 }

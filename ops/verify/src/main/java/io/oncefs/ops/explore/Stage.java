@@ -9,27 +9,27 @@ import io.oncefs.protocol.ChunkReply.ReplicaState;
 import io.oncefs.protocol.ReplicaLocation;
 import org.jspecify.annotations.Nullable;
 
-/** How far a server has got with a chunk, by what is durable: there is no way back. */
+/** The durable progress of a server on one chunk. It never moves backwards. */
 enum Stage {
-  /** Anything it hears may matter. */
+  /** Any message may change the outcome. */
   OPEN,
-  /** A replica that is fenced or sealed, and leads nothing. */
+  /** The server is a fenced or sealed replica, and not the primary. */
   CLOSED,
-  /** It led the chunk and admits no more; the votes for what it sent still count. */
+  /** The primary admits no more appends, but still counts the votes for those it sent. */
   RESIGNED,
-  /** It led the chunk, which is sealed. */
+  /** The server was the primary, and the chunk is sealed. */
   ENDED;
 
   static Stage of(ChunkCore core, StoreId store, Generation generation) {
     ReplicaView view = core.view();
-    if (leads(view.description(), store, generation)) {
+    if (isPrimary(view.description(), store, generation)) {
       return view.isSealed() ? ENDED : core.isLeading() ? OPEN : RESIGNED;
     }
     return view.isSealed() || view.state() == ReplicaState.FENCED ? CLOSED : OPEN;
   }
 
-  /** A server leads no chunk that was opened before it started. */
-  private static boolean leads(
+  /** A server is not the primary of a chunk that was opened before its last restart. */
+  private static boolean isPrimary(
       @Nullable ChunkDescription description, StoreId store, Generation generation) {
     ReplicaLocation primary = description == null ? null : description.primary();
     return primary != null

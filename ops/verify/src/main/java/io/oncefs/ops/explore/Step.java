@@ -1,15 +1,15 @@
 package io.oncefs.ops.explore;
 
 /**
- * An {@link Output} in numbers.
+ * An {@link Output} encoded as numbers.
  *
- * @param where the part or the stream
- * @param what the event, the message or the witness
+ * @param target the part or the stream
+ * @param value the event, the message or the coverage goal
  */
-record Step(Kind kind, int where, int what) {
+record Step(Kind kind, int target, int value) {
   enum Kind {
-    TOLD,
+    DELIVERED,
     SENT,
-    SAW
+    REACHED
   }
 }

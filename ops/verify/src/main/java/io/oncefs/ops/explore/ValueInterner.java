@@ -7,21 +7,21 @@ import java.util.List;
 final class ValueInterner {
   private final Fingerprint fingerprint = new Fingerprint();
   private final LongTable<Integer> numbers = new LongTable<>();
-  private final List<Object> meanings = new ArrayList<>();
+  private final List<Object> values = new ArrayList<>();
 
   int of(Object value) {
     long key = fingerprint.of(value);
     Integer number = numbers.get(key);
     if (number == null) {
-      number = meanings.size();
+      number = values.size();
       numbers.put(key, number);
-      meanings.add(value);
+      values.add(value);
     }
     return number;
   }
 
-  Object meaning(int number) {
-    return meanings.get(number);
+  Object value(int number) {
+    return values.get(number);
   }
 
   long fingerprint(Object value) {

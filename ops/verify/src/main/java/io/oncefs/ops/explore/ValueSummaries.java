@@ -52,16 +52,16 @@ final class ValueSummaries {
 
   private ValueSummaries() {}
 
-  /** What batch 0 says of its chunk is not in the digest. */
+  /** The digest does not cover the chunk description in batch 0. */
   private static Object first(Prepare prepare) {
     return prepare.content() instanceof FirstBatch first ? first : List.of();
   }
 
-  private static <T> void put(Class<T> type, Function<T, Object> brief) {
-    ALL.put(type, each -> brief.apply(type.cast(each)));
+  private static <T> void put(Class<T> type, Function<T, Object> summary) {
+    ALL.put(type, each -> summary.apply(type.cast(each)));
   }
 
-  /** What stands for an object of the class; null if nothing less than all of it does. */
+  /** Returns the function that summarizes a class, or null if the whole value is needed. */
   static @Nullable Function<Object, Object> of(Class<?> type) {
     return ALL.get(type);
   }

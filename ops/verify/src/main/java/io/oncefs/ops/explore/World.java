@@ -13,39 +13,36 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small world: three servers, the masters, the oracle, a writer, and what is on its way between
- * them. A state of it is an array of numbers: of each part the number of its state, then, stream by
- * stream, the number of what the stream carries. {@link Automaton} and {@link Queues} know what
- * they mean.
+ * Models three servers, the masters, the oracle, a writer and the messages between them. A state is
+ * an array that holds the state number of each part, the remaining crashes, and the queue number of
+ * each stream. {@link Automaton} and {@link Queues} interpret these numbers.
  *
- * <p>What happens at once, because its moment makes no difference to any check:
+ * <p>Some steps happen at once, because their timing cannot affect any check:
  *
  * <ul>
- *   <li>An answer reaches the writers and the coordinators when it is given: a coordinator may
- *       conclude from any of the answers, early or late, and the oracle demands most of an
- *       acknowledgement that comes early. What a writer sends then takes its time.
- *   <li>What is on its way to the disk of a server that will not crash arrives there. What rests on
- *       it is said later if the disk is slow, which is what slow streams from the server are, and
- *       those are explored.
- *   <li>An answer for a core that has ended with its server is dropped.
- *   <li>Within the next chunk messages arrive in one order, but for the question for the writer
- *       table, which comes to the first chunk's replicas.
+ *   <li>A reply reaches writers and coordinators when it is sent. A coordinator may conclude from
+ *       any subset of the replies anyway, and the oracle is strictest about an early
+ *       acknowledgement. The requests that a writer sends next are delayed as usual.
+ *   <li>A write of a server that cannot crash becomes durable. A slow disk only delays the messages
+ *       that depend on it, and delayed messages are explored.
+ *   <li>A reply to a server that has since restarted is dropped.
+ *   <li>Messages about the next chunk arrive in one fixed order, except for the request for the
+ *       writer table, which goes to the first chunk's replicas.
  * </ul>
  *
- * <p>A reduced world leaves out more orders, each of which differs from one that stays in nothing
- * that is checked: see {@link PartialOrderReduction}. And the chunks have streams of their own, so
- * that nothing about the next one waits behind what is about the first: cores know only their
- * chunk, and a stream that keeps no order between two cores is a faster one.
+ * <p>A reduced world skips further equivalent orderings; see {@link PartialOrderReduction}. It also
+ * gives each chunk its own streams, so that messages about the next chunk do not wait behind those
+ * about the first. That is safe because each core knows only its own chunk.
  *
- * <p>That only one server may crash is no restriction: with one crash at most, every order is an
- * order of the world in which it is this server, that one, or the third that may.
+ * <p>Only one server may crash in a world. With at most one crash this loses nothing, because the
+ * explorer runs one world for each server.
  */
 final class World {
   /** Servers are parts 0, 1 and 2. */
   static final int MASTERS = Scope.SERVERS;
 
-  static final int JUDGE = MASTERS + 1;
-  static final int WRITER = JUDGE + 1;
+  static final int ORACLE = MASTERS + 1;
+  static final int WRITER = ORACLE + 1;
   private static final int CRASHES = WRITER + 1;
   private static final int FIRST_STREAM = CRASHES + 1;
   private static final int STREAMS_MAX = 40;
@@ -56,83 +53,92 @@ final class World {
   private final int crashing;
   private final boolean reduced;
   private final Scope scope;
-  private final ValueInterner names = new ValueInterner();
+  private final ValueInterner interner = new ValueInterner();
   private final List<Automaton> parts = new ArrayList<>();
   private final Queues queues = new Queues();
   private final List<Stream> streams = new ArrayList<>();
   private final ChunkDescription first;
-  private final int[] beginning = new int[FIRST_STREAM + STREAMS_MAX];
+  private final int[] initialState = new int[FIRST_STREAM + STREAMS_MAX];
   private final MessageFacts facts;
-  private final int stored = names.of(Server.Disk.STORED);
-  private final int crashed = names.of(Server.Disk.CRASHED);
+  private final int stored = interner.of(Server.Disk.STORED);
+  private final int crashed = interner.of(Server.Disk.CRASHED);
   private final int started;
-  private final int disconnected = names.of(new DirectWriter.Disconnected());
+  private final int disconnected = interner.of(new DirectWriter.Disconnected());
   private final int[] fence = new int[Scope.SERVERS];
-  private final int[] tell = new int[Scope.SERVERS];
+  private final int[] notification = new int[Scope.SERVERS];
   private final int[] conclude = new int[1 << Scope.SERVERS];
-  private final Set<CoverageGoal> witnesses = EnumSet.noneOf(CoverageGoal.class);
+  private final Set<CoverageGoal> reachedGoals = EnumSet.noneOf(CoverageGoal.class);
 
   /**
    * @param crashing the server that may crash, or {@link #NOBODY}
-   * @param memory of what masters answer, shared by all worlds
-   * @throws IllegalStateException if an invariant breaks before there is any choice
+   * @param resultCache the results of the masters' commands, shared by all worlds
+   * @throws IllegalStateException if an invariant is violated before the first choice
    */
-  World(Scope scope, int crashing, boolean reduced, Map<List<Command>, DecisionLog.Logged> memory) {
+  World(
+      Scope scope,
+      int crashing,
+      boolean reduced,
+      Map<List<Command>, DecisionLog.Logged> resultCache) {
     this.scope = scope;
     this.crashing = crashing;
     this.reduced = reduced;
-    this.first = new Masters(scope, memory).firstChunk();
-    this.facts = new MessageFacts(names, first.chunk());
-    this.started = names.of(new Masters.Started(crashing));
+    this.first = new Masters(scope, resultCache).firstChunk();
+    this.facts = new MessageFacts(interner, first.chunk());
+    this.started = interner.of(new Masters.Started(crashing));
     for (int i = 1; i < conclude.length; i++) {
-      conclude[i] = names.of(new Masters.Conclude(i));
+      conclude[i] = interner.of(new Masters.Conclude(i));
     }
     for (int i = 0; i < Scope.SERVERS; i++) {
-      fence[i] = names.of(new Masters.Fence(i));
-      tell[i] = names.of(new Masters.Tell(i));
+      fence[i] = interner.of(new Masters.Fence(i));
+      notification[i] = interner.of(new Masters.Notify(i));
       int number = i;
-      parts.add(new Automaton(() -> new Server(number), names, this::step));
+      parts.add(new Automaton(() -> new Server(number), interner, this::step));
     }
-    parts.add(new Automaton(() -> new Masters(scope, memory), names, this::step));
-    parts.add(new Automaton(() -> new OraclePart(first), names, this::step));
+    parts.add(new Automaton(() -> new Masters(scope, resultCache), interner, this::step));
+    parts.add(new Automaton(() -> new OraclePart(first), interner, this::step));
     long before = scope.appendsBefore();
     long last = before + scope.appends();
-    parts.add(new Automaton(() -> new DirectWriter(first, last), names, this::step));
-    begin(Masters.open(first));
-    begin(Writer.open(first));
+    parts.add(new Automaton(() -> new DirectWriter(first, last), interner, this::step));
+    setUp(Masters.open(first));
+    setUp(Writer.open(first));
     for (long sequence = 1; sequence <= before; sequence++) {
-      begin(new Output.Told(WRITER, new DirectWriter.Offered(sequence)));
+      setUp(new Output.Delivered(WRITER, new DirectWriter.Offered(sequence)));
     }
-    witnesses.clear();
-    beginning[CRASHES] = crashing == NOBODY ? 0 : scope.crashes();
+    reachedGoals.clear();
+    initialState[CRASHES] = crashing == NOBODY ? 0 : scope.crashes();
     for (long sequence = before + 1; sequence <= last; sequence++) {
-      carryOut(beginning, step(append(sequence)));
+      apply(initialState, step(append(sequence)));
     }
     if (scope.begins(Scope.Beginning.TURN)) {
-      carryOut(beginning, step(Writer.other(first)));
+      apply(initialState, step(Writer.other(first)));
     }
   }
 
   private Output append(long sequence) {
     return scope.begins(Scope.Beginning.TURN)
-        ? new Output.Told(WRITER, new DirectWriter.Offered(sequence))
+        ? new Output.Delivered(WRITER, new DirectWriter.Offered(sequence))
         : Writer.append(first, sequence, scope.overtaking());
   }
 
-  /** What comes before the exploration, unless it begins with it: all of it arrives. */
-  private void begin(Output output) {
-    carryOut(beginning, step(output));
+  /**
+   * Applies a set-up step and delivers all resulting messages, unless the scope explores the
+   * opening.
+   */
+  private void setUp(Output output) {
+    apply(initialState, step(output));
     if (scope.begins(Scope.Beginning.OPENING)) {
       return;
     }
-    rush(beginning);
-    for (int stream = someStream(beginning); stream >= 0; stream = someStream(beginning)) {
-      arrive(beginning, stream);
-      rush(beginning);
+    runImmediateSteps(initialState);
+    for (int stream = firstNonEmptyStream(initialState);
+        stream >= 0;
+        stream = firstNonEmptyStream(initialState)) {
+      arrive(initialState, stream);
+      runImmediateSteps(initialState);
     }
   }
 
-  private int someStream(int[] state) {
+  private int firstNonEmptyStream(int[] state) {
     for (int i = 0; i < streams.size(); i++) {
       if (state[FIRST_STREAM + i] != 0) {
         return i;
@@ -141,12 +147,12 @@ final class World {
     return -1;
   }
 
-  /** The state in which every way begins. */
-  int[] beginning() {
-    return beginning.clone();
+  /** Returns the initial state. */
+  int[] initialState() {
+    return initialState.clone();
   }
 
-  /** 64 bits that stand for the state. */
+  /** Returns a 64-bit hash of a state. */
   static long fingerprint(int[] state) {
     long all = 0;
     for (int i = 0; i < state.length; i++) {
@@ -157,16 +163,18 @@ final class World {
     return all;
   }
 
-  Set<CoverageGoal> witnesses() {
-    return witnesses;
+  Set<CoverageGoal> reachedGoals() {
+    return reachedGoals;
   }
 
-  /** How many states single parts were in: each was reached by running the production code. */
+  /**
+   * Returns the number of states of single parts. Each was reached by running the production code.
+   */
   long partStates() {
     return parts.stream().mapToLong(Automaton::size).sum();
   }
 
-  /** What may happen next, each as a number for {@link #act}. */
+  /** Returns the possible next steps, encoded for {@link #act}. */
   int[] choices(int[] state) {
     return new Choices(this, state).all();
   }
@@ -175,7 +183,7 @@ final class World {
     return streams.size();
   }
 
-  /** What the stream carries. */
+  /** Returns the number of a stream's queue. */
   int queue(int[] state, int stream) {
     return state[FIRST_STREAM + stream];
   }
@@ -184,9 +192,9 @@ final class World {
     return queues;
   }
 
-  /** What is to know of the message that a queue begins with. */
-  MessageFacts.Of first(int queue) {
-    return facts.of(queues.first(queue));
+  /** Returns the facts about the first message of a queue. */
+  MessageFacts.Info first(int queue) {
+    return facts.info(queues.first(queue));
   }
 
   Masters.View masters(int[] state) {
@@ -205,8 +213,8 @@ final class World {
     return fence[server];
   }
 
-  int tell(int server) {
-    return tell[server];
+  int notification(int server) {
+    return notification[server];
   }
 
   int conclude(int from) {
@@ -217,12 +225,12 @@ final class World {
     return disconnected;
   }
 
-  /** Whether a connection may break on which the lone writer waits for an answer. */
+  /** Whether the direct writer awaits a reply on a connection that may break. */
   boolean mayDisconnect(int[] state) {
     return ((DirectWriter.View) view(state, WRITER)).waits();
   }
 
-  /** The server that may crash, if it still may; or {@link #NOBODY}. */
+  /** Returns the server that may still crash, or {@link #NOBODY}. */
   int crashing(int[] state) {
     return state[CRASHES] > 0 ? crashing : NOBODY;
   }
@@ -231,91 +239,92 @@ final class World {
     return server(state, server).storing();
   }
 
-  /** A fingerprint of what is on the disks, in the log, and known to the oracle. */
-  long lasting(int[] state) {
+  /** Returns a fingerprint of the disks, the log and the oracle. */
+  long finalState(int[] state) {
     long all = 0;
     for (int i = 0; i < parts.size(); i++) {
-      all = Fingerprint.mix(all, parts.get(i).lasting(state[i]));
+      all = Fingerprint.mix(all, parts.get(i).finalState(state[i]));
     }
     return all;
   }
 
-  /** A choice in words. */
-  String inWords(int choice) {
+  /** Describes a choice for an error report. */
+  String describe(int choice) {
     return switch (Choice.kind(choice)) {
       case Choice.ARRIVAL -> "arrives on " + streams.get(Choice.number(choice));
-      case Choice.EVENT -> names.meaning(Choice.number(choice)).toString();
+      case Choice.EVENT -> interner.value(Choice.number(choice)).toString();
       case Choice.STORED -> Server.Disk.STORED.toString();
       default -> Server.Disk.CRASHED.toString();
     };
   }
 
   /**
-   * Changes the state to what it is after the choice, and after all that happens at once.
+   * Applies a choice to the state, followed by all immediate steps.
    *
-   * @throws IllegalStateException if an invariant does not hold any more
+   * @throws IllegalStateException if an invariant is violated
    */
   void act(int[] state, int choice) {
     switch (Choice.kind(choice)) {
       case Choice.ARRIVAL -> arrive(state, Choice.number(choice));
       case Choice.EVENT -> {
         int event = Choice.number(choice);
-        hear(state, event == disconnected ? WRITER : MASTERS, event);
+        handle(state, event == disconnected ? WRITER : MASTERS, event);
       }
-      case Choice.STORED -> hear(state, crashing, stored);
+      case Choice.STORED -> handle(state, crashing, stored);
       default -> {
         state[CRASHES]--;
-        hear(state, crashing, crashed);
-        hear(state, MASTERS, started);
+        handle(state, crashing, crashed);
+        handle(state, MASTERS, started);
       }
     }
-    rush(state);
+    runImmediateSteps(state);
   }
 
-  private void rush(int[] state) {
-    boolean again = true;
-    while (again) {
-      again = false;
+  private void runImmediateSteps(int[] state) {
+    boolean progressed = true;
+    while (progressed) {
+      progressed = false;
       for (int i = 0; i < Scope.SERVERS; i++) {
         if (i != crashing(state) && isStoring(state, i)) {
-          hear(state, i, stored);
-          again = true;
+          handle(state, i, stored);
+          progressed = true;
         }
       }
       for (int i = 0; i < streams.size(); i++) {
         int queue = queue(state, i);
         if (queue != 0 && arrivesAtOnce(state, first(queue))) {
           arrive(state, i);
-          again = true;
+          progressed = true;
         }
       }
       for (int i = 0; i < Scope.SERVERS && reduced; i++) {
-        if (PartialOrderReduction.isToldAtOnce(this, state, i)) {
-          hear(state, MASTERS, tell[i]);
-          again = true;
+        if (PartialOrderReduction.isNotifiedAtOnce(this, state, i)) {
+          handle(state, MASTERS, notification[i]);
+          progressed = true;
         }
       }
     }
   }
 
-  private boolean arrivesAtOnce(int[] state, MessageFacts.Of of) {
-    return of.late()
-        || !lives(state, of)
-        || (reduced && PartialOrderReduction.isHeardAtOnce(this, state, of));
+  private boolean arrivesAtOnce(int[] state, MessageFacts.Info info) {
+    return info.late()
+        || !isForCurrentGeneration(state, info)
+        || (reduced && PartialOrderReduction.isDeliveredAtOnce(this, state, info));
   }
 
   private void arrive(int[] state, int stream) {
     int queue = state[FIRST_STREAM + stream];
     int message = queues.first(queue);
     state[FIRST_STREAM + stream] = queues.rest(queue);
-    MessageFacts.Of of = facts.of(message);
-    if (lives(state, of)) {
-      hear(state, of.server(), message);
+    MessageFacts.Info info = facts.info(message);
+    if (isForCurrentGeneration(state, info)) {
+      handle(state, info.server(), message);
     }
   }
 
-  private boolean lives(int[] state, MessageFacts.Of of) {
-    return of.life() == MessageFacts.ANY_LIFE || server(state, of.server()).life() == of.life();
+  private boolean isForCurrentGeneration(int[] state, MessageFacts.Info info) {
+    return info.generation() == MessageFacts.ANY_GENERATION
+        || server(state, info.server()).generation() == info.generation();
   }
 
   private Server.View server(int[] state, int server) {
@@ -326,39 +335,41 @@ final class World {
     return parts.get(part).view(state[part]);
   }
 
-  private void hear(int[] state, int part, int event) {
+  private void handle(int[] state, int part, int event) {
     Reaction reaction = parts.get(part).react(state[part], event);
-    @Nullable String broken = reaction.broken();
-    if (broken != null) {
-      throw new IllegalStateException(broken);
+    @Nullable String violation = reaction.violation();
+    if (violation != null) {
+      throw new IllegalStateException(violation);
     }
     state[part] = reaction.state();
     for (Step each : reaction.steps()) {
-      carryOut(state, each);
+      apply(state, each);
     }
   }
 
-  private void carryOut(int[] state, Step step) {
+  private void apply(int[] state, Step step) {
     switch (step.kind()) {
-      case TOLD -> hear(state, step.where(), step.what());
+      case DELIVERED -> handle(state, step.target(), step.value());
       case SENT -> {
-        int stream = FIRST_STREAM + step.where();
-        state[stream] = queues.append(state[stream], step.what());
+        int stream = FIRST_STREAM + step.target();
+        state[stream] = queues.append(state[stream], step.value());
       }
-      case SAW -> witnesses.add((CoverageGoal) names.meaning(step.what()));
+      case REACHED -> reachedGoals.add((CoverageGoal) interner.value(step.value()));
     }
   }
 
   private Step step(Output output) {
-    if (output instanceof Output.Told told) {
-      return new Step(Step.Kind.TOLD, told.part(), names.of(told.event()));
+    if (output instanceof Output.Delivered told) {
+      return new Step(Step.Kind.DELIVERED, told.part(), interner.of(told.event()));
     } else if (output instanceof Output.Sent sent) {
-      int message = names.of(sent.message());
-      Stream on = sent.on();
+      int message = interner.of(sent.message());
+      Stream stream = sent.stream();
       return new Step(
-          Step.Kind.SENT, number(reduced && facts.of(message).late() ? on.late() : on), message);
+          Step.Kind.SENT,
+          number(reduced && facts.info(message).late() ? stream.forNextChunk() : stream),
+          message);
     }
-    return new Step(Step.Kind.SAW, 0, names.of(((Output.Saw) output).witness()));
+    return new Step(Step.Kind.REACHED, 0, interner.of(((Output.Reached) output).goal()));
   }
 
   private int number(Stream stream) {

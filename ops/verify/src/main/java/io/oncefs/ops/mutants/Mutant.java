@@ -4,17 +4,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One seeded defect.
+ * A deliberate defect.
  *
- * @param what the defect, in a sentence
- * @param killers command lines of {@code oncefs} of which one has to fail, tried in this order
- * @param equivalent why nothing can come of it, one line each; empty if something has to. Such a
- *     mutant must survive its killers: it shows which rule is a second belt, and a pair with the
- *     other belt taken away shows that one of them is needed
+ * @param description the defect in one sentence
+ * @param killers the {@code oncefs} command lines to try in order, one of which must fail
+ * @param equivalent the lines that explain why the defect is harmless; empty if it is not. An
+ *     equivalent mutant removes a redundant safeguard and must survive. Another mutant removes both
+ *     safeguards, to show that one of them is needed.
  */
 public record Mutant(
     String name,
-    String what,
+    String description,
     List<List<String>> killers,
     List<String> equivalent,
     List<Edit> edits) {
@@ -24,22 +24,23 @@ public record Mutant(
     edits = List.copyOf(edits);
   }
 
-  /** Whether it is known that nothing can come of it. */
+  /** Whether the defect is known to be harmless. */
   public boolean isEquivalent() {
     return !equivalent.isEmpty();
   }
 
-  /** The same, offered to killers of one kind alone: those that begin with this word. */
-  public Mutant onlyBy(String command) {
-    List<List<String>> some = killers.stream().filter(each -> each.get(0).equals(command)).toList();
-    return new Mutant(name, what, some, equivalent, edits);
+  /** Returns a copy with only the killers that run this command. */
+  public Mutant withKillersOf(String command) {
+    List<List<String>> matching =
+        killers.stream().filter(each -> each.get(0).equals(command)).toList();
+    return new Mutant(name, description, matching, equivalent, edits);
   }
 
   /**
-   * What is put in place of a piece of a source file.
+   * A replacement of text in a source file.
    *
-   * @param file from the root of the sources
-   * @param original stands there exactly once
+   * @param file the path relative to the source root
+   * @param original the text to replace, which must occur exactly once
    */
   public record Edit(Path file, String original, String replacement) {}
 }

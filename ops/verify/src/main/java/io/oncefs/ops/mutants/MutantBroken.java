@@ -1,6 +1,9 @@
 package io.oncefs.ops.mutants;
 
-/** A mutant cannot be made: its file is malformed, or the sources have changed under it. */
+/**
+ * Thrown if a mutant cannot be built, because its file is malformed or no longer matches the
+ * sources.
+ */
 public final class MutantBroken extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -27,7 +27,7 @@ public final class MutantBuild {
     this.classPath = classPath;
   }
 
-  /** Classes that come first on the class path of whoever is to have the defect. */
+  /** Compiles the mutant into a directory, which must then come first on the class path. */
   public void build(Mutant mutant, Path classes) throws IOException, MutantBroken {
     Map<Path, String> changed = changed(mutant);
     Path copies = Files.createDirectories(classes.resolveSibling("sources"));
@@ -77,7 +77,7 @@ public final class MutantBuild {
     if (compiler == null) {
       throw new MutantBroken("this Java has no compiler: start it from a JDK");
     }
-    StringWriter said = new StringWriter();
+    StringWriter diagnostics = new StringWriter();
     try (StandardJavaFileManager manager =
         compiler.getStandardFileManager(null, Locale.ROOT, StandardCharsets.UTF_8)) {
       List<String> options =
@@ -92,10 +92,15 @@ public final class MutantBuild {
       boolean compiled =
           compiler
               .getTask(
-                  said, manager, null, options, null, manager.getJavaFileObjectsFromPaths(files))
+                  diagnostics,
+                  manager,
+                  null,
+                  options,
+                  null,
+                  manager.getJavaFileObjectsFromPaths(files))
               .call();
       if (!compiled) {
-        throw new MutantBroken(mutant.name() + " does not compile:\n" + said);
+        throw new MutantBroken(mutant.name() + " does not compile:\n" + diagnostics);
       }
     }
   }

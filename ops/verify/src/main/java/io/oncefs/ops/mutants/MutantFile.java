@@ -17,14 +17,14 @@ import java.util.stream.Stream;
  * file   = what { killer } { reason } { edit }
  * what   = one line: the defect in a sentence
  * killer = "kill: " command line of oncefs
- * reason = "equivalent: " why nothing can come of it
+ * reason = "equivalent: " why the defect is harmless
  * edit   = "file: " path, "&lt;&lt;&lt;&lt;", original lines, "====", replacement lines, "&gt;&gt;&gt;&gt;"
  * </pre>
  *
  * <p>For example:
  *
  * <pre>
- * A writer's sequence is not held against the one before.
+ * A writer's sequence number is not checked against the previous one.
  * kill: sim --seeds 100 --operations 400
  * file: chunkserver/src/main/java/io/oncefs/chunk/core/Admission.java
  * &lt;&lt;&lt;&lt;
@@ -45,7 +45,7 @@ public final class MutantFile {
     this.lines = lines.iterator();
   }
 
-  /** All mutants of a directory, by name. */
+  /** Reads all mutants of a directory, sorted by name. */
   public static List<Mutant> readAll(Path directory) throws IOException, MutantBroken {
     List<Path> files;
     try (Stream<Path> all = Files.list(directory)) {
@@ -58,7 +58,7 @@ public final class MutantFile {
     return mutants;
   }
 
-  /** One mutant. */
+  /** Reads one mutant. */
   public static Mutant read(Path path) throws IOException, MutantBroken {
     return new MutantFile(path, Files.readAllLines(path, StandardCharsets.UTF_8)).mutant();
   }
@@ -66,7 +66,7 @@ public final class MutantFile {
   private Mutant mutant() throws MutantBroken {
     String fileName = String.valueOf(path.getFileName());
     String name = fileName.substring(0, fileName.length() - SUFFIX.length());
-    String what = next("a sentence that says what the defect is");
+    String description = next("a sentence that says what the defect is");
     List<List<String>> killers = new ArrayList<>();
     List<String> equivalent = new ArrayList<>();
     List<Edit> edits = new ArrayList<>();
@@ -85,7 +85,7 @@ public final class MutantFile {
     if (killers.isEmpty() || edits.isEmpty()) {
       throw new MutantBroken(path + " needs at least one 'kill: ' and one 'file: ' line");
     }
-    return new Mutant(name, what, killers, equivalent, edits);
+    return new Mutant(name, description, killers, equivalent, edits);
   }
 
   private Edit edit(Path file) throws MutantBroken {

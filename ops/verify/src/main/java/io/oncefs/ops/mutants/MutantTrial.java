@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Gives a process the defect and lets a killer loose on it. */
+/** Builds a mutant, and runs the commands that should detect it in separate processes. */
 public final class MutantTrial {
   private static final long SECOND = 1_000_000_000L;
   private static final int EXIT_FAILED = 1;
@@ -24,7 +24,7 @@ public final class MutantTrial {
 
   /**
    * @param sources the root of the repository
-   * @param budgetSeconds for each killer of a mutant
+   * @param budgetSeconds the time limit for each command
    */
   public MutantTrial(Path sources, Clock clock, long budgetSeconds) {
     this.sources = sources;
@@ -33,54 +33,54 @@ public final class MutantTrial {
   }
 
   /**
-   * What became of a mutant.
+   * The result of one mutant.
    *
    * @param killer the command that failed; empty if the mutant survived
-   * @param finding the first thing it said
+   * @param finding the first failure that the command reported
    */
   public record Verdict(Mutant mutant, String killer, String finding, long seconds) {
     public boolean isKilled() {
       return !killer.isEmpty();
     }
 
-    /** Killed, or equivalent and not killed. */
-    public boolean isAsItShould() {
+    /** Whether the mutant was killed, or is equivalent and survived. */
+    public boolean isExpected() {
       return isKilled() != mutant.isEquivalent();
     }
 
-    /** What became of it, in capitals if it is not as it should. */
-    public String inWords() {
+    /** Describes the result, in capitals if it is unexpected. */
+    public String describe() {
       if (isKilled()) {
-        return mutant.isEquivalent() ? "KILLED, and said to be equivalent" : "killed";
+        return mutant.isEquivalent() ? "KILLED, but marked equivalent" : "killed";
       }
       return mutant.isEquivalent() ? "equivalent, survived" : "SURVIVED";
     }
   }
 
   /** Builds the mutant and tries its killers one by one. */
-  public Verdict of(Mutant mutant) throws IOException, InterruptedException, MutantBroken {
-    long begun = clock.nanos();
+  public Verdict run(Mutant mutant) throws IOException, InterruptedException, MutantBroken {
+    long startNanos = clock.nanos();
     Path scratch = Files.createTempDirectory("oncefs-mutant");
     try {
       Path classes = scratch.resolve("classes");
       String classPath = System.getProperty("java.class.path");
       new MutantBuild(sources, classPath).build(mutant, classes);
       String mutated = classes + File.pathSeparator + classPath;
-      String said = "";
+      String finding = "";
       for (List<String> killer : mutant.killers()) {
-        said = run(mutated, killer, scratch.resolve("said"));
-        if (!said.isEmpty()) {
+        finding = run(mutated, killer, scratch.resolve("said"));
+        if (!finding.isEmpty()) {
           return new Verdict(
-              mutant, String.join(" ", killer), said, (clock.nanos() - begun) / SECOND);
+              mutant, String.join(" ", killer), finding, (clock.nanos() - startNanos) / SECOND);
         }
       }
-      return new Verdict(mutant, "", "", (clock.nanos() - begun) / SECOND);
+      return new Verdict(mutant, "", "", (clock.nanos() - startNanos) / SECOND);
     } finally {
       delete(scratch);
     }
   }
 
-  /** What the killer said first when it failed; empty if it did not. */
+  /** Runs a killer and returns its finding, or the empty string if it passed or timed out. */
   private String run(String classPath, List<String> arguments, Path output)
       throws IOException, InterruptedException, MutantBroken {
     List<String> command = new ArrayList<>();

@@ -18,20 +18,20 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many seeds, each a run in one thread, several threads beside each other. What it adds up does not
- * depend on their order.
+ * Runs many seeds in parallel, each on one thread, and adds up their results. The totals do not
+ * depend on the order of completion.
  */
 public final class Campaign {
-  /** From so many seeds on, every sighting should have been made. */
-  public static final int SEEDS_FOR_ALL_SIGHTINGS = 1_000;
+  /** A campaign with this many seeds must reach every coverage probe. */
+  public static final int SEEDS_FOR_FULL_COVERAGE = 1_000;
 
   private final LongFunction<SimulationPlan> plans;
   private final int threads;
   private final Consumer<SimulationResult> onFailure;
   private final Consumer<Campaign> onProgress;
   private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
-  private final Map<CoverageProbe, Long> sightings = new EnumMap<>(CoverageProbe.class);
-  private final List<Long> unrepeated = new ArrayList<>();
+  private final Map<CoverageProbe, Long> probeHits = new EnumMap<>(CoverageProbe.class);
+  private final List<Long> nondeterministicSeeds = new ArrayList<>();
   private long seeds;
   private long failures;
   private long acknowledged;
@@ -42,8 +42,8 @@ public final class Campaign {
   private long events;
 
   /**
-   * @param onFailure hears of each run that was not clean
-   * @param onProgress hears after each run
+   * @param onFailure receives each failed run
+   * @param onProgress is called after each run
    */
   public Campaign(
       LongFunction<SimulationPlan> plans,
@@ -57,28 +57,28 @@ public final class Campaign {
   }
 
   /**
-   * Runs the seeds, or as many as it takes to find enough that fail.
+   * Runs the seeds, and stops early after too many failures.
    *
-   * @param failuresMax so many are enough
-   * @param twice how many of the first ones are run a second time, to see that they repeat
+   * @param twice how many of the first seeds run twice, to check that they are deterministic
+   * @param failuresMax the number of failures after which no more runs start
    */
   public void run(long first, long count, long twice, long failuresMax)
       throws InterruptedException {
     ExecutorService pool = Threads.bounded("seed", threads, threads * 2);
     try {
-      CompletionService<Ran> running = new ExecutorCompletionService<>(pool);
+      CompletionService<SeedResult> running = new ExecutorCompletionService<>(pool);
       long next = first;
       long end = first + count;
-      int underWay = 0;
-      while (underWay > 0 || (next < end && failures < failuresMax)) {
-        if (next < end && failures < failuresMax && underWay < threads * 2) {
+      int inFlight = 0;
+      while (inFlight > 0 || (next < end && failures < failuresMax)) {
+        if (next < end && failures < failuresMax && inFlight < threads * 2) {
           long seed = next++;
-          boolean again = seed < first + twice;
-          running.submit(() -> run(seed, again));
-          underWay++;
+          boolean runTwice = seed < first + twice;
+          running.submit(() -> run(seed, runTwice));
+          inFlight++;
         } else {
           add(running.take().get());
-          underWay--;
+          inFlight--;
         }
       }
     } catch (ExecutionException broken) {
@@ -88,19 +88,19 @@ public final class Campaign {
     }
   }
 
-  private record Ran(SimulationResult result, boolean repeated) {}
+  private record SeedResult(SimulationResult result, boolean deterministic) {}
 
-  private Ran run(long seed, boolean again) {
+  private SeedResult run(long seed, boolean runTwice) {
     SimulationPlan plan = plans.apply(seed);
     List<SimulationResult> results = new ArrayList<>();
-    for (int i = 0; i < (again ? 2 : 1); i++) {
+    for (int i = 0; i < (runTwice ? 2 : 1); i++) {
       results.add(new Simulation(seed, plan).run());
     }
-    return new Ran(results.get(0), results.stream().distinct().count() == 1);
+    return new SeedResult(results.get(0), results.stream().distinct().count() == 1);
   }
 
-  private void add(Ran ran) {
-    SimulationResult result = ran.result();
+  private void add(SeedResult seedResult) {
+    SimulationResult result = seedResult.result();
     seeds++;
     acknowledged += result.acknowledged();
     unknown += result.unknown();
@@ -109,13 +109,13 @@ public final class Campaign {
     recordedAgain += result.recordedAgain();
     events += result.events();
     result.faults().forEach((fault, times) -> faults.merge(fault, (long) times, Long::sum));
-    result.sightings().forEach((sighting, times) -> sightings.merge(sighting, times, Long::sum));
+    result.probeHits().forEach((probe, times) -> probeHits.merge(probe, times, Long::sum));
     if (!result.isClean()) {
       failures++;
       onFailure.accept(result);
     }
-    if (!ran.repeated()) {
-      unrepeated.add(result.seed());
+    if (!seedResult.deterministic()) {
+      nondeterministicSeeds.add(result.seed());
     }
     onProgress.accept(this);
   }
@@ -128,9 +128,9 @@ public final class Campaign {
     return failures;
   }
 
-  /** Seeds whose second run differed from the first: they depend on more than their seed. */
-  public List<Long> unrepeated() {
-    return unrepeated;
+  /** Returns the seeds whose second run differed from the first. */
+  public List<Long> nondeterministicSeeds() {
+    return nondeterministicSeeds;
   }
 
   public long acknowledged() {
@@ -161,18 +161,18 @@ public final class Campaign {
     return faults;
   }
 
-  public Map<CoverageProbe, Long> sightings() {
-    return sightings;
+  public Map<CoverageProbe, Long> probeHits() {
+    return probeHits;
   }
 
-  /** Rare branches that no run has come to. */
-  public Set<CoverageProbe> unseen(@Nullable Workload workload) {
-    Set<CoverageProbe> unseen = EnumSet.allOf(CoverageProbe.class);
-    unseen.removeIf(
+  /** Returns the rare branches of the workload that no run has reached. */
+  public Set<CoverageProbe> unreached(@Nullable Workload workload) {
+    Set<CoverageProbe> unreached = EnumSet.allOf(CoverageProbe.class);
+    unreached.removeIf(
         each ->
-            sightings.containsKey(each)
+            probeHits.containsKey(each)
                 || each.needsEdits() != (workload == Workload.EDITS)
                 || each.needsBank() != (workload == Workload.BANK));
-    return unseen;
+    return unreached;
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * were told.
  */
 final class FinalCheck {
-  private static final long LOOK_NANOS = 1_000_000_000L;
+  private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
   private final Simulation run;
   private final SimCluster cluster;
@@ -30,7 +30,7 @@ final class FinalCheck {
   private final List<SimTailer.Piece> tailed;
   private final @Nullable ActorWorkload actors;
   private final SimClient client;
-  private long nextLookNanos;
+  private long nextCheckNanos;
 
   FinalCheck(
       Simulation run,
@@ -50,15 +50,14 @@ final class FinalCheck {
   void run() {
     client.start();
     if (actors != null) {
-      // Their tails would otherwise be sealed for idleness at about the time when their replicas
-      // are compared.
+      // Seal the tails now, or an idle seal could coincide with the comparison of their replicas.
       targets.forEach(each -> actors.seal(client, each.path()));
       actors.settle(client);
-      tidyUp();
+      awaitQuiescence();
       actors.check(client);
       actors.deleteAll(client);
     }
-    tidyUp();
+    awaitQuiescence();
     run.checkMasters();
     for (Simulation.Target each : targets) {
       byte[] content = run.await(SimReader.read(client, each.file()), each.path() + " to be read");
@@ -67,7 +66,7 @@ final class FinalCheck {
           .stream()
           .map(Anomaly::toString)
           .forEach(run::anomaly);
-      tailed.forEach(piece -> holds(piece, each, content));
+      tailed.forEach(piece -> checkTailedPiece(piece, each, content));
       byte[] followed =
           run.await(
               SimFollower.follow(client, each, content.length), each.path() + " to be followed");
@@ -78,7 +77,7 @@ final class FinalCheck {
     }
   }
 
-  private void holds(SimTailer.Piece piece, Simulation.Target target, byte[] content) {
+  private void checkTailedPiece(SimTailer.Piece piece, Simulation.Target target, byte[] content) {
     if (piece.path().equals(target.path())) {
       long end = piece.offset() + piece.length();
       boolean same =
@@ -91,30 +90,37 @@ final class FinalCheck {
     }
   }
 
-  /** Everything that was deleted goes, and everything else comes to where it should be. */
-  private void tidyUp() {
+  /**
+   * Deletes the remaining scratch files, and waits until garbage collection and repair are done.
+   */
+  private void awaitQuiescence() {
     for (SimScratch each : scratches) {
-      CompletableFuture<MasterReply.Deleted> gone = each.tidyUp(client);
+      CompletableFuture<MasterReply.Deleted> deleted = each.deleteLastFile(client);
       run.stepWhile(
-          () -> !gone.isDone(), Simulation.PEACE_NANOS_MAX, "the last scratch files to go");
+          () -> !deleted.isDone(),
+          Simulation.WAIT_NANOS_MAX,
+          "the last scratch files to be deleted");
     }
-    List<String> missing = new ArrayList<>(List.of("a first look"));
+    List<String> pending = new ArrayList<>(List.of("the first check"));
     try {
-      run.stepWhile(() -> !isTidy(missing), Simulation.PEACE_NANOS_MAX, "the cluster to be tidy");
-    } catch (Simulation.StuckException never) {
-      missing.forEach(run::anomaly);
-      throw never;
+      run.stepWhile(
+          () -> !isQuiescent(pending),
+          Simulation.WAIT_NANOS_MAX,
+          "the cluster to become quiescent");
+    } catch (Simulation.StuckException stuck) {
+      pending.forEach(run::anomaly);
+      throw stuck;
     }
   }
 
-  /** Looks now and then: it costs as much as many events. */
-  private boolean isTidy(List<String> missing) {
-    if (cluster.scheduler.nowNanos() >= nextLookNanos) {
-      nextLookNanos = cluster.scheduler.nowNanos() + LOOK_NANOS;
-      missing.clear();
-      missing.addAll(QuiescenceCheck.missing(cluster));
+  /** Checks only periodically, because a check costs as much as many events. */
+  private boolean isQuiescent(List<String> pending) {
+    if (cluster.scheduler.nowNanos() >= nextCheckNanos) {
+      nextCheckNanos = cluster.scheduler.nowNanos() + CHECK_INTERVAL_NANOS;
+      pending.clear();
+      pending.addAll(QuiescenceCheck.pending(cluster));
     }
-    return missing.isEmpty();
+    return pending.isEmpty();
   }
 
   private List<ChunkInfo> chunks(Simulation.Target target) {

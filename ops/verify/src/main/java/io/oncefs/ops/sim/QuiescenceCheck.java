@@ -24,57 +24,58 @@ import java.util.Set;
 
 /** Checks that no repair or clean-up is left once faults have stopped for a while. */
 final class QuiescenceCheck {
-  private static final int MANY = Integer.MAX_VALUE;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   private QuiescenceCheck() {}
 
-  /** What is still to do, one line each; empty if nothing is. */
-  static List<String> missing(SimCluster cluster) {
+  /** Returns one line for each piece of unfinished work. */
+  static List<String> pending(SimCluster cluster) {
     try (ReadView view = cluster.masters.get(0).tables().view()) {
-      List<String> missing = new ArrayList<>(Invariants.broken(view::rows));
+      List<String> pending = new ArrayList<>(Invariants.broken(view::rows));
       Counts counts = Counts.of(view::rows);
-      require(missing, counts.trashed() + counts.deletedTrees(), "deleted trees");
-      // What was on a lost disk is nobody's to drop until the masters are told that it is lost.
-      require(missing, cluster.hasLostDisks() ? 0 : counts.garbageCopies(), "copies to drop");
-      require(missing, counts.arrivingCopies(), "copies to make");
-      require(
-          missing,
-          Scans.keys(view.rows(ChunkTables.TO_RELEASE).scan(null, null), MANY).size(),
+      addIfAny(pending, counts.trashed() + counts.deletedTrees(), "deleted trees");
+      // Replicas on a lost disk cannot be dropped until the masters are told that it is lost.
+      addIfAny(pending, cluster.hasLostDisks() ? 0 : counts.garbageCopies(), "copies to drop");
+      addIfAny(pending, counts.arrivingCopies(), "copies to make");
+      addIfAny(
+          pending,
+          Scans.keys(view.rows(ChunkTables.TO_RELEASE).scan(null, null), UNLIMITED).size(),
           "files with chunks to release");
-      require(
-          missing,
+      addIfAny(
+          pending,
           new SnapshotProgress(view::rows).building() == null ? 0 : 1,
           "snapshot to complete");
-      require(
-          missing,
+      addIfAny(
+          pending,
           new TransactionIndex(view::rows).undecided(0).transactions().size(),
           "undecided transactions");
-      missing.addAll(underGoal(view::rows, cluster));
+      pending.addAll(misreplicated(view::rows, cluster));
       for (SimServer each : cluster.servers) {
         if (!each.isUp()) {
-          missing.add(each + " is down");
+          pending.add(each + " is down");
           continue;
         }
-        missing.addAll(strangers(view::rows, each));
-        each.rotten().forEach(chunk -> missing.add(chunk + " on " + each + " is damaged still"));
+        pending.addAll(orphans(view::rows, each));
+        each.corruptReplicas()
+            .forEach(chunk -> pending.add(chunk + " on " + each + " is still damaged"));
       }
-      return missing;
+      return pending;
     }
   }
 
-  private static void require(List<String> missing, long count, String what) {
+  private static void addIfAny(List<String> pending, long count, String what) {
     if (count > 0) {
-      missing.add(count + " " + what);
+      pending.add(count + " " + what);
     }
   }
 
-  /** Chunks with fewer or more valid replicas than their files should have. */
-  private static List<String> underGoal(RowSource rows, SimCluster cluster) {
+  /** Lists the chunks with too few or too many valid replicas. */
+  private static List<String> misreplicated(RowSource rows, SimCluster cluster) {
     Set<StoreId> up = new HashSet<>();
     cluster.servers.forEach(each -> up.add(each.id()));
     List<String> wrong = new ArrayList<>();
     ChunkIndex index = new ChunkIndex(rows);
-    for (ChunkRow row : Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), MANY)) {
+    for (ChunkRow row : Scans.values(rows.rows(ChunkTables.CHUNKS).scan(null, null), UNLIMITED)) {
       ChunkRow.Decision decision = row.decision();
       if (decision != null && !row.isRemoved()) {
         int goal = Objects.requireNonNull(index.owner(row)).options().replication();
@@ -86,23 +87,23 @@ final class QuiescenceCheck {
     return wrong;
   }
 
-  /** Replicas on a disk that the masters do not know of. */
-  private static List<String> strangers(RowSource rows, SimServer server) {
+  /** Lists the replicas on a server that the masters do not know. */
+  private static List<String> orphans(RowSource rows, SimServer server) {
     ChunkIndex index = new ChunkIndex(rows);
-    List<String> strangers = new ArrayList<>();
+    List<String> orphans = new ArrayList<>();
     try {
       server
           .store()
           .forEachReplica(
               replica -> {
                 if (replica.description() != null && !isWanted(index, server, replica)) {
-                  strangers.add(replica.chunk() + " on " + server + " is nobody's: " + replica);
+                  orphans.add(replica.chunk() + " on " + server + " is orphaned: " + replica);
                 }
               });
     } catch (StoreException unreadable) {
-      strangers.add(server + " cannot be read: " + unreadable);
+      orphans.add(server + " cannot be read: " + unreadable);
     }
-    return strangers;
+    return orphans;
   }
 
   private static boolean isWanted(ChunkIndex index, SimServer server, StoredReplica replica) {

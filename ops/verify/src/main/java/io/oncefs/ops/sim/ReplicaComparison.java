@@ -14,18 +14,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Invariants 1, 3 and 6 at the end of a run: chunks tile the file, and every replica holds its
- * part.
+ * Checks invariants 1, 3 and 6 at the end of a run: the chunks cover the file without gaps, and
+ * every replica holds the right bytes.
  */
 final class ReplicaComparison {
   private ReplicaComparison() {}
 
   static List<String> check(List<SimServer> servers, List<ChunkInfo> chunks, byte[] content) {
-    List<String> wrong = new ArrayList<>();
+    List<String> violations = new ArrayList<>();
     long end = 0;
     for (ChunkInfo each : chunks) {
       if (each.description().start() != end) {
-        wrong.add(
+        violations.add(
             each.description().chunk()
                 + " starts at "
                 + each.description().start()
@@ -40,15 +40,19 @@ final class ReplicaComparison {
       for (ReplicaLocation replica : each.description().replicas()) {
         servers.stream()
             .filter(server -> server.id().equals(replica.store()))
-            .filter(server -> !server.hasDamaged(each.description().chunk()))
-            .forEach(server -> compare(server, each, sealedAt, content, wrong));
+            .filter(server -> !server.hasLostBatches(each.description().chunk()))
+            .forEach(server -> compare(server, each, sealedAt, content, violations));
       }
     }
-    return wrong;
+    return violations;
   }
 
   private static void compare(
-      SimServer server, ChunkInfo chunk, Position sealedAt, byte[] content, List<String> wrong) {
+      SimServer server,
+      ChunkInfo chunk,
+      Position sealedAt,
+      byte[] content,
+      List<String> violations) {
     String name = chunk.description().chunk() + " on " + server;
     try {
       ChunkStore store = server.store();
@@ -56,16 +60,17 @@ final class ReplicaComparison {
       if (replica == null
           || replica.phase() != StoredReplica.Phase.SEALED
           || !replica.prepared().equals(sealedAt)) {
-        wrong.add(name + " is valid and sealed at " + sealedAt + " by the log, but is " + replica);
+        violations.add(
+            name + " is valid and sealed at " + sealedAt + " by the log, but is " + replica);
         return;
       }
       int start = (int) chunk.description().start();
       byte[] expected = Arrays.copyOfRange(content, start, start + (int) sealedAt.length());
       if (!Arrays.equals(expected, bytes(store, chunk, sealedAt.length()))) {
-        wrong.add(name + " holds other bytes than the file");
+        violations.add(name + " holds other bytes than the file");
       }
     } catch (StoreException unreadable) {
-      wrong.add(name + " cannot be read: " + unreadable);
+      violations.add(name + " cannot be read: " + unreadable);
     }
   }
 
@@ -75,9 +80,9 @@ final class ReplicaComparison {
     int at = 0;
     while (at < length) {
       int max = (int) Math.min(Limits.READ_BYTES_MAX, length - at);
-      Slice run = store.read(chunk.description().chunk(), at, length, max);
-      run.copyTo(all, at);
-      at += run.length();
+      Slice slice = store.read(chunk.description().chunk(), at, length, max);
+      slice.copyTo(all, at);
+      at += slice.length();
     }
     return all;
   }

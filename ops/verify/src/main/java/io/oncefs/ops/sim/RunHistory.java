@@ -13,18 +13,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What all clients of a run did and were told. A record that was asked for again is one attempt.
+ * Records the clients' operations and their outcomes. All retries of a record count as one attempt.
  */
 final class RunHistory {
   private final Map<NumberedRecord, Attempt> attempts = new LinkedHashMap<>();
-  private final Map<NumberedRecord, Long> lastAsked = new HashMap<>();
+  private final Map<NumberedRecord, Long> lastSubmitted = new HashMap<>();
   private final List<Observation> reads = new ArrayList<>();
-  private final Map<String, Set<Long>> places = new HashMap<>();
+  private final Map<String, Set<Long>> offsets = new HashMap<>();
   private long acknowledged;
   private long unknown;
 
-  void asked(String file, NumberedRecord record, long now) {
-    lastAsked.put(record, now);
+  void submitted(String file, NumberedRecord record, long now) {
+    lastSubmitted.put(record, now);
     attempts.compute(
         record,
         (same, earlier) ->
@@ -34,51 +34,54 @@ final class RunHistory {
   }
 
   /**
-   * It is there.
+   * Records an acknowledgement.
    *
-   * @return whether that cannot be, because it was said before that it is not and never will be
+   * @return true if that contradicts an earlier definite refusal
    */
   boolean acknowledged(NumberedRecord record, long now, long offset) {
-    Attempt asked = attempts.get(record);
-    if (asked == null || asked.outcome() == Outcome.ACKNOWLEDGED) {
+    Attempt attempt = attempts.get(record);
+    if (attempt == null || attempt.outcome() == Outcome.ACKNOWLEDGED) {
       return false;
     }
     acknowledged++;
     attempts.put(
         record,
-        new Attempt(asked.file(), record, asked.invoked(), now, Outcome.ACKNOWLEDGED, offset));
-    return asked.outcome() == Outcome.REFUSED;
+        new Attempt(attempt.file(), record, attempt.invoked(), now, Outcome.ACKNOWLEDGED, offset));
+    return attempt.outcome() == Outcome.REFUSED;
   }
 
-  /** Whether no append was acknowledged there before, of those that are asked for only once. */
-  boolean isNewPlace(String file, long offset) {
-    return places.computeIfAbsent(file, each -> new HashSet<>()).add(offset);
+  /**
+   * Records an offset, and returns whether no earlier call had it. Used for appends that the
+   * application never retries.
+   */
+  boolean isNewOffset(String file, long offset) {
+    return offsets.computeIfAbsent(file, each -> new HashSet<>()).add(offset);
   }
 
-  /** Certainly not written, by this attempt or any other. */
+  /** Records that no attempt has written the record. */
   void refused(NumberedRecord record, long now) {
-    Attempt asked = attempts.get(record);
-    if (asked != null && asked.outcome() == Outcome.UNKNOWN) {
+    Attempt attempt = attempts.get(record);
+    if (attempt != null && attempt.outcome() == Outcome.UNKNOWN) {
       attempts.put(
-          record, new Attempt(asked.file(), record, asked.invoked(), now, Outcome.REFUSED, -1));
+          record, new Attempt(attempt.file(), record, attempt.invoked(), now, Outcome.REFUSED, -1));
     }
   }
 
   /**
-   * It was resolved, from this moment on, as not written and never to be. That says nothing of an
-   * attempt that began later.
+   * Records that a resolve call, started at {@code resolvedSince}, found that the record was not
+   * and will never be written. That does not apply to attempts that began later.
    *
-   * @return whether that cannot be, because it was acknowledged before
+   * @return true if that contradicts an earlier acknowledgement
    */
-  boolean never(NumberedRecord record, long resolvedSince, long now) {
-    Attempt asked = attempts.get(record);
-    boolean ofAllAttempts = lastAsked.getOrDefault(record, Long.MAX_VALUE) <= resolvedSince;
-    if (ofAllAttempts) {
+  boolean resolvedAsUnwritten(NumberedRecord record, long resolvedSince, long now) {
+    Attempt attempt = attempts.get(record);
+    boolean coversAllAttempts = lastSubmitted.getOrDefault(record, Long.MAX_VALUE) <= resolvedSince;
+    if (coversAllAttempts) {
       refused(record, now);
     }
-    return asked != null
-        && asked.outcome() == Outcome.ACKNOWLEDGED
-        && (ofAllAttempts || asked.completed() < resolvedSince);
+    return attempt != null
+        && attempt.outcome() == Outcome.ACKNOWLEDGED
+        && (coversAllAttempts || attempt.completed() < resolvedSince);
   }
 
   void unknown() {

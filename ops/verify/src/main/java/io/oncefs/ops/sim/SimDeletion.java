@@ -19,18 +19,18 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A new file is deleted while it is appended to, and taken back: what was said of each append has
- * to be true of what comes back. If an outage keeps it from that, nothing is held against it.
+ * Deletes a new file during appends and restores it from the trash. The outcome of each append must
+ * match the restored content. The check is skipped if an outage prevents the restore.
  */
 final class SimDeletion {
   private static final int APPENDS = 12;
   private static final int FILLER_MAX = 9_000;
   private static final long SPAN_NANOS = 1_500_000_000L;
 
-  private static final int DEAF_EVERY = 8;
-  private static final long DEAF_NANOS = 500_000_000L;
+  private static final int LOSE_REPLIES_EVERY = 8;
+  private static final long LOSE_REPLIES_NANOS = 500_000_000L;
 
-  /** Until then what is still on its way may come in. */
+  /** The time to wait for delayed requests before the file is read. */
   private static final long LATE_NANOS = 3_000_000_000L;
 
   private final Simulation run;
@@ -49,54 +49,54 @@ final class SimDeletion {
     this.random = run.cluster().scheduler.random();
   }
 
-  /** Done when the file is there again and was looked at; fails if that could not be done. */
+  /** Completes once the file is restored and checked, or fails if that was not possible. */
   CompletableFuture<Void> run() {
     List<CompletableFuture<Void>> appends = new ArrayList<>();
     for (int i = 1; i <= APPENDS; i++) {
       int size = NumberedRecord.SIZE_MIN + random.nextInt(FILLER_MAX);
       NumberedRecord record = new NumberedRecord(1, i, size);
-      appends.add(pause(i * SPAN_NANOS / APPENDS).thenCompose(on -> append(record)));
+      appends.add(pause(i * SPAN_NANOS / APPENDS).thenCompose(ignored -> append(record)));
     }
     CompletableFuture<Void> all =
         CompletableFuture.allOf(appends.toArray(CompletableFuture<?>[]::new));
-    // Sometimes it is back before the appender has heard that it was gone.
+    // Sometimes restore the file before the appender learns of the deletion.
     boolean soon = random.nextInt(4) == 0;
     return pause(random.nextLong(SPAN_NANOS))
-        .thenCompose(on -> random.nextInt(DEAF_EVERY) == 0 ? loseAnswers() : pause(0))
-        .thenCompose(on -> delete())
-        .thenCompose(gone -> soon ? takeBack() : all.thenCompose(told -> takeBack()))
-        .thenCompose(back -> all)
-        .thenCompose(told -> pause(LATE_NANOS))
-        .thenCompose(on -> SimReader.read(client, target.file()))
+        .thenCompose(ignored -> random.nextInt(LOSE_REPLIES_EVERY) == 0 ? loseReplies() : pause(0))
+        .thenCompose(ignored -> delete())
+        .thenCompose(deleted -> soon ? undelete() : all.thenCompose(ignored -> undelete()))
+        .thenCompose(restored -> all)
+        .thenCompose(ignored -> pause(LATE_NANOS))
+        .thenCompose(ignored -> SimReader.read(client, target.file()))
         .thenAccept(content -> run.guarded(() -> compare(content)));
   }
 
-  /** So that appends are in the file of which the client has not heard when it is deleted. */
-  private CompletableFuture<Void> loseAnswers() {
+  /** Drops replies, so that the file holds unacknowledged appends when it is deleted. */
+  private CompletableFuture<Void> loseReplies() {
     for (SimServer each : run.cluster().servers) {
-      run.cluster().network.lose(each.address, client.address, DEAF_NANOS);
+      run.cluster().network.lose(each.address, client.address, LOSE_REPLIES_NANOS);
     }
-    return pause(DEAF_NANOS / 2);
+    return pause(LOSE_REPLIES_NANOS / 2);
   }
 
-  /** Goes on only if the client's process is the same then. */
+  /** Completes after a delay, unless the client has restarted by then. */
   private CompletableFuture<Void> pause(long nanos) {
-    ClusterSession mine = client.session();
-    CompletableFuture<Void> over = new CompletableFuture<>();
+    ClusterSession session = client.session();
+    CompletableFuture<Void> elapsed = new CompletableFuture<>();
     run.cluster()
         .scheduler
         .after(
             1 + nanos,
             () -> {
-              if (client.isUp() && client.session() == mine) {
-                over.complete(null);
+              if (client.isUp() && client.session() == session) {
+                elapsed.complete(null);
               }
             });
-    return over;
+    return elapsed;
   }
 
   private CompletableFuture<Void> append(NumberedRecord record) {
-    history.asked(target.path(), record, now());
+    history.submitted(target.path(), record, now());
     return appender
         .append(Slice.of(record.bytes()))
         .handle(
@@ -116,17 +116,17 @@ final class SimDeletion {
   private void acknowledged(NumberedRecord record, Appended done) {
     history.acknowledged(record, now(), done.offset());
     if (inTrash && done.duplicate()) {
-      run.cluster().watch().sightings().saw(CoverageProbe.FOUND_IN_TRASH);
+      run.cluster().coverage().counts().hit(CoverageProbe.FOUND_IN_TRASH);
     }
   }
 
-  /** Every failure but one says that it is not there and never will be. */
+  /** Every failure except OUTCOME_UNKNOWN guarantees that the record is never written. */
   private void failed(NumberedRecord record, Failure failure) {
     if (failure.kind() != Failure.Kind.OUTCOME_UNKNOWN) {
       history.refused(record, now());
     }
     if (failure.kind() == Failure.Kind.NOT_FOUND) {
-      run.cluster().watch().sightings().saw(CoverageProbe.NOT_IN_TRASH);
+      run.cluster().coverage().counts().hit(CoverageProbe.NOT_IN_TRASH);
     }
   }
 
@@ -136,10 +136,10 @@ final class SimDeletion {
         .change(
             request -> new MasterRequest.Delete(request, target.path(), false),
             MasterReply.Deleted.class)
-        .whenComplete((gone, failed) -> inTrash = failed == null);
+        .whenComplete((deleted, failed) -> inTrash = failed == null);
   }
 
-  private CompletableFuture<MasterReply.Status> takeBack() {
+  private CompletableFuture<MasterReply.Status> undelete() {
     inTrash = false;
     return client
         .session()
@@ -150,7 +150,7 @@ final class SimDeletion {
 
   private void compare(byte[] content) {
     HistoryChecker.check(history.attempts(target.path()), List.of(), content)
-        .forEach(each -> run.anomaly(target.path() + " was deleted and taken back: " + each));
+        .forEach(each -> run.anomaly(target.path() + " was deleted and restored: " + each));
   }
 
   private long now() {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Follows a file from its start as an application does that remembers how far it came: whatever it
- * is given has to be in the file in the end, at the very place it counted.
+ * Tails a file from its start through the client library, and resumes from its last position after
+ * a restart. Every byte that it receives must end up in the file at that offset.
  */
 final class SimFollower {
   private static final long READ_AHEAD_BYTES = 4L << 20;
@@ -26,31 +26,31 @@ final class SimFollower {
     this.target = target;
   }
 
-  /** The client's process is a new one; it goes on where the one before it was. */
+  /** Resumes from the last position after the client has started. */
   void clientStarted() {
     incarnation++;
     begin(incarnation);
   }
 
-  private boolean isCurrent(long mine) {
-    return mine == incarnation && client.isUp();
+  private boolean isCurrent(long myIncarnation) {
+    return myIncarnation == incarnation && client.isUp();
   }
 
-  private void begin(long mine) {
+  private void begin(long myIncarnation) {
     CompletableFuture<Void> unused =
         client
             .session()
             .follow(target.file(), position, READ_AHEAD_BYTES)
             .handle(
                 (file, failed) -> {
-                  if (failed == null && isCurrent(mine)) {
-                    run.guarded(() -> goOn(file, mine));
+                  if (failed == null && isCurrent(myIncarnation)) {
+                    run.guarded(() -> readNext(file, myIncarnation));
                   }
                   return null;
                 });
   }
 
-  private void goOn(TailSession file, long mine) {
+  private void readNext(TailSession file, long myIncarnation) {
     if (run.isOver()) {
       file.end();
       return;
@@ -58,55 +58,57 @@ final class SimFollower {
     CompletableFuture<Void> unused =
         file.next()
             .handle(
-                (runs, failed) -> {
-                  if (isCurrent(mine)) {
-                    run.guarded(() -> heard(file, mine, runs, failed));
+                (slices, failed) -> {
+                  if (isCurrent(myIncarnation)) {
+                    run.guarded(() -> onData(file, myIncarnation, slices, failed));
                   }
                   return null;
                 });
   }
 
-  private void heard(TailSession file, long mine, List<Slice> runs, Throwable failed) {
+  private void onData(TailSession file, long myIncarnation, List<Slice> slices, Throwable failed) {
     if (failed == null) {
-      for (Slice each : runs) {
+      for (Slice each : slices) {
         run.tailed(new SimTailer.Piece(target.path(), position, each.length(), each.crc32c()));
         position += each.length();
       }
-      goOn(file, mine);
+      readNext(file, myIncarnation);
     } else {
       run.readFailed(OperationFailed.failureOf(failed));
-      run.cluster().scheduler.after(run.workload().readGapNanos(), () -> goOnIfCurrent(file, mine));
+      run.cluster()
+          .scheduler
+          .after(run.workload().readGapNanos(), () -> readNextIfCurrent(file, myIncarnation));
     }
   }
 
-  private void goOnIfCurrent(TailSession file, long mine) {
-    if (isCurrent(mine)) {
-      goOn(file, mine);
+  private void readNextIfCurrent(TailSession file, long myIncarnation) {
+    if (isCurrent(myIncarnation)) {
+      readNext(file, myIncarnation);
     }
   }
 
-  /** All of a file that has this length, as one who follows it from its start gets it. */
+  /** Tails a file from its start, and returns its first {@code length} bytes. */
   static CompletableFuture<byte[]> follow(SimClient client, Simulation.Target target, int length) {
     return client
         .session()
         .follow(target.file(), 0, READ_AHEAD_BYTES)
-        .thenCompose(file -> more(file, new byte[length], 0));
+        .thenCompose(file -> readRest(file, new byte[length], 0));
   }
 
-  private static CompletableFuture<byte[]> more(TailSession file, byte[] into, int length) {
+  private static CompletableFuture<byte[]> readRest(TailSession file, byte[] into, int length) {
     if (length >= into.length) {
       file.end();
       return CompletableFuture.completedFuture(into);
     }
     return file.next()
         .thenCompose(
-            runs -> {
+            slices -> {
               int at = length;
-              for (Slice each : runs) {
+              for (Slice each : slices) {
                 each.copyTo(into, at);
                 at += each.length();
               }
-              return more(file, into, at);
+              return readRest(file, into, at);
             });
   }
 }

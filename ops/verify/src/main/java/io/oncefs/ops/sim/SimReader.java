@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads whole files, now and then, a few at a time: in an outage each read waits with what it has
- * read so far.
+ * Reads whole files at random intervals. It limits the concurrent reads, because each one holds its
+ * buffer throughout an outage.
  */
 public final class SimReader {
-  private static final int UNDER_WAY_MAX = 3;
+  private static final int IN_FLIGHT_MAX = 3;
 
   private final Simulation run;
   private final SimClient client;
   private final List<Simulation.Target> targets;
   private long incarnation;
-  private int underWay;
+  private int inFlight;
 
   SimReader(Simulation run, SimClient client, List<Simulation.Target> targets) {
     this.run = run;
@@ -28,23 +28,23 @@ public final class SimReader {
     this.targets = targets;
   }
 
-  /** The client's process is a new one. */
+  /** Starts reading after the client has started. */
   void clientStarted() {
     incarnation++;
-    underWay = 0;
+    inFlight = 0;
     next();
   }
 
   private void next() {
-    long mine = incarnation;
+    long myIncarnation = incarnation;
     run.cluster()
         .scheduler
         .after(
             1 + run.cluster().scheduler.random().nextLong(2 * run.workload().readGapNanos()),
             () -> {
-              if (mine == incarnation && client.isUp() && !run.isOver()) {
-                if (underWay < UNDER_WAY_MAX) {
-                  underWay++;
+              if (myIncarnation == incarnation && client.isUp() && !run.isOver()) {
+                if (inFlight < IN_FLIGHT_MAX) {
+                  inFlight++;
                   observe(targets.get(run.cluster().scheduler.random().nextInt(targets.size())));
                 }
                 next();
@@ -54,13 +54,13 @@ public final class SimReader {
 
   private void observe(Simulation.Target target) {
     long invoked = run.cluster().scheduler.nowNanos();
-    long mine = incarnation;
+    long myIncarnation = incarnation;
     CompletableFuture<Void> unused =
         read(client, target.file())
             .handle(
                 (bytes, failed) -> {
-                  underWay -= mine == incarnation ? 1 : 0;
-                  if (failed == null && mine == incarnation) {
+                  inFlight -= myIncarnation == incarnation ? 1 : 0;
+                  if (failed == null && myIncarnation == incarnation) {
                     run.history()
                         .read(
                             new Observation(
@@ -76,35 +76,34 @@ public final class SimReader {
                 });
   }
 
-  /** All that is committed of a file. */
+  /** Reads all committed bytes of a file. */
   public static CompletableFuture<byte[]> read(SimClient client, FileId file) {
     return client
         .session()
         .reader(file)
         .thenCompose(
-            reading ->
-                reading
+            reader ->
+                reader
                     .length()
-                    .thenCompose(
-                        length -> read(reading, length, 0, new byte[(int) (long) length])));
+                    .thenCompose(length -> read(reader, length, 0, new byte[(int) (long) length])));
   }
 
   private static CompletableFuture<byte[]> read(
-      FileReadSession reading, long length, long offset, byte[] into) {
+      FileReadSession reader, long length, long offset, byte[] into) {
     if (offset >= length) {
       return CompletableFuture.completedFuture(into);
     }
     int count = (int) Math.min(length - offset, FileReadSession.PIECE_BYTES);
-    return reading
+    return reader
         .read(offset, count, length)
         .thenCompose(
-            runs -> {
+            slices -> {
               int at = (int) offset;
-              for (Slice each : runs) {
+              for (Slice each : slices) {
                 each.copyTo(into, at);
                 at += each.length();
               }
-              return read(reading, length, offset + count, into);
+              return read(reader, length, offset + count, into);
             });
   }
 }

@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application that makes files, appends a little, deletes them, and now and then takes one back
- * and deletes it again. Nothing of them may be left in the end.
+ * Creates temporary files, appends a little and deletes them. Sometimes it restores one and deletes
+ * it again. Nothing of these files may remain at the end.
  */
 final class SimScratch {
   private static final long GAP_NANOS = 300_000_000L;
 
-  /** Until then nobody but the masters looks after the file. */
+  /** How long a file is sometimes left idle, so that only the masters act on it. */
   private static final long IDLE_NANOS = 25_000_000_000L;
 
   private static final int BYTES_MAX = 20_000;
@@ -38,31 +38,31 @@ final class SimScratch {
     this.prefix = "/scratch-" + number + "-";
   }
 
-  /** The client's process is a new one: what the old one had not deleted yet is deleted by it. */
+  /** Resumes after the client has started, and first deletes the previous process's file. */
   void clientStarted() {
     incarnation++;
-    long mine = incarnation;
+    long myIncarnation = incarnation;
     if (files > 0) {
-      remove(prefix + files, mine);
+      remove(prefix + files, myIncarnation);
     } else {
-      next(mine);
+      next(myIncarnation);
     }
   }
 
-  private void next(long mine) {
+  private void next(long myIncarnation) {
     run.cluster()
         .scheduler
         .after(
             1 + random.nextLong(2 * GAP_NANOS),
             () -> {
-              if (mine == incarnation && client.isUp() && !run.isOver()) {
+              if (myIncarnation == incarnation && client.isUp() && !run.isOver()) {
                 files++;
-                create(prefix + files, mine);
+                create(prefix + files, myIncarnation);
               }
             });
   }
 
-  private void create(String path, long mine) {
+  private void create(String path, long myIncarnation) {
     then(
         client
             .session()
@@ -71,37 +71,37 @@ final class SimScratch {
                     new MasterRequest.CreateFile(
                         request, path, new FileOptions(3, 2, CHUNK_BYTES), true, false),
                 MasterReply.Status.class),
-        mine,
+        myIncarnation,
         created -> {
           if (created == null) {
-            remove(path, mine);
+            remove(path, myIncarnation);
           } else {
-            append(path, created.status().file(), mine);
+            append(path, created.status().file(), myIncarnation);
           }
         });
   }
 
-  private void append(String path, FileId file, long mine) {
+  private void append(String path, FileId file, long myIncarnation) {
     then(
-        client.session().appender(file, SimClient.TERMS),
-        mine,
+        client.session().appender(file, SimClient.WRITER_SETTINGS),
+        myIncarnation,
         session -> {
           if (session == null) {
-            remove(path, mine);
-          } else if (run.workload().deletesWhatIsAppendedTo()) {
+            remove(path, myIncarnation);
+          } else if (run.workload().deletesDuringAppends()) {
             Simulation.Target target = new Simulation.Target(path, file);
             then(
                 new SimDeletion(run, client, target, session).run(),
-                mine,
-                done -> append(path, session, 0, mine));
+                myIncarnation,
+                done -> append(path, session, 0, myIncarnation));
           } else {
-            append(path, session, 1 + random.nextInt(5), mine);
+            append(path, session, 1 + random.nextInt(5), myIncarnation);
           }
         });
   }
 
-  private void append(String path, AppendSession to, int left, long mine) {
-    if (left == 0) {
+  private void append(String path, AppendSession to, int remaining, long myIncarnation) {
+    if (remaining == 0) {
       client.session().close(to);
       if (run.workload().isSlow() && random.nextBoolean()) {
         run.cluster()
@@ -109,68 +109,72 @@ final class SimScratch {
             .after(
                 IDLE_NANOS,
                 () -> {
-                  if (mine == incarnation && client.isUp()) {
-                    remove(path, mine);
+                  if (myIncarnation == incarnation && client.isUp()) {
+                    remove(path, myIncarnation);
                   }
                 });
       } else {
-        remove(path, mine);
+        remove(path, myIncarnation);
       }
       return;
     }
     then(
         to.append(Slice.of(new byte[1 + random.nextInt(BYTES_MAX)])),
-        mine,
-        done -> append(path, to, done == null ? 0 : left - 1, mine));
+        myIncarnation,
+        done -> append(path, to, done == null ? 0 : remaining - 1, myIncarnation));
   }
 
-  private void remove(String path, long mine) {
+  private void remove(String path, long myIncarnation) {
     then(
         client
             .session()
             .change(
                 request -> new MasterRequest.Delete(request, path, false),
                 MasterReply.Deleted.class),
-        mine,
-        gone -> {
-          if (gone != null && random.nextInt(4) == 0) {
-            takeBack(path, mine);
+        myIncarnation,
+        deleted -> {
+          if (deleted != null && random.nextInt(4) == 0) {
+            undelete(path, myIncarnation);
           } else {
-            next(mine);
+            next(myIncarnation);
           }
         });
   }
 
-  private void takeBack(String path, long mine) {
+  private void undelete(String path, long myIncarnation) {
     then(
         client
             .session()
             .change(
                 request -> new MasterRequest.Undelete(request, path, path),
                 MasterReply.Status.class),
-        mine,
-        back -> remove(path, mine));
+        myIncarnation,
+        restored -> remove(path, myIncarnation));
   }
 
   private interface Step<T> {
     void on(@Nullable T value);
   }
 
-  /** Goes on whatever came of it, unless the process is another one by then. */
-  private <T> void then(CompletableFuture<T> future, long mine, Step<T> step) {
+  /** Continues with the result, or with null after a failure, unless the client has restarted. */
+  private <T> void then(CompletableFuture<T> future, long myIncarnation, Step<T> step) {
     CompletableFuture<Void> unused =
         future.handle(
             (value, failed) -> {
-              if (mine == incarnation) {
+              if (myIncarnation == incarnation) {
                 run.guarded(() -> step.on(failed == null ? value : null));
               }
               return null;
             });
   }
 
-  /** Deletes what an outage may have kept from being deleted; to be called in peace. */
-  CompletableFuture<MasterReply.Deleted> tidyUp(SimClient by) {
-    return by.session()
+  /**
+   * Deletes the last file, which an outage may have left behind. Call this after the faults have
+   * stopped.
+   */
+  CompletableFuture<MasterReply.Deleted> deleteLastFile(SimClient cleaner) {
+    return cleaner
+        .session()
         .change(
             request -> new MasterRequest.Delete(request, prefix + files, false),
             MasterReply.Deleted.class);

@@ -17,8 +17,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Follows the open chunk of a file at one of its replicas, with nothing to prove and patiently, as
- * {@code tail -f} would: whatever it is given has to be in the file in the end.
+ * Tails a file's open chunk by long-polling one replica directly, without claiming any committed
+ * length. Every byte that it receives must end up in the file.
  */
 final class SimTailer {
   private static final int WAIT_MILLIS = 400;
@@ -39,32 +39,32 @@ final class SimTailer {
     this.random = run.cluster().scheduler.random();
   }
 
-  /** Bytes that were given out, from this offset of the file on. */
+  /** Describes bytes that a tailer received at this file offset. */
   record Piece(String path, long offset, int length, int crc32c) {}
 
-  /** The client's process is a new one. */
+  /** Starts tailing after the client has started. */
   void clientStarted() {
     incarnation++;
     next(incarnation);
   }
 
-  private void next(long mine) {
+  private void next(long myIncarnation) {
     run.cluster()
         .scheduler
         .after(
             1 + random.nextLong(2 * run.workload().readGapNanos()),
             () -> {
-              if (isCurrent(mine) && !run.isOver()) {
-                locate(mine);
+              if (isCurrent(myIncarnation) && !run.isOver()) {
+                locate(myIncarnation);
               }
             });
   }
 
-  private boolean isCurrent(long mine) {
-    return mine == incarnation && client.isUp();
+  private boolean isCurrent(long myIncarnation) {
+    return myIncarnation == incarnation && client.isUp();
   }
 
-  private void locate(long mine) {
+  private void locate(long myIncarnation) {
     CompletableFuture<Void> unused =
         client
             .session()
@@ -73,58 +73,65 @@ final class SimTailer {
                 MasterReply.Chunks.class)
             .handle(
                 (answer, failed) -> {
-                  if (isCurrent(mine)) {
+                  if (isCurrent(myIncarnation)) {
                     List<ChunkInfo> last = failed == null ? answer.chunks() : List.of();
-                    run.guarded(() -> follow(last, mine));
+                    run.guarded(() -> follow(last, myIncarnation));
                   }
                   return null;
                 });
   }
 
-  private void follow(List<ChunkInfo> last, long mine) {
+  private void follow(List<ChunkInfo> last, long myIncarnation) {
     if (last.isEmpty() || last.get(0).sealedAt() != null) {
-      next(mine);
+      next(myIncarnation);
       return;
     }
     ChunkInfo chunk = last.get(0);
     List<ReplicaLocation> replicas = new ArrayList<>(chunk.description().replicas());
-    ask(chunk, replicas.get(random.nextInt(replicas.size())), 0, ANSWERS_MAX, mine);
+    poll(chunk, replicas.get(random.nextInt(replicas.size())), 0, ANSWERS_MAX, myIncarnation);
   }
 
-  private void ask(ChunkInfo chunk, ReplicaLocation at, long offset, int left, long mine) {
+  private void poll(
+      ChunkInfo chunk, ReplicaLocation replica, long offset, int remaining, long myIncarnation) {
     ChunkId id = chunk.description().chunk();
     client
         .chunkCalls()
         .call(
-            at.destination(),
+            replica.destination(),
             new ChunkRequest.Read(id, offset, PIECE_BYTES, 0, WAIT_MILLIS),
             TIMEOUT_NANOS,
             CallListener.of(
                 reply -> {
-                  if (isCurrent(mine)) {
-                    run.guarded(() -> heard(chunk, at, offset, left, mine, reply));
+                  if (isCurrent(myIncarnation)) {
+                    run.guarded(
+                        () -> onReply(chunk, replica, offset, remaining, myIncarnation, reply));
                   }
                 },
                 (failure, detail) -> {
-                  if (isCurrent(mine)) {
-                    next(mine);
+                  if (isCurrent(myIncarnation)) {
+                    next(myIncarnation);
                   }
                 }));
   }
 
-  private void heard(
-      ChunkInfo chunk, ReplicaLocation at, long offset, int left, long mine, ChunkReply reply) {
-    if (reply instanceof ReadBytes read && left > 0) {
+  private void onReply(
+      ChunkInfo chunk,
+      ReplicaLocation replica,
+      long offset,
+      int remaining,
+      long myIncarnation,
+      ChunkReply reply) {
+    if (reply instanceof ReadBytes read && remaining > 0) {
       Slice bytes = read.bytes();
       if (bytes.length() > 0) {
         long start = chunk.description().start() + offset;
         run.tailed(new Piece(target.path(), start, bytes.length(), bytes.crc32c()));
       }
       if (bytes.length() > 0 || !read.sealed()) {
-        ask(chunk, at, offset + bytes.length(), left - 1, mine);
+        poll(chunk, replica, offset + bytes.length(), remaining - 1, myIncarnation);
         return;
       }
     }
-    next(mine);
+    next(myIncarnation);
   }
 }

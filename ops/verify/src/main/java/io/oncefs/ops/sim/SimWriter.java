@@ -18,21 +18,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application that appends numbered records, several at a time, and does what a careful one
- * would: a named writer goes on behind its last seq after a restart and resolves what it cannot
- * know, if it counts itself; a random-id writer starts over as another one. One that counts also
- * resolves now and then without need, while its appends are under way.
+ * An application that pipelines numbered records and recovers as a careful one would. After a
+ * restart, a named writer continues from its last sequence number, and a random-id writer takes a
+ * new id. A writer that assigns its own sequence numbers resolves unknown outcomes, and sometimes
+ * also resolves appends that are still in flight.
  */
 final class SimWriter {
-  /** In a hurry, so that they can be forgotten while a run lasts. */
-  static final WriterSettings NAMELESS = SimClient.TERMS.withDelivery(10_000_000_000L);
+  /** Random-id writers have a short delivery timeout, so that they can expire within a run. */
+  static final WriterSettings RANDOM_ID_SETTINGS =
+      SimClient.WRITER_SETTINGS.withDelivery(10_000_000_000L);
 
-  /** After every how many-th append it loses patience. */
-  private static final int IMPATIENT_EVERY = 30;
+  /** On average, one in this many appends is followed by an unneeded resolve. */
+  private static final int RESOLVE_EVERY = 30;
 
-  private static final int REST_EVERY = 25;
+  private static final int IDLE_EVERY = 25;
 
-  private static final long REST_NANOS = 300_000_000L;
+  private static final long IDLE_NANOS = 300_000_000L;
 
   private final Simulation run;
   private final Workload workload;
@@ -45,8 +46,11 @@ final class SimWriter {
   private final SplittableRandom random;
   private long nextNumber = 1;
 
-  /** Numbers up to here were resolved as never written, and are not used again by this client. */
-  private long givenUp;
+  /**
+   * The highest number that was resolved as never written. This client does not reuse numbers up to
+   * it.
+   */
+  private long highestAbandoned;
 
   private long incarnation;
   private long end;
@@ -66,50 +70,55 @@ final class SimWriter {
     this.random = run.cluster().scheduler.random();
   }
 
-  /** The client's process is a new one: everything the old one had under way is unknown. */
+  /**
+   * Starts writing after the client has started. The outcomes of the previous process's appends are
+   * unknown.
+   */
   void clientStarted() {
     incarnation++;
     session = null;
     opening = false;
     inFlight = 0;
-    becomeAnother();
-    later(random.nextLong(pauseNanos));
+    renewIdentity();
+    proceedAfter(random.nextLong(pauseNanos));
   }
 
-  /** After a long rest: one without a name may be forgotten by now and begins as another one. */
-  void beginAgain() {
+  /**
+   * Resumes after a long pause. A random-id writer may have expired by now, so it takes a new id.
+   */
+  void resume() {
     if (session != null && !named) {
-      startOver(session);
+      reopen(session);
     } else {
-      later(1 + random.nextLong(pauseNanos));
+      proceedAfter(1 + random.nextLong(pauseNanos));
     }
   }
 
-  private void later(long delayNanos) {
-    after(delayNanos, this::goOn);
+  private void proceedAfter(long delayNanos) {
+    after(delayNanos, this::proceed);
   }
 
   private void after(long delayNanos, Runnable task) {
-    long mine = incarnation;
+    long myIncarnation = incarnation;
     run.cluster()
         .scheduler
         .after(
             delayNanos,
             () -> {
-              if (mine == incarnation && client.isUp()) {
+              if (myIncarnation == incarnation && client.isUp()) {
                 task.run();
               }
             });
   }
 
-  private void goOn() {
+  private void proceed() {
     if (session == null) {
       open();
       return;
     }
-    long rest = run.cluster().restUntilNanos - run.cluster().scheduler.nowNanos();
-    if (rest > 0) {
-      later(rest + random.nextLong(pauseNanos));
+    long idleNanos = run.cluster().idleUntilNanos - run.cluster().scheduler.nowNanos();
+    if (idleNanos > 0) {
+      proceedAfter(idleNanos + random.nextLong(pauseNanos));
       return;
     }
     if (workload.keepsPace()) {
@@ -119,31 +128,31 @@ final class SimWriter {
     while (inFlight < workload.inFlightMax && run.takeOperation()) {
       append(session);
       if (random.nextInt(2) == 0) {
-        later(random.nextLong(pauseNanos));
+        proceedAfter(random.nextLong(pauseNanos));
         return;
       }
     }
   }
 
-  /** One append after the other, until the session ends or enough was asked for. */
-  private void keepPace(AppendSession to) {
-    if (session != to || run.isOver()) {
+  /** Appends at a steady pace until the session or the run ends. */
+  private void keepPace(AppendSession appender) {
+    if (session != appender || run.isOver()) {
       return;
     }
     if (inFlight < workload.inFlightMax && run.takeOperation()) {
-      append(to);
+      append(appender);
     }
-    after(random.nextLong(pauseNanos), () -> keepPace(to));
+    after(random.nextLong(pauseNanos), () -> keepPace(appender));
   }
 
-  /** At once, but for a writer that never has two appends under way: it takes its time. */
-  private void goOnInTime() {
-    if (workload.rests() && random.nextInt(REST_EVERY) == 0) {
-      later(random.nextLong(REST_NANOS));
+  /** Continues after an outcome, either at once or after the pause that the workload asks for. */
+  private void proceedAfterOutcome() {
+    if (workload.idles() && random.nextInt(IDLE_EVERY) == 0) {
+      proceedAfter(random.nextLong(IDLE_NANOS));
     } else if (workload.inFlightMax == 1) {
-      later(random.nextLong(pauseNanos));
+      proceedAfter(random.nextLong(pauseNanos));
     } else if (!workload.keepsPace()) {
-      goOn();
+      proceed();
     }
   }
 
@@ -154,86 +163,90 @@ final class SimWriter {
     opening = true;
     CompletableFuture<AppendSession> opened =
         named
-            ? client.session().appender(file, "writer-" + number, workload.named())
-            : client.session().appender(file, NAMELESS);
+            ? client.session().appender(file, "writer-" + number, workload.namedWriterSettings())
+            : client.session().appender(file, RANDOM_ID_SETTINGS);
     on(
         opened,
         found -> {
           opening = false;
           session = found;
           if (named) {
-            nextNumber = 1 + Math.max(givenUp, found.lastSequence());
+            nextNumber = 1 + Math.max(highestAbandoned, found.lastSequence());
           }
-          goOn();
+          proceed();
         },
         failure -> {
           opening = false;
-          later(pauseNanos);
+          proceedAfter(pauseNanos);
         });
   }
 
-  private void append(AppendSession to) {
+  private void append(AppendSession appender) {
     NumberedRecord record = record(nextNumber++);
     long ifLength =
         random.nextInt(workload.conditionEvery) == 0 ? condition() : AppendRecord.ANY_LENGTH;
     long now = run.cluster().scheduler.nowNanos();
-    run.history().asked(path, record, now);
+    run.history().submitted(path, record, now);
     inFlight++;
     on(
-        to.append(counts() ? record.number() : 0, Slice.of(record.bytes()), ifLength),
+        appender.append(
+            assignsSequences() ? record.number() : 0, Slice.of(record.bytes()), ifLength),
         done -> {
           inFlight--;
-          acknowledged(to, record, done);
-          goOnInTime();
+          acknowledged(appender, record, done);
+          proceedAfterOutcome();
         },
         failure -> {
           inFlight--;
-          failed(to, record, failure);
+          failed(appender, record, failure);
         });
-    if (counts() && random.nextInt(IMPATIENT_EVERY) == 0) {
-      resolveAmongOthers(to);
+    if (assignsSequences() && random.nextInt(RESOLVE_EVERY) == 0) {
+      resolveRecent(appender);
     }
   }
 
-  private boolean counts() {
-    return named && workload.countsItself(number);
+  private boolean assignsSequences() {
+    return named && workload.assignsSequences(number);
   }
 
-  /** Sometimes what the writer knows to be the end, which nobody else may have moved. */
+  /**
+   * Returns a length condition: either the last known end of the file, which may still hold, or a
+   * random value.
+   */
   private long condition() {
     return random.nextBoolean() ? end : random.nextLong(100_000);
   }
 
-  /** The same record has the same size whenever it is made again. */
+  /** Returns a record whose size depends only on its writer and number. */
   private NumberedRecord record(long recordNumber) {
     long filler =
         Math.floorMod((number * 31L + recordNumber) * 2_654_435_761L, (long) workload.fillerMax);
     return new NumberedRecord(number, recordNumber, NumberedRecord.SIZE_MIN + (int) filler);
   }
 
-  private void acknowledged(AppendSession by, NumberedRecord record, Appended done) {
+  private void acknowledged(AppendSession appender, NumberedRecord record, Appended done) {
     end = done.offset() + done.length();
-    if (named && !counts() && !run.history().isNewPlace(path, done.offset())) {
+    if (named && !assignsSequences() && !run.history().isNewOffset(path, done.offset())) {
       run.anomaly(record + " was acknowledged at " + done.offset() + ", as another append was");
     }
     if (run.history().acknowledged(record, run.cluster().scheduler.nowNanos(), done.offset())) {
-      run.anomaly(record + " was said never to come and then acknowledged at " + done.offset());
+      run.anomaly(record + " was refused for good and then acknowledged at " + done.offset());
     }
-    run.cluster().oracle.acknowledged(file, by.writer(), done.sequence(), done.offset());
+    run.cluster().oracle.acknowledged(file, appender.writer(), done.sequence(), done.offset());
   }
 
-  private void failed(AppendSession by, NumberedRecord record, Failure failure) {
+  private void failed(AppendSession appender, NumberedRecord record, Failure failure) {
     switch (failure.kind()) {
       case PRECONDITION_FAILED -> {
         run.history().refused(record, run.cluster().scheduler.nowNanos());
-        goOnInTime();
+        proceedAfterOutcome();
       }
       case OUTCOME_UNKNOWN, CLOSED -> {
         run.history().unknown();
-        if (counts()) {
-          resolve(by, record);
+        if (assignsSequences()) {
+          resolve(appender, record);
         } else {
-          startOver(by);
+          reopen(appender);
         }
       }
       case WRITER_FENCED, WRITER_EXPIRED, OUT_OF_SEQUENCE -> {
@@ -241,87 +254,86 @@ final class SimWriter {
           run.anomaly(
               "writer " + number + " has its id to itself, and " + record + " failed: " + failure);
         }
-        startOver(by);
+        reopen(appender);
       }
       case APPENDER_STOPPED, DEADLINE_EXCEEDED, UNAVAILABLE -> {
         if (!named) {
           run.history().refused(record, run.cluster().scheduler.nowNanos());
         }
-        startOver(by);
+        reopen(appender);
       }
       default ->
-          run.anomaly(
-              "writer " + number + ": " + record + " failed in a way that cannot be: " + failure);
+          run.anomaly("writer " + number + ": " + record + " failed unexpectedly: " + failure);
     }
   }
 
-  /** What failed without an outcome; then it goes on under a new epoch. */
-  private void resolve(AppendSession by, NumberedRecord record) {
+  /** Resolves an append with an unknown outcome, and then reopens the writer in a new epoch. */
+  private void resolve(AppendSession appender, NumberedRecord record) {
     long since = run.cluster().scheduler.nowNanos();
     on(
-        by.resolve(record.number()),
+        appender.resolve(record.number()),
         found -> {
-          saw(
+          hit(
               found.isPresent()
                   ? CoverageProbe.RESOLVED_TO_PLACE
                   : CoverageProbe.RESOLVED_TO_NEVER);
-          resolved(by, record, since, found);
-          startOver(by);
+          resolved(appender, record, since, found);
+          reopen(appender);
         },
-        failure -> startOver(by));
+        failure -> reopen(appender));
   }
 
   /**
-   * One of the last appends, whether it still waits at the client, is under way or has its outcome.
-   * The others go on meanwhile, and its own future must not say anything else.
+   * Resolves a recent append, which may be queued, in flight or complete, while others continue.
+   * The result must agree with that append's own future.
    */
-  private void resolveAmongOthers(AppendSession by) {
+  private void resolveRecent(AppendSession appender) {
     int back = random.nextInt(2 * workload.inFlightMax);
     NumberedRecord record = record(Math.max(1, nextNumber - 1 - back));
     long since = run.cluster().scheduler.nowNanos();
     on(
-        by.resolve(record.number()),
+        appender.resolve(record.number()),
         found -> {
           if (inFlight > 0) {
-            saw(CoverageProbe.RESOLVED_AMONG_OTHERS);
+            hit(CoverageProbe.RESOLVED_AMONG_OTHERS);
           }
-          resolved(by, record, since, found);
+          resolved(appender, record, since, found);
         },
         failure -> {
           if (failure.kind() == Failure.Kind.INVALID_ARGUMENT) {
-            saw(CoverageProbe.RESOLVE_REFUSED);
+            hit(CoverageProbe.RESOLVE_REFUSED);
           }
         });
   }
 
   private void resolved(
-      AppendSession by, NumberedRecord record, long since, Optional<Appended> found) {
+      AppendSession appender, NumberedRecord record, long since, Optional<Appended> found) {
     if (found.isPresent()) {
-      acknowledged(by, record, found.get());
+      acknowledged(appender, record, found.get());
       return;
     }
-    givenUp = Math.max(givenUp, record.number());
-    if (run.history().never(record, since, run.cluster().scheduler.nowNanos())) {
+    highestAbandoned = Math.max(highestAbandoned, record.number());
+    if (run.history().resolvedAsUnwritten(record, since, run.cluster().scheduler.nowNanos())) {
       run.anomaly(record + " was acknowledged and then resolved as never written");
     }
   }
 
-  private void saw(CoverageProbe sighting) {
-    run.cluster().watch().sightings().saw(sighting);
+  private void hit(CoverageProbe probe) {
+    run.cluster().coverage().counts().hit(probe);
   }
 
-  /** Opens anew; a random-id writer becomes another one, whose records have other numbers. */
-  private void startOver(AppendSession failed) {
+  /** Reopens the writer. A random-id writer takes a new identity. */
+  private void reopen(AppendSession failed) {
     if (session == failed) {
       session = null;
-      becomeAnother();
+      renewIdentity();
       client.session().close(failed);
-      later(1 + random.nextLong(pauseNanos));
+      proceedAfter(1 + random.nextLong(pauseNanos));
     }
   }
 
-  /** A random-id writer's old records may still arrive: the new ones are somebody else's. */
-  private void becomeAnother() {
+  /** Gives a random-id writer a new number, because its old records may still arrive. */
+  private void renewIdentity() {
     if (!named) {
       number = run.freshWriterNumber();
       nextNumber = 1;
@@ -330,11 +342,11 @@ final class SimWriter {
 
   private <T> void on(
       CompletableFuture<T> future, Consumer<T> onValue, Consumer<Failure> onFailure) {
-    long mine = incarnation;
+    long myIncarnation = incarnation;
     CompletableFuture<Void> unused =
         future.handle(
             (value, thrown) -> {
-              if (mine == incarnation) {
+              if (myIncarnation == incarnation) {
                 run.guarded(
                     () -> {
                       if (thrown == null) {

@@ -28,13 +28,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: a cluster, applications that append and read, harm, then peace, then the reckoning.
- * Everything follows from the seed and the plan.
+ * One simulated run. Applications append and read while faults are injected. Then the faults stop,
+ * the cluster settles, and the final checks run. The seed and the plan determine everything.
  */
 public final class Simulation implements ActorWorkload.Run {
   private static final long SECOND = 1_000_000_000L;
-  public static final long PEACE_NANOS_MAX = 300 * SECOND;
-  private static final long FORGET_NANOS = 95 * SECOND;
+  public static final long WAIT_NANOS_MAX = 300 * SECOND;
+  private static final long WRITER_EXPIRY_NANOS = 95 * SECOND;
 
   /**
    * Long enough for every retention of the edit workload to drop what it will, on a slow clock too.
@@ -43,7 +43,7 @@ public final class Simulation implements ActorWorkload.Run {
 
   private static final int CHUNK_BYTES = 64 << 10;
 
-  /** Reading all tables of all masters takes as long as a hundred events. */
+  /** More events than this without time advancing indicate a busy loop. */
   private static final int EVENTS_AT_ONE_INSTANT_MAX = 100_000;
 
   private static final int EVENTS_PER_MASTER_CHECK = 10_000;
@@ -65,21 +65,21 @@ public final class Simulation implements ActorWorkload.Run {
   private long failedReads;
   private long trace;
 
-  /** A file that is appended to. */
+  /** A file that the writers append to. */
   record Target(String path, FileId file) {}
 
   public Simulation(long seed, SimulationPlan plan) {
     this.seed = seed;
     this.plan = plan;
     this.operationsLeft = plan.operations();
-    FaultHandler faults = (what, cause) -> broken(what, cause);
+    FaultHandler faults = (what, cause) -> recordFailure(what, cause);
     this.cluster =
         new SimCluster(
             seed, SimulationPlan.MASTERS, SimulationPlan.SERVERS, plan.faults().faults(), faults);
     this.nemesis = new Nemesis(cluster, plan.faults().faults(), plan.faultGapNanos(seed));
   }
 
-  /** Runs it to its end. */
+  /** Runs the simulation to its end. */
   public SimulationResult run() {
     try {
       if (plan.workload() == Workload.UPGRADE) {
@@ -90,20 +90,20 @@ public final class Simulation implements ActorWorkload.Run {
       nemesis.begin();
       stepWhile(
           () -> operationsLeft > 0 || (actors != null && !actors.isOver()),
-          PEACE_NANOS_MAX * 4,
-          "the appends to be asked for");
-      long calm = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
-      long settled = calm + (actors == null ? SimulationPlan.SETTLE_NANOS : 0);
-      stepWhile(() -> cluster.scheduler.nowNanos() < settled, PEACE_NANOS_MAX, "peace");
-      makeAmends();
+          WAIT_NANOS_MAX * 4,
+          "the appends to be submitted");
+      long faultsEnd = Math.max(nemesis.stop(), cluster.scheduler.nowNanos());
+      long settled = faultsEnd + (actors == null ? SimulationPlan.SETTLE_NANOS : 0);
+      stepWhile(
+          () -> cluster.scheduler.nowNanos() < settled, WAIT_NANOS_MAX, "the cluster to settle");
+      restoreAdminState();
       if (actors == null) {
-        // The first makes sure that there is a tail: whose primary nobody is, no writer grows
-        // older.
+        // The first round opens a tail, because writers age only while a chunk has a primary.
         appendAgain();
-        stepFor(FORGET_NANOS, "forgetting");
+        stepFor(WRITER_EXPIRY_NANOS, "writers to expire");
         appendAgain();
       } else {
-        stepWhile(actors::isBusy, PEACE_NANOS_MAX, "the last operations to end");
+        stepWhile(actors::isBusy, WAIT_NANOS_MAX, "the last operations to end");
         stepFor(plan.workload() == Workload.EDITS ? EXPIRY_NANOS : 0, "retention");
       }
       if (anomalies.isEmpty() && actors instanceof UpgradeWorkload upgrade) {
@@ -115,7 +115,7 @@ public final class Simulation implements ActorWorkload.Run {
         new FinalCheck(this, targets, scratches, tailed, actors).run();
       }
     } catch (RuntimeException | Error failed) {
-      broken("the run ended", failed);
+      recordFailure("the run ended", failed);
     }
     return new SimulationResult(
         seed,
@@ -127,19 +127,19 @@ public final class Simulation implements ActorWorkload.Run {
         failedReads,
         cluster.oracle.chunkCount(),
         cluster.oracle.retriesRecordedAgain(),
-        Map.copyOf(nemesis.done()),
-        sightings(),
+        Map.copyOf(nemesis.injected()),
+        probeHits(),
         events,
         trace);
   }
 
-  private void makeAmends() {
-    List<MasterRequest> amends = nemesis.amends();
-    if (!amends.isEmpty()) {
+  private void restoreAdminState() {
+    List<MasterRequest> requests = nemesis.restoreRequests();
+    if (!requests.isEmpty()) {
       SimClient operator = cluster.addClient(() -> {});
       operator.start();
-      for (MasterRequest each : amends) {
-        // Refused for a store that never registered, or that was heard of a moment ago.
+      for (MasterRequest each : requests) {
+        // The request is refused for a store that never registered or has just sent a heartbeat.
         CompletableFuture<Boolean> answered =
             operator.session().ask(each, MasterReply.Noted.class).handle((done, refused) -> true);
         await(answered, each.toString());
@@ -147,29 +147,29 @@ public final class Simulation implements ActorWorkload.Run {
     }
   }
 
-  private Map<CoverageProbe, Long> sightings() {
-    Map<CoverageProbe, Long> made = cluster.watch().sightings().made();
+  private Map<CoverageProbe, Long> probeHits() {
+    Map<CoverageProbe, Long> hits = cluster.coverage().counts().hits();
     long expired = cluster.masters.stream().mapToLong(SimMaster::sealsForExpiredLeases).sum();
     if (expired > 0) {
-      made.put(CoverageProbe.SEAL_FOR_EXPIRED_LEASE, expired);
+      hits.put(CoverageProbe.SEAL_FOR_EXPIRED_LEASE, expired);
     }
-    return made;
+    return hits;
   }
 
   /**
-   * When all is quiet: appends by new writers, which make the primaries look for those without a
-   * name that are due to be forgotten, and by those that have a name and go on.
+   * Appends a little more after the faults have stopped. New writers make the primaries expire idle
+   * random-id writers, and named writers continue.
    */
   private void appendAgain() {
     operationsLeft = plan.operations() / 20;
-    writers.forEach(SimWriter::beginAgain);
-    stepWhile(() -> operationsLeft > 0, PEACE_NANOS_MAX, "the last appends to be asked for");
+    writers.forEach(SimWriter::resume);
+    stepWhile(() -> operationsLeft > 0, WAIT_NANOS_MAX, "the last appends to be submitted");
     stepFor(5 * SECOND, "their answers");
   }
 
   private void stepFor(long nanos, String what) {
     long end = cluster.scheduler.nowNanos() + nanos;
-    stepWhile(() -> cluster.scheduler.nowNanos() < end, PEACE_NANOS_MAX, what);
+    stepWhile(() -> cluster.scheduler.nowNanos() < end, WAIT_NANOS_MAX, what);
   }
 
   private void setUp() {
@@ -203,12 +203,12 @@ public final class Simulation implements ActorWorkload.Run {
       IntStream.range(0, plan.workload().clients).forEach(this::addActorsOnly);
       return;
     }
-    SimMark mark = SimMark.make(this, first);
+    StaleReadProbe staleReadProbe = StaleReadProbe.create(this, first);
     List<SimClient> applications = new ArrayList<>();
     for (int i = 0; i < plan.workload().clients; i++) {
       applications.add(addApplication(i));
     }
-    mark.goOn(applications);
+    staleReadProbe.schedule(applications);
   }
 
   private void addActorsOnly(int index) {
@@ -219,7 +219,7 @@ public final class Simulation implements ActorWorkload.Run {
   }
 
   private SimClient addApplication(int index) {
-    List<SimWriter> mine = new ArrayList<>();
+    List<SimWriter> clientWriters = new ArrayList<>();
     List<SimReader> readers = new ArrayList<>();
     List<SimTailer> tailers = new ArrayList<>();
     List<SimFollower> followers = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class Simulation implements ActorWorkload.Run {
         cluster.addClient(
             () -> {
               scratches.get(index).clientStarted();
-              mine.forEach(SimWriter::clientStarted);
+              clientWriters.forEach(SimWriter::clientStarted);
               readers.forEach(SimReader::clientStarted);
               tailers.forEach(SimTailer::clientStarted);
               followers.forEach(SimFollower::clientStarted);
@@ -236,11 +236,11 @@ public final class Simulation implements ActorWorkload.Run {
             });
     Workload workload = plan.workload();
     for (int i = 0; i < workload.writersPerClient; i++) {
-      // Named writers are shared by neighbours, so that they fence each other.
+      // Pairs of clients share writer names, so that they fence each other.
       boolean named = i % workload.namedEvery == 0;
       int number = named ? 1 + (index / 2) * workload.writersPerClient + i : freshWriterNumber();
       Target target = targets.get(number % targets.size());
-      mine.add(new SimWriter(this, client, target, number, named));
+      clientWriters.add(new SimWriter(this, client, target, number, named));
     }
     readers.add(new SimReader(this, client, targets));
     tailers.add(new SimTailer(this, client, targets.get(index % targets.size())));
@@ -249,15 +249,15 @@ public final class Simulation implements ActorWorkload.Run {
     if (actors != null) {
       actorStarts.add(actors.addActors(client, index));
     }
-    writers.addAll(mine);
+    writers.addAll(clientWriters);
     client.start();
     return client;
   }
 
-  /** Lets the cluster go on until it is there. */
+  /** Runs the cluster until the future completes, and returns its value. */
   @Override
   public <T> T await(CompletableFuture<T> future, String what) {
-    stepWhile(() -> !future.isDone(), PEACE_NANOS_MAX, what);
+    stepWhile(() -> !future.isDone(), WAIT_NANOS_MAX, what);
     Checks.invariant(future.isDone(), "the run ended before %s", what);
     if (future.isCompletedExceptionally()) {
       Failure failure = future.handle((value, thrown) -> OperationFailed.failureOf(thrown)).join();
@@ -266,14 +266,16 @@ public final class Simulation implements ActorWorkload.Run {
     return future.join();
   }
 
-  /** Lets the cluster go on while the condition holds; the run is stuck if that is too long. */
+  /**
+   * Runs the cluster while the condition holds. Throws if that takes longer than {@code nanosMax}.
+   */
   void stepWhile(BooleanSupplier condition, long nanosMax, String what) {
     long end = cluster.scheduler.nowNanos() + nanosMax;
     int atOneInstant = 0;
     while (anomalies.isEmpty() && condition.getAsBoolean()) {
       long before = cluster.scheduler.nowNanos();
       if (before > end || !cluster.scheduler.step()) {
-        throw new StuckException("waited in vain for " + what);
+        throw new StuckException("timed out waiting for " + what);
       }
       atOneInstant = cluster.scheduler.nowNanos() == before ? atOneInstant + 1 : 0;
       if (atOneInstant > EVENTS_AT_ONE_INSTANT_MAX) {
@@ -287,7 +289,7 @@ public final class Simulation implements ActorWorkload.Run {
     }
   }
 
-  /** What does not hold between the tables of a master. */
+  /** Checks the invariants between each master's tables. */
   void checkMasters() {
     for (SimMaster each : cluster.masters) {
       each.brokenInvariants().forEach(this::anomaly);
@@ -306,7 +308,7 @@ public final class Simulation implements ActorWorkload.Run {
     return history;
   }
 
-  /** Whether one more append may be asked for. */
+  /** Takes one append from the run's budget, and returns false if none is left. */
   boolean takeOperation() {
     if (operationsLeft == 0) {
       return false;
@@ -339,17 +341,17 @@ public final class Simulation implements ActorWorkload.Run {
     anomalies.add(what);
   }
 
-  /** Runs application code; what goes wrong in it ends the run. */
+  /** Runs application code, and turns any exception into an anomaly that ends the run. */
   @Override
   public void guarded(Runnable task) {
     try {
       task.run();
     } catch (RuntimeException | Error failed) {
-      broken("an application failed", failed);
+      recordFailure("an application failed", failed);
     }
   }
 
-  private void broken(String what, @Nullable Throwable cause) {
+  private void recordFailure(String what, @Nullable Throwable cause) {
     StringBuilder text = new StringBuilder(what);
     Consumer<Throwable> add =
         each -> {
@@ -365,7 +367,7 @@ public final class Simulation implements ActorWorkload.Run {
     anomaly(text.toString());
   }
 
-  /** Something that has to happen in the end did not. */
+  /** Thrown if something that must eventually happen does not. */
   static final class StuckException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

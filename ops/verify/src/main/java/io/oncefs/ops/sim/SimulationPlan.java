@@ -6,42 +6,43 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run consists of, but for its seed.
+ * The parameters of a run, apart from its seed.
  *
- * @param operations appends asked for in all
+ * @param operations the total number of appends
  */
 public record SimulationPlan(Workload workload, FaultMix faults, int operations) {
   private static final long SECOND = 1_000_000_000L;
   static final int MASTERS = 3;
   static final int SERVERS = 4;
 
-  /** Of peace before the reckoning. */
+  /** The time without faults before the final checks. */
   static final long SETTLE_NANOS = 60 * SECOND;
 
   /**
-   * The plan of a seed: all workloads take turns with all faults, but for what is named.
+   * Returns the plan for a seed. Consecutive seeds cycle through all combinations of workloads and
+   * fault mixes.
    *
-   * @param workload null to take turns
-   * @param faults null to take turns
+   * @param workload a fixed workload, or null to cycle
+   * @param faults a fixed fault mix, or null to cycle
    */
   public static SimulationPlan ofSeed(
       long seed, @Nullable Workload workload, @Nullable FaultMix faults, int operations) {
     Workload[] workloads =
         Stream.of(Workload.values()).filter(Workload::rotates).toArray(Workload[]::new);
     FaultMix[] mixes = FaultMix.values();
-    int turn = (int) Math.floorMod(seed, (long) workloads.length * mixes.length);
+    int combination = (int) Math.floorMod(seed, (long) workloads.length * mixes.length);
     return new SimulationPlan(
-        workload == null ? workloads[turn / mixes.length] : workload,
-        faults == null ? mixes[turn % mixes.length] : faults,
+        workload == null ? workloads[combination / mixes.length] : workload,
+        faults == null ? mixes[combination % mixes.length] : faults,
         operations);
   }
 
-  /** Mean time between two faults: every thirteenth seed, whatever the plan, is a harsh one. */
+  /** Returns the mean time between faults. Every thirteenth seed has much more frequent faults. */
   long faultGapNanos(long seed) {
     return workload.faultGapNanos(faults.faults().size(), Math.floorMod(seed, 13L) == 5);
   }
 
-  /** The options of the command line that ask for this plan. */
+  /** Returns the command line options that select this plan. */
   String options() {
     return "--workload "
         + workload.name().toLowerCase(Locale.ROOT)

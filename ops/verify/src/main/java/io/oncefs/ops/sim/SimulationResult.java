@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came of a run.
+ * The result of a run.
  *
- * @param trace folds the time of every event: two runs of one seed have the same
+ * @param trace a hash of the times of all events, which is the same for two runs of one seed
  */
 public record SimulationResult(
     long seed,
@@ -21,14 +21,14 @@ public record SimulationResult(
     long chunks,
     long recordedAgain,
     Map<Fault, Integer> faults,
-    Map<CoverageProbe, Long> sightings,
+    Map<CoverageProbe, Long> probeHits,
     long events,
     long trace) {
   public boolean isClean() {
     return anomalies.isEmpty();
   }
 
-  /** What went wrong, and the command that shows it again. */
+  /** Returns the anomalies, and the command that reproduces them. */
   public String report() {
     return "seed "
         + seed

@@ -3,58 +3,59 @@ package io.oncefs.ops.sim;
 import io.oncefs.client.core.WriterSettings;
 import io.oncefs.ops.sim.cluster.SimClient;
 
-/** What the applications of a run do, by name. */
+/** The named workloads of the simulator. */
 public enum Workload {
-  /** Named and random-id writers on two files, a condition now and then. */
+  /** Named and random-id writers on two files, with occasional conditional appends. */
   MIXED(2, 3, 2, 2, 3_000, 8, 50, 40),
-  /** Named writers only, which neighbours take from each other; half of them do not count. */
+  /**
+   * Named writers that take over from each other. Half of them let the client assign sequence
+   * numbers.
+   */
   TAKEOVERS(1, 4, 2, 1, 1_000, 6, 100, 40) {
     @Override
-    boolean countsItself(int writer) {
+    boolean assignsSequences(int writer) {
       return writer % 2 == 0;
     }
   },
-  /** Records of many kilobytes: a chunk is full after a few. */
+  /** Large records, a few of which fill a chunk. */
   LARGE_RECORDS(2, 3, 2, 2, 20_000, 4, 100, 40),
-  /** Tiny records, many under way: large batches, full windows. */
+  /** Many tiny records in flight, which gives large batches and full windows. */
   SMALL_RECORDS(2, 2, 3, 3, 40, 40, 200, 40),
   /** Every fourth append has a condition. */
   CONDITIONS(1, 2, 2, 2, 500, 4, 4, 40),
-  /** An append now and then: nobody is there to notice when a server goes. */
+  /** Rare appends, so that no writer notices when a server fails. */
   SPARSE(2, 2, 2, 2, 500, 1, 50, 4_000),
-  /** The next append comes while others travel: several requests of one writer are under way. */
+  /** Appends at a steady pace, so that one writer has several requests in flight. */
   PIPELINED(1, 2, 2, 2, 300, 12, 100, 5) {
     @Override
     boolean keepsPace() {
       return true;
     }
   },
-  /**
-   * One append right after the other, then nothing for a while: each writer is alone now and then.
-   */
+  /** Bursts of serial appends with idle periods, so that each writer is sometimes alone. */
   ALONE(1, 3, 1, 1, 300, 1, 100, 3) {
     @Override
-    boolean rests() {
+    boolean idles() {
       return true;
     }
 
-    /** With one append under way each outage holds up a whole writer: it needs time in between. */
+    /** Spaces the faults out, because each outage blocks a writer with one append in flight. */
     @Override
     long faultGapNanos(int kinds, boolean harsh) {
       return 4 * super.faultGapNanos(kinds, harsh);
     }
   },
-  /** Named writers that wait for no more than a second and a half, and then want to know. */
+  /** Named writers that time out after 1.5 seconds and then resolve their appends. */
   IMPATIENT(1, 3, 2, 1, 1_000, 6, 100, 40) {
     @Override
-    WriterSettings named() {
-      return SimClient.TERMS.withDelivery(1_500_000_000L);
+    WriterSettings namedWriterSettings() {
+      return SimClient.WRITER_SETTINGS.withDelivery(1_500_000_000L);
     }
   },
-  /** Other files come and go: they are deleted while they are appended to, and taken back. */
+  /** Other files are deleted during appends, and then restored. */
   DELETIONS(1, 4, 1, 2, 500, 2, 50, 400) {
     @Override
-    boolean deletesWhatIsAppendedTo() {
+    boolean deletesDuringAppends() {
       return true;
     }
   },
@@ -80,18 +81,21 @@ public enum Workload {
   final int clients;
   final int writersPerClient;
 
-  /** Every how many-th writer of a client has a name. */
+  /** One in this many of a client's writers is named. */
   final int namedEvery;
 
-  /** What records have beyond their smallest size, at most. */
+  /** The maximum padding of a record in bytes. */
   final int fillerMax;
 
   final int inFlightMax;
 
-  /** Every how many-th append has a condition. */
+  /** On average, one in this many appends is conditional. */
   final int conditionEvery;
 
-  /** Between two appends of a writer, at most; reads and faults keep pace with it. */
+  /**
+   * The maximum pause between two appends of a writer. The intervals of reads and faults scale with
+   * it.
+   */
   final int pauseMillisMax;
 
   Workload(
@@ -114,58 +118,58 @@ public enum Workload {
   }
 
   /**
-   * Whether a named writer numbers its appends. One that leaves that to its client cannot ask again
-   * for what it does not know; its appends are all different ones, though their bytes are the same.
+   * Whether a named writer assigns its own sequence numbers. Otherwise it cannot retry an append
+   * with an unknown outcome, and each append is distinct even if its bytes are the same.
    */
-  boolean countsItself(int writer) {
+  boolean assignsSequences(int writer) {
     return true;
   }
 
   /**
-   * Whether appends come one after the other whatever was answered. Those that wait for answers
-   * come together, travel in one request, and have nothing behind them that could overtake it.
+   * Whether appends are sent at a steady pace, regardless of replies. Appends that are triggered by
+   * replies travel together in one request, which nothing can overtake.
    */
   boolean keepsPace() {
     return false;
   }
 
-  /** Whether a writer appends nothing for a while after some of its appends. */
-  boolean rests() {
+  /** Whether a writer sometimes idles after an append. */
+  boolean idles() {
     return false;
   }
 
-  /** Whether files are deleted while appends are under way. */
-  boolean deletesWhatIsAppendedTo() {
+  /** Whether files are deleted while appends are in flight. */
+  boolean deletesDuringAppends() {
     return false;
   }
 
-  /** Whether it takes its turn when no workload is named. */
+  /** Whether it is part of the cycle that runs when no workload is named. */
   public boolean rotates() {
     return this != EDITS && this != BANK && this != UPGRADE;
   }
 
-  /** How named writers behave. */
-  WriterSettings named() {
-    return SimClient.TERMS;
+  /** Returns the settings of named writers. */
+  WriterSettings namedWriterSettings() {
+    return SimClient.WRITER_SETTINGS;
   }
 
   /**
-   * Mean time between two faults.
+   * Returns the mean time between faults.
    *
-   * @param kinds of faults there are: the fewer, the longer, so that some work is done in between
-   * @param harsh as if there were all kinds, so that outages outlast every deadline
+   * @param kinds the number of fault kinds; with fewer, the gap is longer so that work can progress
+   * @param harsh whether to use a short gap regardless, so that outages outlast every deadline
    */
   long faultGapNanos(int kinds, boolean harsh) {
     long gapMillis = harsh ? 100 : 1_800 / Math.max(1, kinds);
     return gapMillis * Math.max(1, pauseMillisMax / 100) * 1_000_000L;
   }
 
-  /** Whether an application may leave a file alone for longer than a lease. */
+  /** Whether an application may leave a file idle for longer than a lease. */
   boolean isSlow() {
     return pauseMillisMax >= 1_000;
   }
 
-  /** Mean time between two reads of a client. */
+  /** Returns the mean time between two reads of a client. */
   long readGapNanos() {
     return Math.max(200, pauseMillisMax) * 1_000_000L;
   }

@@ -14,53 +14,54 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A part of what {@code oncefs explore} tries: as many states as fit into a build. */
+/** Runs as much of {@code oncefs explore} as fits into a build. */
 @Tag("long")
 class ExplorerTest {
   private static final int STATES_MAX = 100_000;
 
   @Test
   void everyInvariantHoldsWithoutASealInEveryOrder() {
-    Outcome outcome = exhausted(new Scope(2, 0, 0, false), true);
-    assertEquals(Set.of(CoverageGoal.ACKNOWLEDGED), outcome.witnesses());
+    Outcome outcome = exploreFully(new Scope(2, 0, 0, false), true);
+    assertEquals(Set.of(CoverageGoal.ACKNOWLEDGED), outcome.reachedGoals());
   }
 
   @Test
   void everyInvariantHoldsInEveryOrderOfAnAppendAndASeal() {
-    // 7,075 if what no coordinator asks any more told two states apart; as many were found by an
-    // explorer without tables of parts, which ran the cores again for every state.
-    assertEquals(4_444, exhausted(new Scope(1, 1, 0, false), false).states());
+    // There would be 7,075 states if fence replies that no coordinator reads were part of the
+    // fingerprint. An explorer without memoized parts found that number too.
+    assertEquals(4_444, exploreFully(new Scope(1, 1, 0, false), false).states());
   }
 
   @Test
   void everyInvariantHoldsInEveryOrderOfAnAppendASealAndARetry() {
-    Outcome outcome = exhausted(new Scope(1, 1, 0, true), true);
+    Outcome outcome = exploreFully(new Scope(1, 1, 0, true), true);
     assertTrue(
-        outcome.witnesses().contains(CoverageGoal.RETRY_FOUND), outcome.witnesses()::toString);
-    assertTrue(outcome.witnesses().contains(CoverageGoal.RETRY_APPENDED));
+        outcome.reachedGoals().contains(CoverageGoal.RETRY_FOUND),
+        outcome.reachedGoals()::toString);
+    assertTrue(outcome.reachedGoals().contains(CoverageGoal.RETRY_APPENDED));
   }
 
   @Test
   void everyInvariantHoldsFromTheOpeningOfTheChunk() {
-    exhausted(new Scope(1, 1, 0, true, Beginning.OPENING, false), true);
+    exploreFully(new Scope(1, 1, 0, true, Beginning.OPENING, false), true);
   }
 
   @Test
   void everyInvariantHoldsWhenAppendsOvertake() {
-    Outcome outcome = exhausted(new Scope(2, 1, 0, true, Beginning.SERVING, true), true);
-    assertTrue(outcome.witnesses().contains(CoverageGoal.RETRY_APPENDED));
+    Outcome outcome = exploreFully(new Scope(2, 1, 0, true, Beginning.SERVING, true), true);
+    assertTrue(outcome.reachedGoals().contains(CoverageGoal.RETRY_APPENDED));
   }
 
   @Test
-  void everyInvariantHoldsWhenAWriterThatHasTheTurnSendsToAllReplicasItself() {
-    exhausted(new Scope(2, 1, 0, false, Beginning.TURN, false), true);
-    Outcome outcome = exhausted(new Scope(1, 1, 0, true, Beginning.TURN, false), true);
+  void everyInvariantHoldsDuringADirectWrite() {
+    exploreFully(new Scope(2, 1, 0, false, Beginning.TURN, false), true);
+    Outcome outcome = exploreFully(new Scope(1, 1, 0, true, Beginning.TURN, false), true);
     assertEquals(
         EnumSet.complementOf(EnumSet.of(CoverageGoal.LATER_PROPOSAL, CoverageGoal.OTHER_PROPOSAL)),
-        outcome.witnesses());
+        outcome.reachedGoals());
   }
 
-  /** What is left out must differ from what stays in nothing that lasts. */
+  /** The reduction must not change the set of final states. */
   @ParameterizedTest
   @CsvSource({
     "1, 1, 0, true, SERVING, false",
@@ -71,7 +72,7 @@ class ExplorerTest {
     "0, 1, 0, true, OPENING, false",
     "1, 1, 0, false, TURN, false",
   })
-  void reducedOrdersEndInTheSameWays(
+  void reductionReachesTheSameFinalStates(
       int appends,
       int coordinators,
       int crashes,
@@ -79,16 +80,16 @@ class ExplorerTest {
       Beginning beginning,
       boolean overtaking) {
     Scope scope = new Scope(appends, coordinators, crashes, retry, beginning, overtaking);
-    Outcome every = exhausted(scope, false);
-    Outcome reduced = exhausted(scope, true);
-    assertTrue(reduced.states() < every.states() / 2);
-    assertEquals(every.endings(), reduced.endings());
-    assertEquals(every.endingsDigest(), reduced.endingsDigest());
-    assertEquals(every.witnesses(), reduced.witnesses());
+    Outcome unreduced = exploreFully(scope, false);
+    Outcome reduced = exploreFully(scope, true);
+    assertTrue(reduced.states() < unreduced.states() / 2);
+    assertEquals(unreduced.endings(), reduced.endings());
+    assertEquals(unreduced.endingsDigest(), reduced.endingsDigest());
+    assertEquals(unreduced.reachedGoals(), reduced.reachedGoals());
   }
 
   @Test
-  void nothingBreaksInTheFirstStatesOfTheWholeScope() {
+  void everyInvariantHoldsInTheFirstStatesOfTheFullScope() {
     int[] states = new int[1];
     Scope whole = new Scope(2, 2, 1, true);
     Outcome outcome = new Explorer(whole, true, () -> states[0]++ < STATES_MAX).run();
@@ -96,7 +97,7 @@ class ExplorerTest {
     assertFalse(outcome.complete());
   }
 
-  private static Outcome exhausted(Scope scope, boolean reduced) {
+  private static Outcome exploreFully(Scope scope, boolean reduced) {
     Outcome outcome = new Explorer(scope, reduced, () -> true).run();
     assertNull(outcome.violation());
     assertTrue(outcome.complete());

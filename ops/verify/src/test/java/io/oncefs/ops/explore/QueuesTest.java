@@ -14,7 +14,7 @@ class QueuesTest {
   private final Queues queues = new Queues();
 
   @Test
-  void whatWentInFirstComesOutFirst() {
+  void keepsMessagesInOrder() {
     int queue = queues.append(queues.append(queues.append(0, 7), 8), 9);
     assertEquals(7, queues.first(queue));
     assertEquals(8, queues.first(queues.rest(queue)));
@@ -23,7 +23,7 @@ class QueuesTest {
   }
 
   @Test
-  void equalContentsHaveOneNumberHoweverTheyCameAbout() {
+  void equalQueuesHaveTheSameNumber() {
     int both = queues.append(queues.append(0, 1), 2);
     int three = queues.append(queues.append(queues.append(0, 5), 1), 2);
     assertEquals(both, queues.rest(three));
@@ -31,7 +31,7 @@ class QueuesTest {
   }
 
   @Test
-  void aSetOfLongsHoldsWhatASetHolds() {
+  void longSetMatchesAHashSet() {
     Random random = new Random(1);
     LongSet set = new LongSet();
     Set<Long> expected = new HashSet<>();

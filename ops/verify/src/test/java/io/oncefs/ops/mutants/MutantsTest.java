@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The evidence can fail: {@code oncefs mutants} shows it for all mutants, this for some. */
+/**
+ * Checks that all mutants apply, and that some are killed. {@code oncefs mutants} runs all of them.
+ */
 class MutantsTest {
   private static final Path SOURCES = Path.of("").toAbsolutePath().getParent().getParent();
   private static final Path MUTANTS = SOURCES.resolve("ops").resolve("mutants");
@@ -27,7 +29,7 @@ class MutantsTest {
   @TempDir private Path scratch;
 
   @Test
-  void thereAreAtLeastTenAndAllApply() throws IOException, MutantBroken {
+  void allMutantsApplyAndCompile() throws IOException, MutantBroken {
     List<Mutant> mutants = MutantFile.readAll(MUTANTS);
     assertTrue(mutants.size() >= 10, () -> "only " + mutants.size());
     for (Mutant each : mutants) {
@@ -40,15 +42,15 @@ class MutantsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"majority-commit", "table-not-carried", "reads-uncommitted", "epoch-ignored"})
-  void aDefectIsNoticed(String name) throws Exception {
+  void killsAMutant(String name) throws Exception {
     Mutant mutant = MutantFile.read(MUTANTS.resolve(name + MutantFile.SUFFIX));
     RealHost host = new RealHost(new HaltOnFault());
-    Verdict verdict = new MutantTrial(SOURCES, host.clock(), 120).of(mutant);
+    Verdict verdict = new MutantTrial(SOURCES, host.clock(), 120).run(mutant);
     assertTrue(verdict.isKilled(), () -> name + " survived " + verdict.seconds() + " s");
   }
 
   @Test
-  void aMutantThatDoesNotApplyAnyMoreIsNamed() throws IOException {
+  void reportsAMutantThatNoLongerApplies() throws IOException {
     Path file = scratch.resolve("gone.mutant");
     Files.writeString(
         file,
@@ -62,15 +64,15 @@ class MutantsTest {
   }
 
   @Test
-  void whatIsSaidToBeEquivalentHasToSurvive() throws Exception {
+  void anEquivalentMutantMustSurvive() throws Exception {
     Mutant mutant = MutantFile.read(MUTANTS.resolve("fence-not-durable" + MutantFile.SUFFIX));
     assertTrue(mutant.isEquivalent());
-    assertTrue(new Verdict(mutant, "", "", 0).isAsItShould());
-    assertFalse(new Verdict(mutant, "sim", "seed 1", 0).isAsItShould());
+    assertTrue(new Verdict(mutant, "", "", 0).isExpected());
+    assertFalse(new Verdict(mutant, "sim", "seed 1", 0).isExpected());
   }
 
   @Test
-  void aFileWithoutKillerIsRefused() throws IOException {
+  void rejectsAFileWithoutAKiller() throws IOException {
     Path file = scratch.resolve("toothless.mutant");
     Files.writeString(file, "Nothing.\n", StandardCharsets.UTF_8);
     MutantBroken broken = assertThrows(MutantBroken.class, () -> MutantFile.read(file));

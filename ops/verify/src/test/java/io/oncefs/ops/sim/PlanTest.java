@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class PlanTest {
   @Test
-  void everyWorkloadMeetsEveryMixOfFaults() {
+  void seedsCoverEveryCombinationOfWorkloadAndFaults() {
     Set<SimulationPlan> plans = new HashSet<>();
     // EDITS and BANK run only when they are named.
     int all = (Workload.values().length - 2) * FaultMix.values().length;
@@ -23,14 +23,14 @@ class PlanTest {
   }
 
   @Test
-  void whatIsNamedStaysAndSaysSo() {
+  void keepsANamedWorkloadAndPrintsItsOptions() {
     SimulationPlan plan = SimulationPlan.ofSeed(7, Workload.SPARSE, FaultMix.CALM, 10);
     assertEquals(new SimulationPlan(Workload.SPARSE, FaultMix.CALM, 10), plan);
     assertEquals("--workload sparse --faults calm --operations 10", plan.options());
   }
 
   @Test
-  void lostSuffixesComeAlone() {
+  void theFullMixExcludesLostSuffixes() {
     assertFalse(FaultMix.EVERYTHING.faults().contains(Fault.LOSE_SUFFIX));
   }
 }

@@ -22,7 +22,7 @@ class SimulationTest {
   private static final int SEEDS_FOR_EVERY_BRANCH = 1_000;
 
   @Test
-  void nothingAcknowledgedIsLostOrDoubled() throws InterruptedException {
+  void noAcknowledgedAppendIsLostOrDuplicated() throws InterruptedException {
     run(null, 30, 2);
   }
 
@@ -50,7 +50,7 @@ class SimulationTest {
     int seeds = Integer.getInteger("oncefs.test.seeds");
     Campaign campaign = run(workload, seeds, seeds / 50);
     if (seeds >= SEEDS_FOR_EVERY_BRANCH && workload != Workload.UPGRADE) {
-      assertEquals(Set.of(), campaign.unseen(workload), "rare branches that no run has reached");
+      assertEquals(Set.of(), campaign.unreached(workload), "rare branches that no run has reached");
     }
   }
 
@@ -64,21 +64,22 @@ class SimulationTest {
                     seed, workload, null, workload == null ? OPERATIONS : EDIT_OPERATIONS),
             2,
             failed -> reports.add(failed.report()),
-            soFar -> {});
+            progress -> {});
     campaign.run(1, seeds, repeated, 3);
     assertEquals(List.of(), reports);
-    assertEquals(List.of(), campaign.unrepeated(), "runs that depend on more than their seed");
+    assertEquals(
+        List.of(), campaign.nondeterministicSeeds(), "runs that depend on more than their seed");
     return campaign;
   }
 
   @Test
-  void bytesAreNotCalledCorruptWhileServersThatMayHaveThemAreAway() {
+  void doesNotReportCorruptionWhileAnIntactReplicaIsDown() {
     SimulationPlan plan = new SimulationPlan(Workload.IMPATIENT, FaultMix.DAMAGE, OPERATIONS);
     assertEquals(List.of(), new Simulation(876, plan).run().anomalies());
   }
 
   @Test
-  void anotherSeedIsAnotherRun() {
+  void differentSeedsGiveDifferentRuns() {
     SimulationPlan plan = SimulationPlan.ofSeed(1, null, null, OPERATIONS);
     assertTrue(new Simulation(1, plan).run().trace() != new Simulation(2, plan).run().trace());
   }

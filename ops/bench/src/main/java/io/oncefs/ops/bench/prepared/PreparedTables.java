@@ -110,7 +110,9 @@ public final class PreparedTables {
         FileRow.ROOT,
         root.modified(Population.CREATED_MILLIS)
             .withSubtreeBound(MaxSubtreePath.ofChild(rootName, rootSubtree)));
-    put(directory(Population.ROOT_ID, FileRow.ROOT, rootName).withSubtreeBound(rootSubtree), FileRow.ROOT);
+    put(
+        directory(Population.ROOT_ID, FileRow.ROOT, rootName).withSubtreeBound(rootSubtree),
+        FileRow.ROOT);
   }
 
   private static FileRow directory(FileId id, FileId parent, String name) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     footer = "oncefs explore --appends 1 --coordinators 1")
 public final class ExploreCommand implements Callable<Integer> {
   private static final long SECOND = 1_000_000_000L;
-  private static final long SAY_EVERY_NANOS = 60 * SECOND;
+  private static final long PROGRESS_NANOS = 60 * SECOND;
 
   @Mixin private OutputOptions options = new OutputOptions();
 
@@ -59,7 +59,7 @@ public final class ExploreCommand implements Callable<Integer> {
   @Option(names = "--no-retry", description = "Do not let the writer retry in the next chunk.")
   private boolean noRetry;
 
-  @ArgGroup private Beginning beginning = new Beginning();
+  @ArgGroup private InitialState initialState = new InitialState();
 
   @Option(names = "--overtaking", description = "Let an append arrive before its predecessor.")
   private boolean overtaking;
@@ -78,8 +78,8 @@ public final class ExploreCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   private long seconds;
 
-  /** How far the chunk is. */
-  static final class Beginning {
+  /** The options for the initial state. */
+  static final class InitialState {
     @Option(
         names = "--opening",
         description = "Start when the chunk has just been logged, before it serves appends.")
@@ -101,28 +101,28 @@ public final class ExploreCommand implements Callable<Integer> {
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
   private @Nullable Explorer explorer;
-  private long begunNanos;
-  private long saidNanos;
+  private long startNanos;
+  private long lastProgressNanos;
 
-  /** Asked at every state. */
-  private boolean goOn() {
+  /** Reports progress, and returns whether there is time left. Called for every state. */
+  private boolean shouldContinue() {
     long now = clock.nanos();
-    if (now - saidNanos >= SAY_EVERY_NANOS && explorer != null) {
-      saidNanos = now;
+    if (now - lastProgressNanos >= PROGRESS_NANOS && explorer != null) {
+      lastProgressNanos = now;
       options.say(
-          Counted.of(explorer.states(), "state") + " after " + (now - begunNanos) / SECOND + " s");
+          Counted.of(explorer.states(), "state") + " after " + (now - startNanos) / SECOND + " s");
     }
-    return now - begunNanos < seconds * SECOND;
+    return now - startNanos < seconds * SECOND;
   }
 
   @Override
   public Integer call() {
-    long begun = clock.nanos();
+    long start = clock.nanos();
     Scope scope =
-        new Scope(appends, coordinators, crashes, !noRetry, beginning.scope(), overtaking);
-    explorer = new Explorer(scope, !everyOrder, this::goOn);
-    begunNanos = begun;
-    saidNanos = begun;
+        new Scope(appends, coordinators, crashes, !noRetry, initialState.scope(), overtaking);
+    explorer = new Explorer(scope, !everyOrder, this::shouldContinue);
+    startNanos = start;
+    lastProgressNanos = start;
     Explorer.Outcome outcome = explorer.run();
     Grid grid =
         Grid.of("what", "count", "meaning")
@@ -132,10 +132,10 @@ public final class ExploreCommand implements Callable<Integer> {
             .row("ends", outcome.ends(), "terminal states")
             .row("endings", outcome.endings(), "terminal states that differ on disk or in the log")
             .row("depth", outcome.depthMax(), "the longest path to a state")
-            .row("seconds", (clock.nanos() - begun) / SECOND, null);
+            .row("seconds", (clock.nanos() - start) / SECOND, null);
     for (CoverageGoal each : CoverageGoal.values()) {
       String name = each.name().toLowerCase(Locale.ROOT).replace('_', '-');
-      grid.row(name, outcome.witnesses().contains(each) ? 1 : 0, each.what());
+      grid.row(name, outcome.reachedGoals().contains(each) ? 1 : 0, each.description());
     }
     options.output().print(grid);
     if (outcome.violation() != null) {

@@ -60,20 +60,20 @@ public final class MutantsCommand implements Callable<Integer> {
     MutantTrial trial =
         new MutantTrial(root, new RealHost(new HaltOnFault()).clock(), budgetSeconds);
     Grid grid = Grid.of("mutant", "defect", "killer", "finding", "seconds");
-    int wrong = 0;
+    int unexpected = 0;
     try {
       List<Mutant> mutants = MutantFile.readAll(root.resolve("ops").resolve("mutants"));
       for (Mutant each : mutants) {
         boolean chosen = names.isEmpty() || names.contains(each.name());
-        Mutant offered = by == null ? each : each.onlyBy(by);
-        if (chosen && !offered.killers().isEmpty()) {
-          Verdict verdict = trial.of(offered);
-          wrong += verdict.isAsItShould() ? 0 : 1;
+        Mutant filtered = by == null ? each : each.withKillersOf(by);
+        if (chosen && !filtered.killers().isEmpty()) {
+          Verdict verdict = trial.run(filtered);
+          unexpected += verdict.isExpected() ? 0 : 1;
           options.say(
-              each.name() + ": " + verdict.inWords() + " after " + verdict.seconds() + " s");
+              each.name() + ": " + verdict.describe() + " after " + verdict.seconds() + " s");
           grid.row(
               each.name(),
-              each.what(),
+              each.description(),
               verdict.isKilled() ? verdict.killer() : null,
               each.isEquivalent() && !verdict.isKilled()
                   ? "equivalent: " + String.join(" ", each.equivalent())
@@ -85,6 +85,6 @@ public final class MutantsCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.FAILED, String.valueOf(broken.getMessage()), null, broken);
     }
     options.output().print(grid);
-    return (wrong == 0 ? ExitCode.OK : ExitCode.FAILED).number();
+    return (unexpected == 0 ? ExitCode.OK : ExitCode.FAILED).number();
   }
 }

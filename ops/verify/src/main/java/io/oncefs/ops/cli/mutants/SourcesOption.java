@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option {@code --sources}: where the sources are that a mutant changes a copy of. */
+/** The option {@code --sources}, which locates the source tree that mutants are applied to. */
 public final class SourcesOption {
   @Option(
       names = "--sources",
@@ -17,7 +17,7 @@ public final class SourcesOption {
               + " directory.")
   private @Nullable Path sources;
 
-  /** The root of the sources. */
+  /** Returns the root of the source tree. */
   public Path root() throws CommandFailure {
     if (sources != null) {
       return sources;

@@ -36,9 +36,9 @@ import picocli.CommandLine.Option;
     footer = {"oncefs sim --seeds 100", "oncefs sim --seed 42 --log"})
 public final class SimCommand implements Callable<Integer> {
   private static final long SECOND = 1_000_000_000L;
-  private static final long SAY_EVERY_NANOS = 15 * SECOND;
+  private static final long PROGRESS_NANOS = 15 * SECOND;
 
-  /** So many of the rare branches are named in the last line. */
+  /** The number of rarest branches that the summary names. */
   private static final int RAREST = 8;
 
   @Mixin private OutputOptions options = new OutputOptions();
@@ -102,8 +102,8 @@ public final class SimCommand implements Callable<Integer> {
   private int threads;
 
   private final Clock clock = new RealHost(new HaltOnFault()).clock();
-  private long begunNanos;
-  private long saidNanos;
+  private long startNanos;
+  private long lastProgressNanos;
 
   @Option(
       names = "--log",
@@ -117,9 +117,9 @@ public final class SimCommand implements Callable<Integer> {
     } else {
       DaemonLogging.silence();
     }
-    long begun = clock.nanos();
-    begunNanos = begun;
-    saidNanos = begun;
+    long start = clock.nanos();
+    startNanos = start;
+    lastProgressNanos = start;
     Campaign campaign =
         new Campaign(
             each -> SimulationPlan.ofSeed(each, workload, faults, operations),
@@ -127,14 +127,14 @@ public final class SimCommand implements Callable<Integer> {
             failed -> failed.report().lines().forEach(options::say),
             this::progress);
     campaign.run(seed, seeds, twice, failures);
-    print(campaign, (clock.nanos() - begun) / SECOND);
-    return judge(campaign).number();
+    print(campaign, (clock.nanos() - start) / SECOND);
+    return exitCode(campaign).number();
   }
 
   private void progress(Campaign campaign) {
-    if (clock.nanos() - saidNanos >= SAY_EVERY_NANOS) {
-      saidNanos = clock.nanos();
-      long perSeed = (saidNanos - begunNanos) / 1_000_000 / campaign.seeds();
+    if (clock.nanos() - lastProgressNanos >= PROGRESS_NANOS) {
+      lastProgressNanos = clock.nanos();
+      long perSeed = (lastProgressNanos - startNanos) / 1_000_000 / campaign.seeds();
       options.say(
           campaign.seeds()
               + " of "
@@ -149,20 +149,20 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  private ExitCode judge(Campaign campaign) {
+  private ExitCode exitCode(Campaign campaign) {
     campaign
-        .unrepeated()
+        .nondeterministicSeeds()
         .forEach(each -> options.say("seed " + each + " is not deterministic: two runs differed"));
-    boolean allSeen = true;
-    if (seeds >= Campaign.SEEDS_FOR_ALL_SIGHTINGS
+    boolean allReached = true;
+    if (seeds >= Campaign.SEEDS_FOR_FULL_COVERAGE
         && (workload == null || !workload.rotates())
         && faults == null) {
-      for (CoverageProbe each : campaign.unseen(workload)) {
-        options.say("never reached: " + name(each) + ", " + each.what());
-        allSeen = false;
+      for (CoverageProbe each : campaign.unreached(workload)) {
+        options.say("never reached: " + name(each) + ", " + each.description());
+        allReached = false;
       }
     }
-    return campaign.failures() == 0 && campaign.unrepeated().isEmpty() && allSeen
+    return campaign.failures() == 0 && campaign.nondeterministicSeeds().isEmpty() && allReached
         ? ExitCode.OK
         : ExitCode.FAILED;
   }
@@ -182,7 +182,7 @@ public final class SimCommand implements Callable<Integer> {
             .row("chunks", campaign.chunks(), null);
     campaign.faults().forEach((fault, times) -> grid.row(name(fault), times, "fault"));
     for (CoverageProbe each : CoverageProbe.values()) {
-      grid.row(name(each), campaign.sightings().getOrDefault(each, 0L), each.what());
+      grid.row(name(each), campaign.probeHits().getOrDefault(each, 0L), each.description());
     }
     options.output().print(grid);
     options.say(summary(campaign, seconds));
@@ -190,7 +190,7 @@ public final class SimCommand implements Callable<Integer> {
 
   private static String summary(Campaign campaign, long seconds) {
     String rarest =
-        campaign.sightings().entrySet().stream()
+        campaign.probeHits().entrySet().stream()
             .sorted(Map.Entry.comparingByValue())
             .limit(RAREST)
             .map(each -> name(each.getKey()) + " " + each.getValue())
@@ -201,7 +201,7 @@ public final class SimCommand implements Callable<Integer> {
         + " failed, "
         + seconds
         + " s; "
-        + campaign.sightings().size()
+        + campaign.probeHits().size()
         + " of "
         + CoverageProbe.values().length
         + " rare branches reached, the rarest: "

@@ -49,12 +49,12 @@ public abstract class Actor {
   }
 
   protected final void pause(Runnable then) {
-    long mine = incarnation;
+    long myIncarnation = incarnation;
     ClusterSession session = client.isUp() ? client.session() : null;
     workload.cluster.scheduler.after(
         1 + random.nextLong(200_000_000L),
         () -> {
-          if (mine == incarnation && client.isUp() && client.session() == session) {
+          if (myIncarnation == incarnation && client.isUp() && client.session() == session) {
             workload.guarded(then);
           }
         });
@@ -68,8 +68,8 @@ public abstract class Actor {
     return workload.cluster.scheduler.nowNanos();
   }
 
-  protected final void saw(CoverageProbe probe) {
-    workload.cluster.watch().sightings().saw(probe);
+  protected final void hit(CoverageProbe probe) {
+    workload.cluster.coverage().counts().hit(probe);
   }
 
   /** Continues with the value or the failure, unless the process has ended meanwhile. */

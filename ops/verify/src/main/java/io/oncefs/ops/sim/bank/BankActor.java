@@ -26,7 +26,7 @@ abstract class BankActor extends Actor {
     then(
         session().change(step, MasterReply.Transaction.class),
         reply -> {
-          bank.told(reply.status());
+          bank.onReported(reply.status());
           onStatus.accept(reply.status());
         },
         this::failed);

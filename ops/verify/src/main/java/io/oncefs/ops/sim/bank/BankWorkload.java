@@ -98,8 +98,8 @@ public final class BankWorkload extends ActorWorkload {
   }
 
   /** Notes what a client was told about a transaction. */
-  void told(TransactionStatus status) {
-    oracle.heard(status);
+  void onReported(TransactionStatus status) {
+    oracle.onReported(status);
     if (status.state() == State.FENCED || status.state() == State.EXPIRED) {
       saw(
           status.state() == State.FENCED
@@ -191,7 +191,7 @@ public final class BankWorkload extends ActorWorkload {
   }
 
   void saw(CoverageProbe probe) {
-    cluster.watch().sightings().saw(probe);
+    cluster.coverage().counts().hit(probe);
   }
 
   void require(boolean holds, Object... what) {

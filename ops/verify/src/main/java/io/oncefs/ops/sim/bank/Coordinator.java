@@ -66,7 +66,7 @@ final class Coordinator extends BankActor {
         request -> new AbortTransaction(request, id),
         status -> {
           if (status.state() == State.COMMITTED) {
-            saw(CoverageProbe.ABORT_TOO_LATE);
+            hit(CoverageProbe.ABORT_TOO_LATE);
           }
           then.run();
         });

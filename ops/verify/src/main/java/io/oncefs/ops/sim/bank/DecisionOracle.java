@@ -37,7 +37,7 @@ final class DecisionOracle {
   }
 
   /** Notes a status from the log or from any reply. A transaction has one decision. */
-  void heard(TransactionStatus status) {
+  void onReported(TransactionStatus status) {
     if (status.id() != 0 && status.state().isDecided()) {
       State first = decisions.computeIfAbsent(status.id(), id -> status.state());
       bank.require(first == status.state(), status, "was decided before as", first);
@@ -52,7 +52,7 @@ final class DecisionOracle {
     Result result = outcome.result();
     if (result instanceof Result.Transaction step) {
       TransactionStatus status = step.status();
-      heard(status);
+      onReported(status);
       if (change instanceof AddTransactionParts && status.parts().size() > 2) {
         inJournal.add(status.id());
       } else if (step.changed() && status.state() == State.COMMITTED) {

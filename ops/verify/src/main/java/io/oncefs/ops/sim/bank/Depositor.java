@@ -16,7 +16,7 @@ final class Depositor extends BankActor {
   protected void act() {
     int account = random.nextInt(BankWorkload.ACCOUNTS);
     then(
-        session().appender(bank.accounts.get(account), SimClient.TERMS),
+        session().appender(bank.accounts.get(account), SimClient.WRITER_SETTINGS),
         appender -> deposit(account, appender, 1 + random.nextInt(4)),
         failure -> next());
   }

@@ -57,10 +57,10 @@ final class Teller extends BankActor {
           if (begun.state() == State.OPEN) {
             unlessDropped(() -> chooseFiles(begun.id(), transfer));
           } else if (begun.state() == State.PREPARED) {
-            saw(CoverageProbe.TRANSFER_RESUMED);
+            hit(CoverageProbe.TRANSFER_RESUMED);
             commit(begun.id(), null);
           } else {
-            saw(CoverageProbe.TRANSFER_DUPLICATE);
+            hit(CoverageProbe.TRANSFER_DUPLICATE);
             ended(begun);
           }
         });
@@ -139,7 +139,7 @@ final class Teller extends BankActor {
 
   private static CompletableFuture<?> write(ClusterSession session, FileId staged, byte[] bytes) {
     return session
-        .appender(staged, SimClient.TERMS)
+        .appender(staged, SimClient.WRITER_SETTINGS)
         .thenCompose(
             appender -> {
               List<CompletableFuture<?>> appends = new ArrayList<>();

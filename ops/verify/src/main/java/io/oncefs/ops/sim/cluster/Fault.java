@@ -1,62 +1,64 @@
 package io.oncefs.ops.sim.cluster;
 
-/** One kind of harm. */
+/** A kind of fault that the nemesis can inject. */
 public enum Fault {
   KILL_SERVER,
   KILL_MASTER,
   PAUSE_SERVER,
-  /** A server is killed and comes back, or stands still beyond its lease, again and again. */
+  /** A server repeatedly restarts or pauses, sometimes for longer than its lease. */
   FLAPPING_SERVER,
   PAUSE_MASTER,
   PAUSE_CLIENT,
   SLOW_NODE,
   PARTITION,
   ONE_WAY_PARTITION,
-  /** A server hears neither masters nor other servers; clients still reach it. */
+  /** A server is cut off from the masters and the other servers, but clients still reach it. */
   SEEN_BY_CLIENTS_ONLY,
-  /** A server hears no master; everybody else still reaches it. */
+  /** A server is cut off from the masters only. */
   CUT_FROM_MASTERS,
   BREAK_CONNECTIONS,
   FLAKY_NETWORK,
   SLOW_NETWORK,
-  /** Requests arrive twice, the second time late. */
+  /** Requests are delivered a second time, after a delay. */
   REPEATED_MESSAGES,
-  /** Requests come behind those sent after them. */
+  /** Requests arrive after others that were sent later. */
   OVERTAKEN_MESSAGES,
   DEPOSE_LEADER,
-  /** The leader is not told what became of its commands, some of which are logged later. */
+  /** The leader does not learn the outcome of its commands, some of which are logged later. */
   LOST_LOG_ANSWERS,
-  /** Somebody asks for a seal of a chunk with which nothing is wrong. */
+  /** A healthy chunk is sealed on request. */
   NEEDLESS_SEAL,
-  /** Servers that have just stored a fence are killed and come back at once. */
+  /** Servers are killed just after they store a fence, and restart soon. */
   KILL_WHEN_FENCED,
-  /** A primary whose batch 0 has just reached a replica is killed, and comes back at once. */
+  /** A primary is killed just after its batch 0 reaches a replica, and restarts at once. */
   KILL_WHEN_BEGINNING,
   /** All servers lose power at the same moment. */
   POWER_CUT,
   RESTART_CLIENT,
   DISK_FULL,
-  /** A server's memory for writer tables is taken, as if by other chunks. */
+  /** A server's memory for writer tables is used up, as if by other chunks. */
   TABLE_MEMORY_TAKEN,
-  /** A server restarts having forgotten batches that it had voted for. */
+  /** A server restarts without some batches that it had voted for. */
   LOSE_SUFFIX,
-  /** A byte of a sealed replica goes bad; another valid replica has it still. */
+  /** A byte of a sealed replica is corrupted, while another valid replica is intact. */
   DAMAGE_BYTE,
-  /** A server comes back with an empty disk: as another store. */
+  /** A server restarts with an empty disk, and so as a new store. */
   LOSE_DISK,
   NEW_SERVER,
-  /** The primary of a full chunk is cut off as it closes the chunk, and somebody else seals it. */
+  /** The primary of a full chunk is cut off as it closes the chunk, and a competing seal starts. */
   RACE_CLEAN_SEAL,
-  /** A primary hears nobody but clients, for less than a second, while its chunk is sealed. */
+  /**
+   * A primary receives messages only from clients, for under a second, while its chunk is sealed.
+   */
   STALE_PRIMARY,
-  /** All applications rest, and a server that leads nothing is away for longer than a lease. */
+  /** All applications idle, and a secondary replica's server is down for longer than a lease. */
   LULL,
-  /** An operator empties a server, rests it, or takes it back. */
+  /** An operator decommissions a server, starts its maintenance, or returns it to service. */
   ASSIGN_DUTY,
-  /** An operator says of a lost disk that it will not come back. */
+  /** An operator declares a lost disk permanently gone. */
   FORGET_STORE,
-  /** An operator has replicas moved to emptier servers, or not. */
+  /** An operator switches balancing on or off. */
   SWITCH_BALANCING,
-  /** For the whole run: each clock has a rate of its own. */
+  /** Each clock runs at its own rate for the whole run. */
   CLOCK_RATES
 }

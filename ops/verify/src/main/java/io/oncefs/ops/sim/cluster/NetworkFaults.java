@@ -2,33 +2,36 @@ package io.oncefs.ops.sim.cluster;
 
 import java.util.SplittableRandom;
 
-/** How badly the network behaves; the nemesis turns these knobs. */
+/** The fault rates of the simulated network, which the nemesis adjusts. */
 public final class NetworkFaults {
   private static final long TYPICAL_NANOS = 300_000;
   static final long SLOW_NANOS = 30_000_000;
   private static final long LATE_NANOS_MAX = 20_000_000_000L;
 
-  /** Chance that a message takes up to a hundred times longer than usual. */
+  /** The probability that a message takes up to a hundred times longer than usual. */
   public double slow = 0.002;
 
-  /** Chance, per message, that its connection breaks. */
+  /** The probability that a message breaks its connection. */
   public double breaks;
 
-  /** Chance that a message under way at a break arrives all the same, much later. */
+  /** The probability that a request in flight on a broken connection still arrives later. */
   double late = 0.5;
 
-  /** Chance that a copy of a request arrives once more, later. */
-  public double twice;
+  /** The probability that a request is delivered a second time. */
+  public double duplicated;
 
-  /** Chance that a request comes behind those sent after it; between servers a tenth of it. */
+  /**
+   * The probability that later requests overtake a client's request. It is a tenth of this between
+   * servers.
+   */
   public double overtaken;
 
-  /** How late: often just behind its successors, sometimes when all seems settled. */
+  /** Returns the delay of a late message, which is usually short but can reach 20 seconds. */
   long lateNanos(SplittableRandom random) {
     return random.nextLong(random.nextInt(3) > 0 ? SLOW_NANOS : LATE_NANOS_MAX);
   }
 
-  /** How long the caller takes to see that its connection broke. */
+  /** Returns how long the caller takes to notice a broken connection. */
   long noticeNanos(SplittableRandom random) {
     return 1 + random.nextLong(random.nextBoolean() ? TYPICAL_NANOS : SLOW_NANOS);
   }
@@ -38,9 +41,9 @@ public final class NetworkFaults {
     return 20_000 + random.nextLong(isSlow ? SLOW_NANOS : TYPICAL_NANOS);
   }
 
-  public void calm() {
+  public void reset() {
     breaks = 0;
-    twice = 0;
+    duplicated = 0;
     slow = 0.002;
   }
 }

@@ -11,18 +11,19 @@ import io.oncefs.runtime.FaultHandler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A process that appends and reads. It has no disk: a restart forgets everything. */
+/** A simulated client process. It has no disk, so a restart loses all its state. */
 public final class SimClient extends SimNode {
   private static final long SECOND = 1_000_000_000L;
 
   /** The request timeout of every simulated client. */
   public static final long REQUEST_NANOS = 30 * SECOND;
 
-  /** So little that readers find none left. */
+  /** Small enough that readers exhaust the read-ahead budget. */
   private static final long AHEAD_BYTES = 1L << 20;
 
-  /** Less patient than in production, so that runs reach deadlines too. */
-  public static final WriterSettings TERMS = WriterSettings.DEFAULT.withDelivery(30 * SECOND);
+  /** Has a shorter delivery timeout than production, so that runs reach it. */
+  public static final WriterSettings WRITER_SETTINGS =
+      WriterSettings.DEFAULT.withDelivery(30 * SECOND);
 
   private final List<String> masters;
   private final Runnable onStart;
@@ -47,14 +48,14 @@ public final class SimClient extends SimNode {
     return current;
   }
 
-  /** For talking to chunkservers past the session. */
+  /** Returns the transport for calling chunkservers directly. */
   public ChunkCalls chunkCalls() {
     ChunkCalls current = chunkCalls;
     Checks.invariant(current != null, "%s is not running", address);
     return current;
   }
 
-  /** For talking to one master past the session. */
+  /** Returns the transport for calling one master directly. */
   public MasterCalls masterCalls() {
     MasterCalls current = masterCalls;
     Checks.invariant(current != null, "%s is not running", address);
@@ -67,7 +68,7 @@ public final class SimClient extends SimNode {
     chunkCalls = calls;
     masterCalls = network.masterCalls(started);
     SessionSettings settings =
-        new SessionSettings(REQUEST_NANOS, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, TERMS);
+        new SessionSettings(REQUEST_NANOS, 2 * SECOND, 2 * SECOND, AHEAD_BYTES, WRITER_SETTINGS);
     session =
         new ClusterSession(
             started.host(), calls, masterCalls, masters, settings, SessionEvents.NONE);

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Masters, chunkservers and clients on one event queue. */
+/** A simulated cluster of masters, chunkservers and clients on one event queue. */
 public final class SimCluster {
   private static final long ASK_NANOS = 1_000_000_000L;
   static final ClusterId ID = new ClusterId(new Id128(1, 1));
@@ -26,20 +26,20 @@ public final class SimCluster {
   public final SimNetwork network;
   public final SimRaft raft;
   public final ReplicaOracle oracle = new ReplicaOracle();
-  final DurabilityOracle promises = new DurabilityOracle(oracle);
+  final DurabilityOracle durabilityOracle = new DurabilityOracle(oracle);
   public final List<SimMaster> masters = new ArrayList<>();
   public final List<SimServer> servers = new ArrayList<>();
   public final List<SimClient> clients = new ArrayList<>();
   public final List<String> masterAddresses = new ArrayList<>();
 
-  /** Whether bytes go bad, so that servers have to look for it. */
-  final boolean disksRot;
+  /** Whether bytes get corrupted, in which case the servers scrub frequently. */
+  final boolean disksCorrupt;
 
-  /** Stores whose disks are gone for good. */
+  /** The stores whose disks are permanently lost. */
   public final List<StoreId> lostStores = new ArrayList<>();
 
-  /** Until then no application appends. */
-  public long restUntilNanos;
+  /** No application appends before this time. */
+  public long idleUntilNanos;
 
   private final boolean clocksDiffer;
   private final FaultHandler faults;
@@ -50,9 +50,9 @@ public final class SimCluster {
       long seed, int masterCount, int serverCount, Set<Fault> expected, FaultHandler faults) {
     this.scheduler = new SimScheduler(seed);
     this.raft = new SimRaft(scheduler, masterCount, oracle);
-    this.network = new SimNetwork(scheduler, raft.watch, promises);
+    this.network = new SimNetwork(scheduler, raft.coverage, durabilityOracle);
     this.clocksDiffer = expected.contains(Fault.CLOCK_RATES);
-    this.disksRot = expected.contains(Fault.DAMAGE_BYTE);
+    this.disksCorrupt = expected.contains(Fault.DAMAGE_BYTE);
     this.faults = faults;
     this.outsider =
         new SimProcess("outsider:1", new SimHost(scheduler, faults), Role.CLIENT, Role.ADMIN);
@@ -67,7 +67,7 @@ public final class SimCluster {
     }
   }
 
-  /** Between half and double, when clocks differ. */
+  /** Returns a rate between 0.5 and 2 if clocks drift, and otherwise 1. */
   private double clockRate() {
     return clocksDiffer ? Math.pow(2, scheduler.random().nextDouble() * 2 - 1) : 1;
   }
@@ -77,24 +77,24 @@ public final class SimCluster {
     servers.forEach(SimNode::start);
   }
 
-  /** One more chunkserver, not started yet. */
+  /** Adds a chunkserver without starting it. */
   public SimServer addServer() {
     SimServer server = new SimServer(this, freshStore(), servers.size() + 1, clockRate(), faults);
     servers.add(server);
     return server;
   }
 
-  /** Whether there were more disks than there are servers. */
+  /** Whether any disk has been replaced. */
   public boolean hasLostDisks() {
     return stores > servers.size();
   }
 
-  /** An id that no disk has had before. */
+  /** Returns an unused store id. */
   public StoreId freshStore() {
     return new StoreId(new Id128(2, ++stores));
   }
 
-  /** One more client, not started yet. */
+  /** Adds a client without starting it. */
   public SimClient addClient(Runnable onStart) {
     SimClient client =
         new SimClient(
@@ -113,13 +113,13 @@ public final class SimCluster {
     client.start();
   }
 
-  /** Asks a master something, from outside the cluster. */
+  /** Sends a request to a master from outside the cluster. */
   public void ask(String master, MasterRequest request, CallListener<MasterReply> listener) {
     network.masterCalls(outsider).call(master, request, ASK_NANOS, listener);
   }
 
-  public CoverageObserver watch() {
-    return raft.watch;
+  public CoverageObserver coverage() {
+    return raft.coverage;
   }
 
   public List<SimNode> allNodes() {

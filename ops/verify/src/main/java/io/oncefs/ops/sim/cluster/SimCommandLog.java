@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One node's end of {@link SimRaft}, for one incarnation of its process. */
+/** One master's view of {@link SimRaft}, for one incarnation of its process. */
 final class SimCommandLog implements CommandLog {
   private static final long REPLICATE_NANOS_MAX = 3_000_000;
   private static final long APPLY_NANOS_MAX = 1_000_000;
@@ -89,9 +89,9 @@ final class SimCommandLog implements CommandLog {
       if (logged) {
         raft.append(command);
       }
-      raft.watch
-          .sightings()
-          .saw(
+      raft.coverage
+          .counts()
+          .hit(
               logged
                   ? CoverageProbe.DEPOSED_LEADERS_COMMAND_LOGGED
                   : CoverageProbe.DEPOSED_LEADERS_COMMAND_LOST);
@@ -99,7 +99,7 @@ final class SimCommandLog implements CommandLog {
           () -> outcome.completeExceptionally(new SubmitOutcomeUnknown("no longer leading", null)));
       return;
     }
-    if (raft.losesAnswers > 0 && raft.scheduler.random().nextDouble() < raft.losesAnswers) {
+    if (raft.lostReplyRate > 0 && raft.scheduler.random().nextDouble() < raft.lostReplyRate) {
       long delay = raft.scheduler.random().nextLong(LATE_ENTRY_NANOS_MAX);
       raft.scheduler.after(delay, () -> logLate(term, command));
       later(() -> outcome.completeExceptionally(new SubmitOutcomeUnknown("no answer", null)));
@@ -108,7 +108,7 @@ final class SimCommandLog implements CommandLog {
     awaited.put(raft.append(command), outcome);
   }
 
-  /** It waited in the leader's queue; with the leader's term it is gone. */
+  /** Logs a command that was delayed in the leader's queue, unless the leader's term has ended. */
   private void logLate(long term, byte[] command) {
     if (!host.isDead() && raft.leads(this, term)) {
       raft.append(command);
@@ -138,19 +138,22 @@ final class SimCommandLog implements CommandLog {
     if (!isReadyLeader() || hasEntriesToApply()) {
       return null;
     }
-    raft.watch
-        .sightings()
-        .saw(applied() < raft.size() ? CoverageProbe.STALE_CLAIM : CoverageProbe.CLAIM);
-    return new LeaderInfo(leadsInTerm, raft.votersBut(id));
+    raft.coverage
+        .counts()
+        .hit(applied() < raft.size() ? CoverageProbe.STALE_CLAIM : CoverageProbe.CLAIM);
+    return new LeaderInfo(leadsInTerm, raft.otherVoters(id));
   }
 
-  /** That it has heard of: who still believes that it leads knows none of a later leader. */
+  /**
+   * Whether it knows of unapplied entries. A deposed leader that has not noticed yet does not see
+   * its successor's entries.
+   */
   private boolean hasEntriesToApply() {
     return applied() < raft.size()
         && (leadsInTerm < 0 || raft.entry(applied()).term() <= leadsInTerm);
   }
 
-  /** Goes on applying what is logged, an entry at a time. */
+  /** Applies the logged entries, one at a time. */
   void advance() {
     if (applying || host.isDead() || !hasEntriesToApply()) {
       return;
@@ -205,7 +208,7 @@ final class SimCommandLog implements CommandLog {
     }
   }
 
-  /** Its term is over. It goes on believing that it leads until it learns. */
+  /** Ends this node's term. It still believes that it leads until a random delay has passed. */
   void deposed(long term) {
     raft.scheduler.after(
         raft.scheduler.random().nextLong(LEARN_NANOS_MAX),
@@ -229,7 +232,9 @@ final class SimCommandLog implements CommandLog {
     }
   }
 
-  /** On the process, not from within the call: one that is paused hears of it when it goes on. */
+  /**
+   * Runs a task on the process's event loop, so that a paused process sees it only when it resumes.
+   */
   private void later(Runnable task) {
     answers.execute(task);
   }
@@ -254,7 +259,7 @@ final class SimCommandLog implements CommandLog {
         raft.voters,
         raft.voters / 2 + 1,
         null,
-        raft.votersBut(id).stream()
+        raft.otherVoters(id).stream()
             .map(
                 each ->
                     new LogStatus.Peer(

@@ -8,8 +8,8 @@ import io.oncefs.runtime.sim.SimHost;
 import io.oncefs.runtime.sim.SimScheduler;
 
 /**
- * A disk that takes its time: the unit becomes durable at one moment and the shard hears of it at a
- * later one, so that a crash can come before, between and after.
+ * Simulates disk latency. The unit becomes durable at one moment and the shard is notified later,
+ * so a crash can come before, between or after the two.
  */
 final class SimCommitter implements Committer {
   private static final long SYNC_NANOS_MAX = 600_000;
@@ -29,8 +29,7 @@ final class SimCommitter implements Committer {
     scheduler.after(
         1 + scheduler.random().nextLong(SYNC_NANOS_MAX * host.slowness()),
         () -> {
-          // What was handed to the disk may reach it although the process stands still, but not
-          // once the process is dead.
+          // A submitted write still completes while the process is paused, but not once it is dead.
           if (!host.isDead()) {
             shard.execute(Committer.write(store, unit, outcome));
           }

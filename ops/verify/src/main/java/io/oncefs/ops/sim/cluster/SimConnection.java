@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ordered stream of requests and their answers. It breaks at the seed's whim, when its target
- * is gone, or when it has been cut for longer than the keepalive allows.
+ * An ordered stream of requests and replies. It breaks at random, when its target dies, or when it
+ * has been partitioned for longer than the keepalive timeout.
  */
 final class SimConnection<Q, R> {
   private static final long REFUSED_NANOS = 100_000;
   private static final long CUT_CHECK_NANOS = 50_000_000;
   private static final long KEEPALIVE_NANOS = 8_000_000_000L;
 
-  /** Hands a request to the process it is for. */
+  /** Delivers a request to its target process. */
   interface Delivery<Q, R> {
     void deliver(SimProcess target, Q request, Consumer<R> answer);
   }
@@ -71,7 +71,7 @@ final class SimConnection<Q, R> {
     network.scheduler.after(requestsArriveNanos - now, () -> arrive(call, now));
   }
 
-  /** Every unanswered call fails; what was under way is lost or comes late. */
+  /** Fails every unanswered call. Requests in flight are lost or arrive late. */
   void breakNow() {
     if (broken) {
       return;
@@ -93,17 +93,17 @@ final class SimConnection<Q, R> {
       return;
     }
     if (network.isCut(from.address(), to)) {
-      holdUp(sentNanos, () -> arrive(call, sentNanos));
+      retryWhileCut(sentNanos, () -> arrive(call, sentNanos));
       return;
     }
-    if (chance(network.faults.twice)) {
+    if (chance(network.faults.duplicated)) {
       network.scheduler.after(
           network.faults.lateNanos(network.scheduler.random()), () -> deliverCopy(call.request));
     }
     deliver(call);
   }
 
-  /** What a proxy or a hasty retry below us does: nobody waits for its answer. */
+  /** Delivers a duplicate, as a proxy or a transport retry might. Its reply is discarded. */
   private void deliverCopy(Q request) {
     SimProcess process = target;
     if (process != null) {
@@ -115,7 +115,7 @@ final class SimConnection<Q, R> {
     deliver(call, target);
   }
 
-  /** What waited on the way may meet the process that answers at the address by then. */
+  /** Delivers a delayed request, to the restarted process if the original one has died. */
   private void deliverLate(Call call) {
     deliver(call, target != null && target.host().isDead() ? network.at(to) : target);
   }
@@ -150,18 +150,18 @@ final class SimConnection<Q, R> {
       return;
     }
     if (network.isCut(to, from.address())) {
-      holdUp(sentNanos, () -> answerArrives(call, reply, sentNanos));
+      retryWhileCut(sentNanos, () -> answerArrives(call, reply, sentNanos));
       return;
     }
     call.succeed(reply);
   }
 
-  private void holdUp(long sentNanos, Runnable again) {
+  private void retryWhileCut(long sentNanos, Runnable retry) {
     if (network.scheduler.nowNanos() - sentNanos > KEEPALIVE_NANOS) {
       breakNow();
       return;
     }
-    network.scheduler.after(CUT_CHECK_NANOS, again);
+    network.scheduler.after(CUT_CHECK_NANOS, retry);
   }
 
   private boolean chance(double probability) {
@@ -172,7 +172,7 @@ final class SimConnection<Q, R> {
     private final Q request;
     private final CallListener<R> listener;
     private boolean delivered;
-    private boolean over;
+    private boolean completed;
     private @Nullable Timer timeout;
 
     Call(Q request, CallListener<R> listener) {
@@ -193,10 +193,10 @@ final class SimConnection<Q, R> {
     }
 
     private boolean end() {
-      if (over) {
+      if (completed) {
         return false;
       }
-      over = true;
+      completed = true;
       pending.remove(this);
       if (timeout != null) {
         timeout.cancel();

@@ -59,7 +59,7 @@ public final class SimMaster extends SimNode {
             DEFAULTS,
             10_000,
             1_000,
-            new MaintenanceSettings(3_000, 12_000, 4, 10_000, SimServer.UNEVEN));
+            new MaintenanceSettings(3_000, 12_000, 4, 10_000, SimServer.BALANCE_THRESHOLD));
     MasterNode node =
         new MasterNode(
             settings,
@@ -74,7 +74,10 @@ public final class SimMaster extends SimNode {
     cluster.raft.join(opened);
   }
 
-  /** What does not hold between its tables; nothing new since it was asked last costs nothing. */
+  /**
+   * Returns the violated invariants between its tables. Skips the check if nothing was applied
+   * since the last call.
+   */
   public List<String> brokenInvariants() {
     try (ReadView view = tables.view()) {
       if (view.position().equals(checked)) {
@@ -85,7 +88,7 @@ public final class SimMaster extends SimNode {
     }
   }
 
-  /** How many chunks it has sealed in all its lives because a lease had expired. */
+  /** Returns the number of chunks that it sealed for an expired lease, across all restarts. */
   public long sealsForExpiredLeases() {
     Timer timer = metrics.getTimers().get("master.seals{cause=lease_expired}");
     return timer == null ? 0 : timer.getCount();
@@ -93,10 +96,10 @@ public final class SimMaster extends SimNode {
 
   @Override
   void crash() {
-    SimCommandLog left = log;
+    SimCommandLog crashed = log;
     log = null;
-    if (left != null) {
-      cluster.raft.leave(left);
+    if (crashed != null) {
+      cluster.raft.leave(crashed);
     }
   }
 }

@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections between simulated processes. A connection keeps the order of its messages until it
- * breaks; what was under way when it broke is lost, or arrives late, as the seed decides.
+ * Connects simulated processes. A connection keeps its messages in order until it breaks. Then the
+ * seed decides whether a request in flight is lost or arrives late.
  */
 public final class SimNetwork {
   final SimScheduler scheduler;
@@ -41,25 +41,25 @@ public final class SimNetwork {
   private final Map<ConnectionKey, SimConnection<ChunkRequest, ChunkReply>> chunkConnections =
       new LinkedHashMap<>();
   private final Set<Cut> cuts = new HashSet<>();
-  private final CoverageObserver watch;
-  private final DurabilityOracle promises;
+  private final CoverageObserver coverage;
+  private final DurabilityOracle durabilityOracle;
   private Consumer<String> fencedListener = address -> {};
-  private Consumer<String> begunListener = address -> {};
+  private Consumer<String> firstBatchListener = address -> {};
   private BiConsumer<String, ChunkId> openedListener = (address, chunk) -> {};
-  private BiConsumer<String, MasterRequest> askedListener = (from, request) -> {};
+  private BiConsumer<String, MasterRequest> masterRequestListener = (from, request) -> {};
 
-  SimNetwork(SimScheduler scheduler, CoverageObserver watch, DurabilityOracle promises) {
+  SimNetwork(SimScheduler scheduler, CoverageObserver coverage, DurabilityOracle durabilityOracle) {
     this.scheduler = scheduler;
-    this.watch = watch;
-    this.promises = promises;
+    this.coverage = coverage;
+    this.durabilityOracle = durabilityOracle;
   }
 
-  /** The process answers at its address from now on, in place of an earlier one. */
+  /** Makes the process reachable at its address, replacing any earlier one. */
   void attach(SimProcess process) {
     processes.put(process.address(), process);
   }
 
-  /** The process is gone: its connections break, and nobody answers at its address. */
+  /** Removes a dead process and breaks its connections. */
   void detach(SimProcess process) {
     processes.remove(process.address(), process);
     breakConnections(process.address());
@@ -78,32 +78,37 @@ public final class SimNetwork {
     }
   }
 
-  /** Told the address of every server that answers a fence. */
+  /** Sets the listener for the address of each server that answers a fence. */
   public void onFenced(Consumer<String> listener) {
     fencedListener = listener;
   }
 
-  /** Told the address of every primary whose batch 0 reaches a replica. */
-  public void onBegun(Consumer<String> listener) {
-    begunListener = listener;
+  /** Sets the listener for the address of each primary whose batch 0 reaches a replica. */
+  public void onFirstBatch(Consumer<String> listener) {
+    firstBatchListener = listener;
   }
 
-  /** Told the address of every server that opens a writer, and in which chunk. */
+  /** Sets the listener for the server and the chunk each time a writer is opened. */
   public void onOpened(BiConsumer<String, ChunkId> listener) {
     openedListener = listener;
   }
 
-  /** Told of every request to a master, just before it is sent, and from where. */
-  public void onMasterAsked(BiConsumer<String, MasterRequest> listener) {
-    askedListener = listener;
+  /**
+   * Sets the listener that sees each request to a master, and its sender, just before it is sent.
+   */
+  public void onMasterRequest(BiConsumer<String, MasterRequest> listener) {
+    masterRequestListener = listener;
   }
 
-  /** Messages from one address to the other are held up until {@link #heal}. */
+  /** Blocks messages from one address to the other until {@link #heal}. */
   public void cut(String from, String to) {
     cuts.add(new Cut(from, to));
   }
 
-  /** Holds up what one address says to another for so long, then breaks the connections of that. */
+  /**
+   * Blocks messages from one address to the other for a while, and then breaks the recipient's
+   * connections.
+   */
   public void lose(String from, String to, long nanos) {
     cut(from, to);
     scheduler.after(
@@ -122,7 +127,7 @@ public final class SimNetwork {
     return !cuts.isEmpty() && cuts.contains(new Cut(from, to));
   }
 
-  /** What a process uses to reach chunkservers. */
+  /** Returns a process's transport to the chunkservers. */
   ChunkCalls chunkCalls(SimProcess from) {
     return new ChunkCalls() {
       @Override
@@ -156,31 +161,34 @@ public final class SimNetwork {
               this,
               from,
               to.address(),
-              (target, asked, answer) -> deliver(from, target, to.store(), asked, answer));
+              (target, delivered, answer) -> deliver(from, target, to.store(), delivered, answer));
       chunkConnections.put(key, connection);
     }
     connection.send(
         request,
         timeoutNanos,
-        request instanceof Fence ? watched(request.chunk(), to.store(), listener) : listener);
+        request instanceof Fence ? observed(request.chunk(), to.store(), listener) : listener);
   }
 
-  /** What a process uses to reach masters: each call stands alone. */
+  /** Returns a process's transport to the masters. Each call uses its own connection. */
   MasterCalls masterCalls(SimProcess from) {
     return (address, request, timeoutNanos, listener) -> {
-      askedListener.accept(from.address(), request);
+      masterRequestListener.accept(from.address(), request);
       new SimConnection<MasterRequest, MasterReply>(
-              this, from, address, (target, asked, answer) -> deliver(from, target, asked, answer))
+              this,
+              from,
+              address,
+              (target, delivered, answer) -> deliver(from, target, delivered, answer))
           .send(versions.asSentBy(from.address(), request), timeoutNanos, listener);
     };
   }
 
-  private CallListener<ChunkReply> watched(
+  private CallListener<ChunkReply> observed(
       ChunkId chunk, StoreId store, CallListener<ChunkReply> listener) {
     return CallListener.of(
         listener::onReply,
         (failure, detail) -> {
-          watch.fenceUnanswered(chunk, store);
+          coverage.fenceUnanswered(chunk, store);
           listener.onFailure(failure, detail);
         });
   }
@@ -198,25 +206,26 @@ public final class SimNetwork {
     ChunkService service = target.chunkService();
     if (service != null) {
       if (request instanceof ChunkRequest.Prepare prepare && prepare.before().lsn() == 0) {
-        begunListener.accept(from.address());
+        firstBatchListener.accept(from.address());
       }
-      Consumer<ChunkReply> watched =
-          watch.heard(from.address(), from.host().isDead(), store, request, answer);
+      Consumer<ChunkReply> observed =
+          coverage.onRequest(from.address(), from.host().isDead(), store, request, answer);
       invariant(from.caller().maySend(request), "%s sent %s", from.address(), request);
       service.handle(
           from.caller(),
           store,
           request,
-          promises.heard(
+          durabilityOracle.onRequest(
               store,
               request,
               request instanceof Fence || request instanceof OpenWriter
-                  ? told(target, request.chunk(), watched)
-                  : watched));
+                  ? notifyingListeners(target, request.chunk(), observed)
+                  : observed));
     }
   }
 
-  private Consumer<ChunkReply> told(SimProcess target, ChunkId chunk, Consumer<ChunkReply> answer) {
+  private Consumer<ChunkReply> notifyingListeners(
+      SimProcess target, ChunkId chunk, Consumer<ChunkReply> answer) {
     return reply -> {
       answer.accept(reply);
       if (reply instanceof ChunkReply.Fenced) {
@@ -231,7 +240,7 @@ public final class SimNetwork {
       SimProcess from, SimProcess target, MasterRequest request, Consumer<MasterReply> answer) {
     MasterService service = target.masterService();
     if (service != null) {
-      watch.heard(from.address(), request);
+      coverage.onRequest(from.address(), request);
       invariant(from.caller().maySend(request), "%s sent %s", from.address(), request);
       versions.asServedAt(target.address(), service).handle(from.caller(), request, answer);
     }

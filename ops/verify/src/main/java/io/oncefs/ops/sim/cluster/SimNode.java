@@ -6,7 +6,7 @@ import io.oncefs.runtime.FaultHandler;
 import io.oncefs.runtime.sim.SimHost;
 import org.jspecify.annotations.Nullable;
 
-/** A machine of the simulated cluster: its disk lasts, its process comes and goes. */
+/** A simulated machine. Its disk survives when its process is killed and restarted. */
 public abstract class SimNode {
   final SimNetwork network;
   public final String address;
@@ -21,13 +21,13 @@ public abstract class SimNode {
     this.faults = faults;
   }
 
-  /** Starts the process on what the disk holds. */
+  /** Starts the process from the state on disk. */
   public final void start() {
     Checks.invariant(process == null, "%s runs already", address);
     SimProcess started =
         new SimProcess(
             address,
-            new SimHost(network.scheduler, this::stoppedItself, clockRate),
+            new SimHost(network.scheduler, this::onFatalError, clockRate),
             Role.CLIENT,
             Role.ADMIN);
     process = started;
@@ -35,7 +35,7 @@ public abstract class SimNode {
     network.attach(started);
   }
 
-  /** Ends the process at once; what its disk had not made durable is gone. */
+  /** Kills the process, which loses all unsynced data. */
   public final void kill() {
     SimProcess ended = process;
     if (ended != null) {
@@ -50,32 +50,32 @@ public abstract class SimNode {
     return process != null;
   }
 
-  /** Whether it is up and does not stand still. */
-  public final boolean runs() {
+  /** Whether the process is up and not paused. */
+  public final boolean isRunning() {
     return process != null && !process.host().isPaused();
   }
 
-  /** Stops the process for a while. */
+  /** Pauses the process for the given time. */
   public final void pause(long nanos) {
     if (process != null) {
       process.host().pause(nanos);
     }
   }
 
-  /** Makes the process slower for a while. */
+  /** Slows the process down for the given time. */
   public final void slow(int factor, long nanos) {
     if (process != null) {
       process.host().slow(factor, nanos);
     }
   }
 
-  /** Builds the process's parts over its seams. */
+  /** Creates the process's components on the simulated host and network. */
   abstract void boot(SimProcess started);
 
-  /** Drops what was not durable. */
+  /** Discards all state that was not durable. */
   abstract void crash();
 
-  private void stoppedItself(String what, Throwable cause) {
+  private void onFatalError(String what, Throwable cause) {
     faults.fatal(address + ": " + what, cause);
   }
 

@@ -9,7 +9,7 @@ import io.oncefs.runtime.sim.SimHost;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One incarnation of a process: its host, its address, and what answers there. */
+/** One incarnation of a process, with its host, its address and the service that it runs. */
 final class SimProcess {
   private final String address;
   private final SimHost host;
@@ -29,7 +29,7 @@ final class SimProcess {
     return address;
   }
 
-  /** Who it is to the servers, so that every run checks the roles that requests declare. */
+  /** Returns its identity as a caller, so that every run checks the roles that requests require. */
   CallContext caller() {
     return caller;
   }
@@ -38,7 +38,10 @@ final class SimProcess {
     return host;
   }
 
-  /** Where messages arrive: in order, held up by a pause, dropped by death. */
+  /**
+   * Returns the event loop on which messages arrive in order. A pause delays them, and a kill drops
+   * them.
+   */
   EventLoop inbox() {
     return inbox;
   }

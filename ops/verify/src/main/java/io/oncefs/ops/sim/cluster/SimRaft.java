@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated log as Raft promises it, without Raft: one order of entries, a leader at a time,
- * entries of a deposed leader logged or lost as the seed decides.
+ * Models Raft's guarantees without running Raft: one order of entries, and one leader at a time.
+ * The seed decides whether a deposed leader's entries are logged or lost.
  */
 public final class SimRaft {
   private static final long ELECTION_NANOS_MIN = 300_000_000;
@@ -38,14 +38,17 @@ public final class SimRaft {
   private long term;
   private boolean electing;
 
-  /** Chance that a leader does not hear what became of its command, which may be logged later. */
-  public double losesAnswers;
+  /**
+   * The probability that a leader does not learn the outcome of a command, which may still be
+   * logged later.
+   */
+  public double lostReplyRate;
 
-  /** Is shown each command and its outcome, when the first master applies it. */
+  /** Receives each command and its outcome when the first master applies it. */
   public BiConsumer<Command, Outcome> observer = (command, outcome) -> {};
 
   private int seen;
-  final CoverageObserver watch;
+  final CoverageObserver coverage;
   private final ReplicaOracle oracle;
 
   /** One logged command. */
@@ -55,7 +58,7 @@ public final class SimRaft {
     this.oracle = oracle;
     this.scheduler = scheduler;
     this.voters = voters;
-    this.watch = new CoverageObserver(() -> leader != null);
+    this.coverage = new CoverageObserver(() -> leader != null);
   }
 
   void join(SimCommandLog node) {
@@ -65,7 +68,7 @@ public final class SimRaft {
     electIfNeeded();
   }
 
-  /** The node is gone, or cannot reach the others. */
+  /** Removes a node that has died or cannot reach the others. */
   void leave(SimCommandLog node) {
     up.remove(node.id(), node);
     if (leader == node) {
@@ -73,7 +76,7 @@ public final class SimRaft {
     }
   }
 
-  /** Ends the leader's term; if it lives, it learns so a little later. */
+  /** Ends the leader's term. If it is alive, it learns that after a delay. */
   public void depose() {
     SimCommandLog deposed = leader;
     leader = null;
@@ -83,7 +86,7 @@ public final class SimRaft {
     electIfNeeded();
   }
 
-  /** The others notice that the leader stands still. */
+  /** Deposes the leader if it is paused, as an election timeout would. */
   public void deposeIfPaused() {
     if (leader != null && leader.isPaused()) {
       depose();
@@ -102,7 +105,7 @@ public final class SimRaft {
     return leader == node && term == inTerm && hasQuorum();
   }
 
-  List<NodeId> votersBut(NodeId one) {
+  List<NodeId> otherVoters(NodeId one) {
     return known.stream().filter(each -> !each.equals(one)).toList();
   }
 
@@ -118,7 +121,7 @@ public final class SimRaft {
     return entries.get(index);
   }
 
-  /** A majority holds the command; its index. */
+  /** Commits a command, and returns its index. */
   int append(byte[] command) {
     Checks.invariant(hasQuorum(), "an entry needs a majority");
     entries.add(new Entry(term, Slice.of(command)));
@@ -126,19 +129,22 @@ public final class SimRaft {
     return entries.size() - 1;
   }
 
-  /** A node has applied an entry; the first that does shows what came of it. */
+  /**
+   * Records that a node has applied an entry. The first node to do so reports the outcome to the
+   * observers.
+   */
   void applied(int index, byte[] outcome) {
     if (index == seen) {
       seen++;
       LogEntry entry = EntryCodec.decode(entries.get(index).command().toBytes());
-      Outcome came = OutcomeCodec.decode(outcome);
-      watch.logged(entry, came);
+      Outcome decoded = OutcomeCodec.decode(outcome);
+      coverage.logged(entry, decoded);
       if (entry.command() instanceof Command.Seal seal
-          && came.result() instanceof Result.Decided decided
+          && decoded.result() instanceof Result.Decided decided
           && decided.first()) {
         oracle.logged(seal.chunk(), seal.at(), seal.valid());
       }
-      observer.accept(entry.command(), came);
+      observer.accept(entry.command(), decoded);
     }
   }
 

@@ -24,37 +24,36 @@ import org.jspecify.annotations.Nullable;
 
 /** A chunkserver and its disk. */
 public final class SimServer extends SimNode {
-  /** More than any run fills, so that the first chunks make a difference. */
-  private static final long ROOM = 256L << 20;
+  /** Larger than any run needs, but small enough that a few chunks affect placement. */
+  private static final long CAPACITY_BYTES = 256L << 20;
 
-  /** A part of that from which on replicas are moved: a chunk or two. */
-  static final double UNEVEN = 0.0004;
+  /** The fraction of the capacity at which balancing starts, which is a chunk or two. */
+  static final double BALANCE_THRESHOLD = 0.0004;
 
   private static final long SECOND = 1_000_000_000L;
 
   /**
-   * Soon enough that runs see it; later than the last copy of a record without a name can come,
-   * which is {@code SimWriter#NAMELESS} and then as late as the network ever is, on a clock that
-   * goes twice as fast.
+   * Short enough for writers to expire within a run. It is longer than a random-id writer's
+   * delivery timeout plus the longest network delay, even on a clock that runs twice as fast.
    */
-  private static final WriterExpiry FORGETTING =
+  private static final WriterExpiry WRITER_EXPIRY =
       new WriterExpiry(70 * SECOND, 90 * SECOND, SECOND / 10);
 
-  /** So small that a table of two writers is a large one. */
+  /** Small enough that a table of two writers counts as large. */
   public static final WriterTableLimits TABLES =
       new WriterTableLimits(64L << 10, 600, 100, SECOND / 2, SECOND, 20 * SECOND);
 
-  /** Soon, and to writers that are as slow as simulated ones. */
-  private static final DirectWriteSettings TURNS = new DirectWriteSettings(1, 5_000_000);
+  /** Grants direct writes early, and for long enough to suit the simulated latencies. */
+  private static final DirectWriteSettings DIRECT_WRITES = new DirectWriteSettings(1, 5_000_000);
 
-  /** Often enough that what nobody reads is found before the run ends. */
+  /** Frequent enough to find unread damage before the run ends. */
   private static final ScrubSettings SCRUB = new ScrubSettings(64L << 20, 20 * SECOND);
 
   private final SimCluster cluster;
   private final FaultHandler faults;
   private MemoryDisk disk;
   private StoreId id;
-  private final Set<ChunkId> damaged = new HashSet<>();
+  private final Set<ChunkId> withLostBatches = new HashSet<>();
   private @Nullable ChunkStore store;
   private @Nullable SharedWriterTableBudget tables;
   private long tableMemoryTaken;
@@ -65,7 +64,7 @@ public final class SimServer extends SimNode {
     this.faults = faults;
     this.id = id;
     this.disk = new MemoryDisk(SimCluster.ID, id);
-    disk.setCapacity(ROOM);
+    disk.setCapacity(CAPACITY_BYTES);
   }
 
   public StoreId id() {
@@ -78,7 +77,7 @@ public final class SimServer extends SimNode {
     return open;
   }
 
-  /** What is open on its disk. */
+  /** Returns the open replicas on its disk. */
   public List<StoredReplica> openReplicas() {
     List<StoredReplica> open = new ArrayList<>();
     try {
@@ -90,55 +89,55 @@ public final class SimServer extends SimNode {
                 }
               });
     } catch (StoreException unreadable) {
-      Checks.invariant(false, "a disk in memory can be read: %s", unreadable);
+      Checks.invariant(false, "an in-memory disk failed to read: %s", unreadable);
     }
     return open;
   }
 
-  /** Whether its disk holds the chunk, sealed. */
+  /** Whether its disk holds a sealed replica of the chunk. */
   public boolean isSealed(ChunkId chunk) {
     StoredReplica replica = replica(chunk);
     return replica != null && replica.phase() == StoredReplica.Phase.SEALED;
   }
 
-  /** What its disk holds of the chunk; null if that is nothing. */
+  /** Returns its replica of the chunk, or null. */
   public @Nullable StoredReplica replica(ChunkId chunk) {
     try {
       return store().replica(chunk);
     } catch (StoreException unreadable) {
-      throw new IllegalStateException("a disk in memory can be read", unreadable);
+      throw new IllegalStateException("an in-memory disk failed to read", unreadable);
     }
   }
 
-  public void diskIsFull() {
+  public void fillDisk() {
     disk.setCapacity(0);
   }
 
-  public void diskHasRoom() {
-    disk.setCapacity(ROOM);
+  public void freeDisk() {
+    disk.setCapacity(CAPACITY_BYTES);
   }
 
-  /** The machine is down; it comes back with an empty disk, which makes it another store. */
+  /** Gives a stopped server an empty disk, which makes it a new store. */
   public void replaceDisk(StoreId freshId) {
     Checks.invariant(!isUp(), "%s runs on the disk that is to be replaced", address);
     id = freshId;
     disk = new MemoryDisk(SimCluster.ID, freshId);
-    disk.setCapacity(ROOM);
+    disk.setCapacity(CAPACITY_BYTES);
   }
 
-  /** The machine is down; its replica of the chunk forgets everything from that LSN on. */
+  /** Removes the batches from this LSN onwards from a stopped server's replica. */
   public void loseBatches(ChunkId chunk, long fromLsn) {
     Checks.invariant(!isUp(), "%s runs on the disk that is to be damaged", address);
     disk.loseBatches(chunk, fromLsn);
-    damaged.add(chunk);
+    withLostBatches.add(chunk);
   }
 
-  /** One byte of the replica does not read any more. */
+  /** Corrupts one byte of a replica. */
   public void damage(ChunkId chunk, long offset) {
     disk.damage(chunk, offset);
   }
 
-  /** Takes so much of the memory for writer tables. */
+  /** Uses up this much of the memory for writer tables. */
   public void takeTableMemory(long bytes) {
     SharedWriterTableBudget running = tables;
     Checks.invariant(running != null, "%s is not running", address);
@@ -146,8 +145,8 @@ public final class SimServer extends SimNode {
     tableMemoryTaken += bytes;
   }
 
-  /** Gives all of it back that was taken since the server started. */
-  public void giveTableMemoryBack() {
+  /** Releases all memory that {@link #takeTableMemory} took since the server started. */
+  public void releaseTableMemory() {
     SharedWriterTableBudget running = tables;
     if (running != null) {
       running.add(-tableMemoryTaken);
@@ -155,22 +154,25 @@ public final class SimServer extends SimNode {
     }
   }
 
-  /** Replicas with bytes that do not read. */
-  public Set<ChunkId> rotten() {
+  /** Returns the replicas with corrupt bytes. */
+  public Set<ChunkId> corruptReplicas() {
     return disk.damaged();
   }
 
-  /** Whether this disk has lost batches of the chunk, which nobody may blame the protocol for. */
-  public boolean hasDamaged(ChunkId chunk) {
-    return damaged.contains(chunk);
+  /**
+   * Whether a fault removed batches of the chunk from this disk, in which case the checks excuse
+   * the replica.
+   */
+  public boolean hasLostBatches(ChunkId chunk) {
+    return withLostBatches.contains(chunk);
   }
 
   @Override
   void boot(SimProcess started) {
     ChunkStore opened =
-        new WatchedStore(disk.open(), cluster.oracle, cluster.promises, cluster.watch());
+        new WatchedStore(disk.open(), cluster.oracle, cluster.durabilityOracle, cluster.coverage());
     store = opened;
-    cluster.watch().started(opened.store(), opened.generation());
+    cluster.coverage().started(opened.store(), opened.generation());
     SimCommitter committer = new SimCommitter(network.scheduler, started.host(), opened);
     ChunkNode node =
         new ChunkNode(
@@ -181,7 +183,7 @@ public final class SimServer extends SimNode {
             shard -> committer,
             settings(),
             EngineMeter.NONE,
-            why -> faults.fatal(address + " was refused", new IllegalStateException(why)));
+            reason -> faults.fatal(address + " was refused", new IllegalStateException(reason)));
     tables = node.tables();
     tableMemoryTaken = 0;
     started.serve(node);
@@ -189,11 +191,15 @@ public final class SimServer extends SimNode {
   }
 
   private NodeSettings settings() {
-    NodeSettings usual = NodeSettings.of(cluster.masterAddresses, address);
-    NodeSettings forgetful =
-        usual.withCore(
-            usual.core().withWriterExpiry(FORGETTING).withTables(TABLES).withDirectWrites(TURNS));
-    return cluster.disksRot ? forgetful.withScrub(SCRUB) : forgetful;
+    NodeSettings defaults = NodeSettings.of(cluster.masterAddresses, address);
+    NodeSettings tuned =
+        defaults.withCore(
+            defaults
+                .core()
+                .withWriterExpiry(WRITER_EXPIRY)
+                .withTables(TABLES)
+                .withDirectWrites(DIRECT_WRITES));
+    return cluster.disksCorrupt ? tuned.withScrub(SCRUB) : tuned;
   }
 
   @Override

@@ -28,19 +28,22 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A store whose every durable unit the oracle and the watch see. */
+/** Wraps a store, and reports each durable unit to the oracles and the coverage observer. */
 final class WatchedStore implements ChunkStore {
   private final ChunkStore store;
   private final ReplicaOracle oracle;
-  private final DurabilityOracle promises;
-  private final CoverageObserver watch;
+  private final DurabilityOracle durabilityOracle;
+  private final CoverageObserver coverage;
 
   WatchedStore(
-      ChunkStore store, ReplicaOracle oracle, DurabilityOracle promises, CoverageObserver watch) {
+      ChunkStore store,
+      ReplicaOracle oracle,
+      DurabilityOracle durabilityOracle,
+      CoverageObserver coverage) {
     this.store = store;
     this.oracle = oracle;
-    this.promises = promises;
-    this.watch = watch;
+    this.durabilityOracle = durabilityOracle;
+    this.coverage = coverage;
   }
 
   @Override
@@ -55,22 +58,23 @@ final class WatchedStore implements ChunkStore {
     try {
       store.commit(unit);
     } catch (StoreFull full) {
-      watch.sightings().saw(CoverageProbe.UNIT_FOUND_NO_SPACE);
+      coverage.counts().hit(CoverageProbe.UNIT_FOUND_NO_SPACE);
       throw full;
     }
     for (int i = 0; i < before.size(); i++) {
       if (isRare(unit.changes().get(i))) {
         boolean isFull =
             unit.changes().get(i) instanceof Change.Fence && store.usage().freeBytes() == 0;
-        watch.stored(store.store(), unit.changes().get(i), before.get(i), isFull);
+        coverage.stored(store.store(), unit.changes().get(i), before.get(i), isFull);
       }
     }
     oracle.committed(store.store(), unit);
-    promises.committed(store.store(), unit);
+    durabilityOracle.committed(store.store(), unit);
   }
 
   /**
-   * A restart never resumes an open chunk (see ops/docs/protocol.md): it does not begin one either.
+   * Checks that a server never creates a replica for a chunk that was opened before its restart
+   * (see ops/docs/protocol.md).
    */
   private void checkOpenedForThisStart(ChunkDescription chunk) {
     Checks.invariant(
@@ -174,8 +178,8 @@ final class WatchedStore implements ChunkStore {
   }
 
   @Override
-  public void retire(String why) throws StoreFailed {
-    store.retire(why);
+  public void retire(String reason) throws StoreFailed {
+    store.retire(reason);
   }
 
   @Override

@@ -7,18 +7,18 @@ import java.util.Map;
 public final class CoverageCounts {
   private final Map<CoverageProbe, Long> counts = new EnumMap<>(CoverageProbe.class);
 
-  public void saw(CoverageProbe sighting) {
-    counts.merge(sighting, 1L, Long::sum);
+  public void hit(CoverageProbe probe) {
+    counts.merge(probe, 1L, Long::sum);
   }
 
-  void sawIf(boolean condition, CoverageProbe sighting) {
+  void hitIf(boolean condition, CoverageProbe probe) {
     if (condition) {
-      saw(sighting);
+      hit(probe);
     }
   }
 
-  /** Those that were made at all. */
-  public Map<CoverageProbe, Long> made() {
+  /** Returns the counts of the probes that were reached at least once. */
+  public Map<CoverageProbe, Long> hits() {
     return new EnumMap<>(counts);
   }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Observes a simulated cluster and counts its rare branches. */
 public final class CoverageObserver {
-  private final CoverageCounts sightings = new CoverageCounts();
-  private final ObservedCluster stories = new ObservedCluster();
+  private final CoverageCounts counts = new CoverageCounts();
+  private final ObservedCluster cluster = new ObservedCluster();
   private final WriterObserver writers;
   private final ReplicaObserver replicas;
   private final MasterObserver log;
@@ -29,66 +29,66 @@ public final class CoverageObserver {
    * @param hasLeader whether some master leads now
    */
   public CoverageObserver(BooleanSupplier hasLeader) {
-    this.writers = new WriterObserver(sightings, stories, hasLeader);
-    this.replicas = new ReplicaObserver(sightings, stories);
-    this.log = new MasterObserver(sightings, stories);
+    this.writers = new WriterObserver(counts, cluster, hasLeader);
+    this.replicas = new ReplicaObserver(counts, cluster);
+    this.log = new MasterObserver(counts, cluster);
   }
 
-  public CoverageCounts sightings() {
-    return sightings;
+  public CoverageCounts counts() {
+    return counts;
   }
 
   /**
-   * A request is about to be heard by a chunkserver.
+   * Observes a request that a chunkserver is about to handle.
    *
-   * @param sender is dead by now if {@code ofTheDead}
-   * @param store it is for
-   * @return what should hear the answer instead
+   * @param senderDead whether the sender has died since it sent the request
+   * @param store the store that the request is for
+   * @return the reply callback to use instead of {@code answer}
    */
-  public Consumer<ChunkReply> heard(
+  public Consumer<ChunkReply> onRequest(
       String sender,
-      boolean ofTheDead,
+      boolean senderDead,
       StoreId store,
       ChunkRequest request,
       Consumer<ChunkReply> answer) {
     if (request instanceof ReturnTurn turn) {
-      sightings.saw(turn.everywhere() ? CoverageProbe.TURN_NOT_TAKEN : CoverageProbe.TURN_BROKEN);
+      counts.hit(turn.everywhere() ? CoverageProbe.TURN_NOT_TAKEN : CoverageProbe.TURN_BROKEN);
     }
     if (request instanceof Append append) {
       return writers.append(store, append, answer);
     } else if (request instanceof OpenWriter open) {
       return writers.open(open, answer);
     }
-    return replicas.heard(sender, ofTheDead, store, request, answer);
+    return replicas.onRequest(sender, senderDead, store, request, answer);
   }
 
-  /** A fence will get no answer. */
+  /** Observes a fence that failed without a reply. */
   public void fenceUnanswered(ChunkId chunk, StoreId store) {
     replicas.fenceUnanswered(chunk, store);
   }
 
-  /** A request is about to be heard by a master. */
-  public void heard(String sender, MasterRequest request) {
-    log.heard(sender, request);
+  /** Observes a request that a master is about to handle. */
+  public void onRequest(String sender, MasterRequest request) {
+    log.onRequest(sender, request);
   }
 
-  /** An entry was applied for the first time. */
+  /** Observes the first application of a log entry. */
   public void logged(LogEntry entry, Outcome outcome) {
     log.logged(entry.command(), outcome.result());
   }
 
   /**
-   * A change is durable on a store.
+   * Observes a durable change.
    *
-   * @param before the replica before it
-   * @param full whether the disk has no room
+   * @param before the replica before the change
+   * @param full whether the disk is full
    */
   public void stored(StoreId store, Change change, @Nullable StoredReplica before, boolean full) {
     replicas.stored(store, change, before, full);
   }
 
-  /** A server begins a new life. */
+  /** Observes a server's start. */
   public void started(StoreId store, Generation generation) {
-    stories.started(store, generation);
+    cluster.started(store, generation);
   }
 }

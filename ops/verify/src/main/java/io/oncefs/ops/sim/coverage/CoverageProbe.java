@@ -6,7 +6,7 @@ package io.oncefs.ops.sim.coverage;
  * instrumentation.
  */
 public enum CoverageProbe {
-  CLEAN_SEAL("a full chunk was sealed where its primary said all replicas stand"),
+  CLEAN_SEAL("a full chunk was sealed at the position that its primary proposed"),
   CLEAN_SEAL_LOST("a primary wanted to seal its full chunk, and another decision was first"),
   TWO_COORDINATORS("two masters fenced one chunk before it was decided"),
   LATER_PROPOSAL("a second Seal was logged for a decided chunk and changed nothing"),
@@ -14,7 +14,7 @@ public enum CoverageProbe {
   SEAL_OF_NOTHING("a chunk was sealed at 0, and left the file"),
   SEAL_OF_TABLE_ONLY("a chunk was sealed with its writer table and no append"),
   ONE_VALID_COPY("a seal found a single valid replica"),
-  CUT_ABOVE_SEAL("a replica cut off what lay above its seal"),
+  CUT_ABOVE_SEAL("a replica truncated its data beyond the seal"),
   REPLICA_TOO_SHORT("a replica did not hold what was decided"),
   REPLICA_JOINED_LATER("a replica left out of the decision joined the valid ones"),
   LOST_SUFFIX_EXCLUDED("a fence answer lacked what others knew to be committed"),
@@ -24,17 +24,16 @@ public enum CoverageProbe {
   SEAL_FOR_LOST_PRIMARY("a client asked for a seal: the primary did not answer"),
   SEAL_FOR_RESTARTED_PRIMARY("a server asked for a seal of what was open when it restarted"),
   SEAL_FOR_UNSTARTED_TAIL("a primary asked for a seal: batch 0 was not committed in time"),
-  SEAL_OF_IDLE_CHUNK(
-      "a primary ended a chunk that was old, or in too much company: nobody appended"),
+  SEAL_OF_IDLE_CHUNK("a primary sealed an idle chunk because of its age or its many writers"),
   SEAL_FOR_EXPIRED_LEASE("the master sealed a chunk of a server it had lost"),
 
-  FENCE_OF_UNKNOWN_CHUNK("a replica stored a fence of a chunk it had never heard of"),
+  FENCE_OF_UNKNOWN_CHUNK("a replica stored a fence of an unknown chunk"),
   FENCE_WITHOUT_SPACE("a fence was stored on a full disk"),
-  UNIT_FOUND_NO_SPACE("a unit was refused for want of space"),
+  UNIT_FOUND_NO_SPACE("a unit was refused for lack of space"),
   BATCH_ZERO_MET_FENCE("batch 0 came to a replica that was fenced at 0"),
   PREPARE_MET_FENCE("a later prepare came to a fenced replica"),
   PREPARE_OUT_OF_ORDER("a prepare came at another position than the replica's"),
-  PREPARE_OF_THE_DEAD("a prepare came whose sender had ended before"),
+  PREPARE_OF_THE_DEAD("a prepare arrived after its sender had died"),
   RESTARTED_REPLICA_REFUSED("a prepare came to a replica that had restarted since the opening"),
   UNREGISTERED_START("a server refused because its start was not registered yet"),
   OTHER_STORE_AT_ADDRESS("a message for a store found another one at its address"),
@@ -42,50 +41,50 @@ public enum CoverageProbe {
   BATCH_ZERO_AGAIN("batch 0 was offered to a replica a second time"),
   TABLE_FETCHED_AGAIN("a second tail fetched the writer table of one predecessor"),
   TABLE_OVER_EMPTY_CHUNK("a tail inherited over a chunk that had left the file"),
-  CLIENT_BEFORE_ORDER("a server asked the master what a chunk is that a client came for"),
+  CLIENT_BEFORE_ORDER("a client reached a server before the order to open its chunk"),
   FENCED_PRIMARY_COMMITTED("a fenced primary acknowledged, from votes already cast"),
   ACKNOWLEDGED_AFTER_SEAL("an append was acknowledged after its chunk's seal was decided"),
   ACKNOWLEDGED_WITHOUT_LEADER("an append was acknowledged while no master led"),
   FULL_CHUNK_WITHOUT_LEADER("an append went beyond a chunk's capacity while no master led"),
 
-  TURN_TAKEN("a writer sent its append to all replicas itself"),
-  TURN_NOT_TAKEN("a writer that might have done so returned the turn"),
-  TURN_BROKEN("a writer did so, and not all of them voted for it"),
-  TURN_REFUSED("a writer did so, and the primary had closed the chunk"),
+  TURN_TAKEN("a writer made a direct write"),
+  TURN_NOT_TAKEN("a writer returned an unused turn"),
+  TURN_BROKEN("a direct write did not get all votes"),
+  TURN_REFUSED("a direct write found that the primary had closed the chunk"),
 
-  DUPLICATE("an append came again and got its place"),
-  DUPLICATE_PARKED("an append came again while its original was under way, and waited"),
-  DUPLICATE_FROM_PREDECESSOR("an append came again to a later chunk and got its place"),
-  UNHEARD_RECORD_KEPT("a record that nobody was told of was kept by a seal, and found again"),
-  OLDER_THAN_ROW("an append came again that its writer's row had forgotten"),
+  DUPLICATE("a duplicate append got its offset"),
+  DUPLICATE_PARKED("a duplicate append waited for its original in flight"),
+  DUPLICATE_FROM_PREDECESSOR("a duplicate append to a later chunk got its offset"),
+  UNHEARD_RECORD_KEPT("a seal kept an unacknowledged record, and a retry found it"),
+  OLDER_THAN_ROW("a duplicate append was older than its writer's row"),
   RECORD_FOUND_BEHIND("a record was found by following the chunks back"),
   PRECONDITION_REFUSED("an append's condition did not hold"),
   PRECONDITION_REFUSED_AGAIN("the same refusal was given again"),
-  OUT_OF_SEQUENCE("a writer was told that its append does not follow"),
+  OUT_OF_SEQUENCE("an append was out of sequence"),
   WRITER_FENCED("an older incarnation of a writer was refused"),
-  WRITER_CAME_BACK("a named writer went on behind what it had appended in an earlier life"),
+  WRITER_CAME_BACK("a named writer continued after the appends of an earlier epoch"),
   OPEN_NOT_GRANTED("a writer was opened by two, and one saw the other's epoch"),
   OPEN_REPEATED("the holder of an epoch opened again and got the same answer"),
   STALE_PRIMARY_SAID_NO("a primary refused a writer while its chunk was being sealed, or later"),
   STALE_NO_WAS_ASKED_AGAIN("the writer went to a later chunk and asked again"),
   RESOLVED_TO_PLACE("resolve found the append"),
-  RESOLVED_TO_NEVER("resolve found that the append never was, and never will be"),
-  RESOLVED_AMONG_OTHERS("resolve had its answer while appends of the same writer were under way"),
-  RESOLVE_REFUSED("resolve was asked for an append that was still under way at the same client"),
+  RESOLVED_TO_NEVER("resolve found that the append is never written"),
+  RESOLVED_AMONG_OTHERS("resolve had its answer while appends of the same writer were in flight"),
+  RESOLVE_REFUSED("resolve was asked for an append that was still in flight at the same client"),
   FOUND_IN_TRASH("an append whose file was in the trash was found to be on record there"),
   NOT_IN_TRASH("an append whose file was in the trash was found not to be there, for good"),
 
-  DAMAGE_MET_BY_READ("a read came to bytes that had gone bad, and was refused"),
+  DAMAGE_MET_BY_READ("a read of corrupt bytes was refused"),
   DAMAGE_REPORTED("a server told the master that a replica of its own is damaged"),
 
   CLAIM("a leader answered a read and left the proof to the reader's witnesses"),
-  STALE_CLAIM("one did so that knew nothing of a later leader, and of what that had logged"),
+  STALE_CLAIM("a deposed leader did so without its successor's entries"),
   DEPOSED_LEADERS_COMMAND_LOGGED("a command of a leader deposed meanwhile was logged"),
   DEPOSED_LEADERS_COMMAND_LOST("a command of a leader deposed meanwhile was not logged"),
-  SERVER_EMPTIED("nothing depended any more on a server that was told to leave"),
-  SERVER_RESTED("a server was given a rest"),
-  STORE_FORGOTTEN("a lost disk was said never to come back"),
-  COPIED_FROM_LEAVING("a copy was ordered while a server was to be emptied"),
+  SERVER_EMPTIED("a server was decommissioned"),
+  SERVER_RESTED("a server entered maintenance"),
+  STORE_FORGOTTEN("a lost disk was forgotten"),
+  COPIED_FROM_LEAVING("a copy was ordered while a server was being decommissioned"),
   NEW_SERVER("a server joined while the cluster ran"),
   SERVER_WITHOUT_ITS_DISK("a server lost its disk and came back as another store"),
 
@@ -114,10 +113,10 @@ public enum CoverageProbe {
   TRANSFER_OUT_OF_ORDER("a commit was refused because an earlier sequence was prepared"),
   ABORT_TOO_LATE("an abort found its transaction committed");
 
-  private final String what;
+  private final String description;
 
-  CoverageProbe(String what) {
-    this.what = what;
+  CoverageProbe(String description) {
+    this.description = description;
   }
 
   /** Returns whether only the workload that edits files can reach it. */
@@ -130,8 +129,8 @@ public enum CoverageProbe {
     return compareTo(TRANSFER_DUPLICATE) >= 0;
   }
 
-  /** What was seen, as a clause. */
-  public String what() {
-    return what;
+  /** Returns the description for reports. */
+  public String description() {
+    return description;
   }
 }

@@ -20,62 +20,65 @@ import java.util.Set;
 
 /** Observes the masters' requests and log entries. */
 final class MasterObserver {
-  private final CoverageCounts sightings;
-  private final ObservedCluster stories;
+  private final CoverageCounts counts;
+  private final ObservedCluster cluster;
 
-  /** The last chunk of each file that was opened, in it or not any more. */
+  /** The last chunk that was opened for each file, even if it has since left the file. */
   private final Map<FileId, ChunkId> opened = new HashMap<>();
 
-  /** Servers that are to be emptied and are not said to be empty yet. */
+  /** The servers that are being decommissioned. */
   private final Set<StoreId> leaving = new HashSet<>();
 
-  MasterObserver(CoverageCounts sightings, ObservedCluster stories) {
-    this.sightings = sightings;
-    this.stories = stories;
+  MasterObserver(CoverageCounts counts, ObservedCluster cluster) {
+    this.counts = counts;
+    this.cluster = cluster;
   }
 
-  void heard(String sender, MasterRequest request) {
+  void onRequest(String sender, MasterRequest request) {
     if (request instanceof SealChunk seal) {
-      asked(seal);
+      onSealRequest(seal);
     } else if (request instanceof ReportDamage) {
-      sightings.saw(CoverageProbe.DAMAGE_REPORTED);
+      counts.hit(CoverageProbe.DAMAGE_REPORTED);
     } else if (request instanceof DescribeChunk describe && !sender.startsWith("client")) {
-      sightings.sawIf(
-          stories.of(describe.chunk()).fencedAt.isEmpty()
-              && stories.of(describe.chunk()).offeredBatchZero.isEmpty(),
+      counts.hitIf(
+          cluster.of(describe.chunk()).fencedAt.isEmpty()
+              && cluster.of(describe.chunk()).offeredBatchZero.isEmpty(),
           CoverageProbe.CLIENT_BEFORE_ORDER);
     }
   }
 
-  private void asked(SealChunk seal) {
+  private void onSealRequest(SealChunk seal) {
     CleanSeal clean = seal.clean();
     if (clean != null) {
-      ObservedChunk story = stories.of(seal.chunk());
-      story.cleanAt = clean.at();
-      lookForLostCleanSeal(story);
-      // The primary of a full chunk always wants the next one.
-      sightings.sawIf(!seal.wantTail(), CoverageProbe.SEAL_OF_IDLE_CHUNK);
+      ObservedChunk observed = cluster.of(seal.chunk());
+      observed.cleanAt = clean.at();
+      detectLostCleanSeal(observed);
+      // The primary of a full chunk always asks for the next one.
+      counts.hitIf(!seal.wantTail(), CoverageProbe.SEAL_OF_IDLE_CHUNK);
     }
     switch (seal.reason()) {
-      case REPLICA_BROKEN -> sightings.saw(CoverageProbe.SEAL_FOR_BROKEN_REPLICA);
-      case REPLICA_SILENT -> sightings.saw(CoverageProbe.SEAL_FOR_SILENT_REPLICA);
-      case PRIMARY_UNREACHABLE -> sightings.saw(CoverageProbe.SEAL_FOR_LOST_PRIMARY);
-      case PRIMARY_RESTARTED -> sightings.saw(CoverageProbe.SEAL_FOR_RESTARTED_PRIMARY);
-      case TAIL_NOT_STARTED -> sightings.saw(CoverageProbe.SEAL_FOR_UNSTARTED_TAIL);
+      case REPLICA_BROKEN -> counts.hit(CoverageProbe.SEAL_FOR_BROKEN_REPLICA);
+      case REPLICA_SILENT -> counts.hit(CoverageProbe.SEAL_FOR_SILENT_REPLICA);
+      case PRIMARY_UNREACHABLE -> counts.hit(CoverageProbe.SEAL_FOR_LOST_PRIMARY);
+      case PRIMARY_RESTARTED -> counts.hit(CoverageProbe.SEAL_FOR_RESTARTED_PRIMARY);
+      case TAIL_NOT_STARTED -> counts.hit(CoverageProbe.SEAL_FOR_UNSTARTED_TAIL);
       default -> {
-        // Not rare, or the master's own.
+        // The other reasons are common, or come from the master itself.
       }
     }
   }
 
-  /** Once the primary has asked and the log has decided, in whatever order. */
-  private void lookForLostCleanSeal(ObservedChunk story) {
-    Position wanted = story.cleanAt;
-    Position at = story.decidedAt;
-    ChunkDescription chunk = story.description;
-    if (wanted != null && at != null && chunk != null && !story.cleanLost) {
-      story.cleanLost = !at.equals(wanted) || story.valid.size() < chunk.replicas().size();
-      sightings.sawIf(story.cleanLost, CoverageProbe.CLEAN_SEAL_LOST);
+  /**
+   * Detects a clean seal that lost to another decision. The request and the decision may arrive in
+   * either order.
+   */
+  private void detectLostCleanSeal(ObservedChunk observed) {
+    Position wanted = observed.cleanAt;
+    Position at = observed.decidedAt;
+    ChunkDescription chunk = observed.description;
+    if (wanted != null && at != null && chunk != null && !observed.cleanLost) {
+      observed.cleanLost = !at.equals(wanted) || observed.valid.size() < chunk.replicas().size();
+      counts.hitIf(observed.cleanLost, CoverageProbe.CLEAN_SEAL_LOST);
     }
   }
 
@@ -91,7 +94,7 @@ final class MasterObserver {
         && changed.rows() > 0) {
       assigned(assign);
     } else if (command instanceof Command.PlanCopies) {
-      sightings.sawIf(!leaving.isEmpty(), CoverageProbe.COPIED_FROM_LEAVING);
+      counts.hitIf(!leaving.isEmpty(), CoverageProbe.COPIED_FROM_LEAVING);
     }
   }
 
@@ -99,41 +102,42 @@ final class MasterObserver {
     leaving.remove(assign.store());
     switch (assign.adminState()) {
       case IN_SERVICE -> {
-        // Where everything begins.
+        // This is the initial state.
       }
-      case MAINTENANCE -> sightings.saw(CoverageProbe.SERVER_RESTED);
+      case MAINTENANCE -> counts.hit(CoverageProbe.SERVER_RESTED);
       case LEAVING -> leaving.add(assign.store());
-      case LEFT -> sightings.saw(CoverageProbe.SERVER_EMPTIED);
-      case FORGOTTEN -> sightings.saw(CoverageProbe.STORE_FORGOTTEN);
+      case LEFT -> counts.hit(CoverageProbe.SERVER_EMPTIED);
+      case FORGOTTEN -> counts.hit(CoverageProbe.STORE_FORGOTTEN);
     }
   }
 
   private void opened(ChunkDescription chunk) {
-    stories.of(chunk.chunk()).description = chunk;
+    cluster.of(chunk.chunk()).description = chunk;
     ChunkId before = opened.put(chunk.file(), chunk.chunk());
     if (before != null) {
-      Position at = stories.of(before).decidedAt;
-      sightings.sawIf(
+      Position at = cluster.of(before).decidedAt;
+      counts.hitIf(
           at != null && at.lsn() == 0 && chunk.predecessor() != null,
           CoverageProbe.TABLE_OVER_EMPTY_CHUNK);
     }
   }
 
   private void sealed(Command.Seal seal, Result.Decided decided) {
-    ObservedChunk story = stories.of(seal.chunk());
+    ObservedChunk observed = cluster.of(seal.chunk());
     if (decided.first()) {
-      story.decidedAt = seal.at();
-      story.valid = seal.valid();
-      sightings.sawIf(seal.at().lsn() == 0, CoverageProbe.SEAL_OF_NOTHING);
-      sightings.sawIf(seal.at().lsn() == 1, CoverageProbe.SEAL_OF_TABLE_ONLY);
-      sightings.sawIf(seal.valid().size() == 1, CoverageProbe.ONE_VALID_COPY);
-      sightings.sawIf(seal.at().equals(story.cleanAt), CoverageProbe.CLEAN_SEAL);
-      lookForLostCleanSeal(story);
+      observed.decidedAt = seal.at();
+      observed.valid = seal.valid();
+      counts.hitIf(seal.at().lsn() == 0, CoverageProbe.SEAL_OF_NOTHING);
+      counts.hitIf(seal.at().lsn() == 1, CoverageProbe.SEAL_OF_TABLE_ONLY);
+      counts.hitIf(seal.valid().size() == 1, CoverageProbe.ONE_VALID_COPY);
+      counts.hitIf(seal.at().equals(observed.cleanAt), CoverageProbe.CLEAN_SEAL);
+      detectLostCleanSeal(observed);
     } else {
       Set<Object> valid = new HashSet<>(seal.valid());
-      boolean same = seal.at().equals(story.decidedAt) && valid.equals(Set.copyOf(story.valid));
-      sightings.saw(CoverageProbe.LATER_PROPOSAL);
-      sightings.sawIf(!same, CoverageProbe.OTHER_PROPOSAL);
+      boolean same =
+          seal.at().equals(observed.decidedAt) && valid.equals(Set.copyOf(observed.valid));
+      counts.hit(CoverageProbe.LATER_PROPOSAL);
+      counts.hitIf(!same, CoverageProbe.OTHER_PROPOSAL);
     }
     Result.Tail tail = decided.nextTail();
     if (tail != null && tail.opened()) {
@@ -142,13 +146,13 @@ final class MasterObserver {
   }
 
   private void confirmed(SealConfirmation confirmation) {
-    ObservedChunk story = stories.of(confirmation.chunk());
-    Position at = story.decidedAt;
-    sightings.sawIf(
+    ObservedChunk observed = cluster.of(confirmation.chunk());
+    Position at = observed.decidedAt;
+    counts.hitIf(
         confirmation.matches()
             && at != null
             && at.lsn() > 0
-            && !story.valid.contains(confirmation.store()),
+            && !observed.valid.contains(confirmation.store()),
         CoverageProbe.REPLICA_JOINED_LATER);
   }
 }

@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
 
 /** What the observer has seen of one chunk. */
 final class ObservedChunk {
-  /** As it was logged. */
+  /** The logged description. */
   @Nullable ChunkDescription description;
 
-  /** Where the log says it ends; null while it is open. */
+  /** The logged end, or null while the chunk is open. */
   @Nullable Position decidedAt;
 
   List<StoreId> valid = List.of();
 
-  /** What its primary proposed when it was full. */
+  /** The end that its primary proposed in a clean seal. */
   @Nullable Position cleanAt;
 
-  /** Whether it came too late with that. */
+  /** Whether another decision came before that proposal. */
   boolean cleanLost;
 
-  /** Addresses of masters that have fenced it. */
+  /** The addresses of the masters that have fenced it. */
   final Set<String> coordinators = new HashSet<>();
 
   final Set<StoreId> fencedAt = new HashSet<>();
@@ -40,13 +40,13 @@ final class ObservedChunk {
   final Map<StoreId, ChunkReply.Fenced> answers = new HashMap<>();
   final Set<StoreId> offeredBatchZero = new HashSet<>();
 
-  /** Chunks whose primaries have asked for this one's writer table. */
-  final Set<String> tableAsked = new HashSet<>();
+  /** The addresses of the primaries that have fetched its writer table. */
+  final Set<String> tableFetchers = new HashSet<>();
 
-  /** Appends the primary has heard and not answered. */
-  final Map<AppendKey, Integer> underWay = new HashMap<>();
+  /** The appends that the primary has received and not answered. */
+  final Map<AppendKey, Integer> inFlight = new HashMap<>();
 
-  /** One append of one writer. */
+  /** Identifies one append of one writer. */
   record AppendKey(@Nullable FileId file, WriterId writer, long sequence) {}
 
   AppendKey key(WriterId writer, long sequence) {
@@ -54,13 +54,13 @@ final class ObservedChunk {
     return new AppendKey(known == null ? null : known.file(), writer, sequence);
   }
 
-  /** File offset of its first byte. */
+  /** Returns the file offset of its first byte. */
   long start() {
     ChunkDescription known = description;
     return known == null ? 0 : known.start();
   }
 
-  /** File offset where it should end. */
+  /** Returns the file offset at which it is full. */
   long fullAt() {
     ChunkDescription known = description;
     return known == null ? Long.MAX_VALUE : known.start() + known.capacity();
@@ -71,7 +71,10 @@ final class ObservedChunk {
     return known == null ? new ChunkId(0) : known.chunk();
   }
 
-  /** The generation of a replica's server when the chunk was opened; null if it holds none. */
+  /**
+   * Returns a replica's generation when the chunk was opened, or null if the store is not a
+   * replica.
+   */
   @Nullable Generation openedUnder(StoreId store) {
     ChunkDescription known = description;
     if (known != null) {

@@ -20,9 +20,9 @@ final class ObservedCluster {
     generations.put(store, generation);
   }
 
-  /** Whether the server has started again since the chunk was opened on it. */
-  boolean hasRestarted(ObservedChunk story, StoreId store) {
-    Generation opened = story.openedUnder(store);
+  /** Whether the server has restarted since the chunk was opened on it. */
+  boolean hasRestarted(ObservedChunk observed, StoreId store) {
+    Generation opened = observed.openedUnder(store);
     Generation now = generations.get(store);
     return opened != null && now != null && opened.compareTo(now) < 0;
   }

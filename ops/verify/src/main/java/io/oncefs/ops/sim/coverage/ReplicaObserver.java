@@ -21,92 +21,93 @@ import org.jspecify.annotations.Nullable;
 
 /** Observes the replicas' requests, replies and writes. */
 final class ReplicaObserver {
-  private final CoverageCounts sightings;
-  private final ObservedCluster stories;
+  private final CoverageCounts counts;
+  private final ObservedCluster cluster;
 
-  ReplicaObserver(CoverageCounts sightings, ObservedCluster stories) {
-    this.sightings = sightings;
-    this.stories = stories;
+  ReplicaObserver(CoverageCounts counts, ObservedCluster cluster) {
+    this.counts = counts;
+    this.cluster = cluster;
   }
 
-  Consumer<ChunkReply> heard(
+  Consumer<ChunkReply> onRequest(
       String sender,
-      boolean ofTheDead,
+      boolean senderDead,
       StoreId store,
       ChunkRequest request,
       Consumer<ChunkReply> answer) {
-    ObservedChunk story = stories.of(request.chunk());
+    ObservedChunk observed = cluster.of(request.chunk());
     if (request instanceof Fence) {
-      story.coordinators.add(sender);
-      sightings.sawIf(
-          story.decidedAt == null && story.coordinators.size() > 1, CoverageProbe.TWO_COORDINATORS);
+      observed.coordinators.add(sender);
+      counts.hitIf(
+          observed.decidedAt == null && observed.coordinators.size() > 1,
+          CoverageProbe.TWO_COORDINATORS);
     } else if (request instanceof FetchWriters) {
-      story.tableAsked.add(sender);
-      sightings.sawIf(story.tableAsked.size() > 1, CoverageProbe.TABLE_FETCHED_AGAIN);
+      observed.tableFetchers.add(sender);
+      counts.hitIf(observed.tableFetchers.size() > 1, CoverageProbe.TABLE_FETCHED_AGAIN);
     } else if (request instanceof Prepare prepare) {
-      sightings.sawIf(ofTheDead, CoverageProbe.PREPARE_OF_THE_DEAD);
-      sightings.sawIf(
-          prepare.content() instanceof FirstBatch && !story.offeredBatchZero.add(store),
+      counts.hitIf(senderDead, CoverageProbe.PREPARE_OF_THE_DEAD);
+      counts.hitIf(
+          prepare.content() instanceof FirstBatch && !observed.offeredBatchZero.add(store),
           CoverageProbe.BATCH_ZERO_AGAIN);
     }
     return reply -> {
-      answered(store, story, request, reply);
+      answered(store, observed, request, reply);
       answer.accept(reply);
     };
   }
 
   private void answered(
-      StoreId store, ObservedChunk story, ChunkRequest request, ChunkReply reply) {
+      StoreId store, ObservedChunk observed, ChunkRequest request, ChunkReply reply) {
     if (reply instanceof Fenced fenced) {
-      story.answers.put(store, fenced);
-      lookForLostSuffix(story);
+      observed.answers.put(store, fenced);
+      detectLostSuffix(observed);
     } else if (reply instanceof ChunkReply.FoundRecords found) {
-      sightings.sawIf(!found.results().isEmpty(), CoverageProbe.RECORD_FOUND_BEHIND);
+      counts.hitIf(!found.results().isEmpty(), CoverageProbe.RECORD_FOUND_BEHIND);
     } else if (reply instanceof Refused refused) {
-      refused(store, story, request, refused.code());
+      refused(store, observed, request, refused.code());
     }
   }
 
-  private void refused(StoreId store, ObservedChunk story, ChunkRequest request, Code code) {
+  private void refused(StoreId store, ObservedChunk observed, ChunkRequest request, Code code) {
     if (request instanceof Prepare prepare) {
       if (code == Code.FENCED) {
         boolean first = prepare.content() instanceof FirstBatch;
-        sightings.saw(first ? CoverageProbe.BATCH_ZERO_MET_FENCE : CoverageProbe.PREPARE_MET_FENCE);
-        sightings.sawIf(
-            stories.hasRestarted(story, store), CoverageProbe.RESTARTED_REPLICA_REFUSED);
+        counts.hit(first ? CoverageProbe.BATCH_ZERO_MET_FENCE : CoverageProbe.PREPARE_MET_FENCE);
+        counts.hitIf(
+            cluster.hasRestarted(observed, store), CoverageProbe.RESTARTED_REPLICA_REFUSED);
       }
-      sightings.sawIf(code == Code.UNEXPECTED_LSN, CoverageProbe.PREPARE_OUT_OF_ORDER);
+      counts.hitIf(code == Code.UNEXPECTED_LSN, CoverageProbe.PREPARE_OUT_OF_ORDER);
     }
-    sightings.sawIf(
-        code == Code.CORRUPT && request instanceof Read, CoverageProbe.DAMAGE_MET_BY_READ);
-    sightings.sawIf(code == Code.NOT_REGISTERED, CoverageProbe.UNREGISTERED_START);
-    sightings.sawIf(code == Code.WRONG_STORE, CoverageProbe.OTHER_STORE_AT_ADDRESS);
-    sightings.sawIf(
+    counts.hitIf(code == Code.CORRUPT && request instanceof Read, CoverageProbe.DAMAGE_MET_BY_READ);
+    counts.hitIf(code == Code.NOT_REGISTERED, CoverageProbe.UNREGISTERED_START);
+    counts.hitIf(code == Code.WRONG_STORE, CoverageProbe.OTHER_STORE_AT_ADDRESS);
+    counts.hitIf(
         code == Code.DIVERGED && (request instanceof Sealed || request instanceof FetchWriters),
         CoverageProbe.REPLICA_TOO_SHORT);
   }
 
-  private void lookForLostSuffix(ObservedChunk story) {
+  private void detectLostSuffix(ObservedChunk observed) {
     long committed =
-        story.answers.values().stream()
+        observed.answers.values().stream()
             .filter(each -> !each.sealed())
             .mapToLong(Fenced::committed)
             .max()
             .orElse(0);
-    sightings.sawIf(
-        story.decidedAt == null
-            && story.answers.values().stream().anyMatch(each -> each.prepared().lsn() < committed),
+    counts.hitIf(
+        observed.decidedAt == null
+            && observed.answers.values().stream()
+                .anyMatch(each -> each.prepared().lsn() < committed),
         CoverageProbe.LOST_SUFFIX_EXCLUDED);
   }
 
   void fenceUnanswered(ChunkId chunk, StoreId store) {
-    ObservedChunk story = stories.of(chunk);
-    ChunkDescription description = story.description;
-    story.unanswered.add(store);
-    sightings.sawIf(
+    ObservedChunk observed = cluster.of(chunk);
+    ChunkDescription description = observed.description;
+    observed.unanswered.add(store);
+    counts.hitIf(
         description != null
-            && story.answers.isEmpty()
-            && story.unanswered.size() == description.replicas().size(),
+            && observed.answers.isEmpty()
+            && observed.unanswered.size() == description.replicas().size(),
         CoverageProbe.NO_ANSWER_TO_ANY_FENCE);
   }
 
@@ -115,14 +116,14 @@ final class ReplicaObserver {
     if (chunk == null) {
       return;
     }
-    ObservedChunk story = stories.of(chunk);
+    ObservedChunk observed = cluster.of(chunk);
     if (change instanceof Change.Fence) {
-      story.fencedAt.add(store);
-      sightings.sawIf(before == null, CoverageProbe.FENCE_OF_UNKNOWN_CHUNK);
-      sightings.sawIf(full, CoverageProbe.FENCE_WITHOUT_SPACE);
+      observed.fencedAt.add(store);
+      counts.hitIf(before == null, CoverageProbe.FENCE_OF_UNKNOWN_CHUNK);
+      counts.hitIf(full, CoverageProbe.FENCE_WITHOUT_SPACE);
     } else if (change instanceof Change.Seal seal) {
-      story.fencedAt.add(store);
-      sightings.sawIf(
+      observed.fencedAt.add(store);
+      counts.hitIf(
           before != null && before.prepared().lsn() > seal.at().lsn() && seal.at().lsn() > 0,
           CoverageProbe.CUT_ABOVE_SEAL);
     }

@@ -21,142 +21,142 @@ import java.util.function.Consumer;
 
 /** Observes the writers' requests and the primaries' replies. */
 final class WriterObserver {
-  private final CoverageCounts sightings;
-  private final ObservedCluster stories;
+  private final CoverageCounts counts;
+  private final ObservedCluster cluster;
   private final BooleanSupplier hasLeader;
-  private final Set<AppendKey> told = new HashSet<>();
+  private final Set<AppendKey> acknowledged = new HashSet<>();
   private final Set<AppendKey> refused = new HashSet<>();
   private final Set<Grant> granted = new HashSet<>();
 
-  /** Writers whom a primary refused whose chunk was decided, and which chunk. */
-  private final Map<WriterId, ChunkId> staleNo = new HashMap<>();
+  /** For each writer that a stale primary refused, that primary's chunk. */
+  private final Map<WriterId, ChunkId> staleRefusals = new HashMap<>();
 
   private record Grant(WriterId writer, long nonce) {}
 
-  WriterObserver(CoverageCounts sightings, ObservedCluster stories, BooleanSupplier hasLeader) {
-    this.sightings = sightings;
-    this.stories = stories;
+  WriterObserver(CoverageCounts counts, ObservedCluster cluster, BooleanSupplier hasLeader) {
+    this.counts = counts;
+    this.cluster = cluster;
     this.hasLeader = hasLeader;
   }
 
   Consumer<ChunkReply> append(StoreId store, Append append, Consumer<ChunkReply> answer) {
-    ObservedChunk story = stories.of(append.chunk());
+    ObservedChunk observed = cluster.of(append.chunk());
     Set<Long> parked = new HashSet<>();
     for (AppendRecord each : append.records()) {
-      AppendKey key = story.key(append.writer(), each.sequence());
-      if (story.underWay.merge(key, 1, Integer::sum) > 1) {
+      AppendKey key = observed.key(append.writer(), each.sequence());
+      if (observed.inFlight.merge(key, 1, Integer::sum) > 1) {
         parked.add(each.sequence());
       }
     }
-    ChunkId refusedBy = staleNo.get(append.writer());
+    ChunkId refusedBy = staleRefusals.get(append.writer());
     if (refusedBy != null && refusedBy.compareTo(append.chunk()) < 0) {
-      staleNo.remove(append.writer());
-      sightings.saw(CoverageProbe.STALE_NO_WAS_ASKED_AGAIN);
+      staleRefusals.remove(append.writer());
+      counts.hit(CoverageProbe.STALE_NO_WAS_ASKED_AGAIN);
     }
-    boolean turn = append.prepared() != null;
-    sightings.sawIf(turn, CoverageProbe.TURN_TAKEN);
+    boolean direct = append.prepared() != null;
+    counts.hitIf(direct, CoverageProbe.TURN_TAKEN);
     return reply -> {
-      sightings.sawIf(turn && !(reply instanceof Vote), CoverageProbe.TURN_REFUSED);
+      counts.hitIf(direct && !(reply instanceof Vote), CoverageProbe.TURN_REFUSED);
       for (AppendRecord each : append.records()) {
-        AppendKey key = story.key(append.writer(), each.sequence());
-        story.underWay.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
+        AppendKey key = observed.key(append.writer(), each.sequence());
+        observed.inFlight.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
       }
-      answered(store, story, append, parked, reply);
+      answered(store, observed, append, parked, reply);
       answer.accept(reply);
     };
   }
 
   private void answered(
-      StoreId store, ObservedChunk story, Append append, Set<Long> parked, ChunkReply reply) {
-    if (reply instanceof Refused no) {
-      refused(story, append.writer(), no);
+      StoreId store, ObservedChunk observed, Append append, Set<Long> parked, ChunkReply reply) {
+    if (reply instanceof Refused refusal) {
+      refused(observed, append.writer(), refusal);
     } else if (reply instanceof Appended appended) {
       for (AppendOutcome each : appended.outcomes()) {
-        outcome(store, story, append.writer(), parked, each);
+        outcome(store, observed, append.writer(), parked, each);
       }
       Refused rejection = appended.rejection();
       if (rejection != null) {
-        refused(story, append.writer(), rejection);
+        refused(observed, append.writer(), rejection);
       }
     }
   }
 
   private void outcome(
       StoreId store,
-      ObservedChunk story,
+      ObservedChunk observed,
       WriterId writer,
       Set<Long> parked,
       AppendOutcome outcome) {
-    AppendKey key = story.key(writer, outcome.sequence());
+    AppendKey key = observed.key(writer, outcome.sequence());
     switch (outcome.kind()) {
       case COMMITTED -> {
-        told.add(key);
-        // The primary of a full chunk fences itself and tells the last ones afterwards.
-        boolean full = story.cleanAt != null;
-        sightings.sawIf(
-            !full && story.fencedAt.contains(store), CoverageProbe.FENCED_PRIMARY_COMMITTED);
-        sightings.sawIf(!full && story.decidedAt != null, CoverageProbe.ACKNOWLEDGED_AFTER_SEAL);
+        acknowledged.add(key);
+        // The primary of a full chunk routinely fences itself before its last acknowledgements.
+        boolean full = observed.cleanAt != null;
+        counts.hitIf(
+            !full && observed.fencedAt.contains(store), CoverageProbe.FENCED_PRIMARY_COMMITTED);
+        counts.hitIf(!full && observed.decidedAt != null, CoverageProbe.ACKNOWLEDGED_AFTER_SEAL);
         boolean leaderless = !hasLeader.getAsBoolean();
-        sightings.sawIf(leaderless, CoverageProbe.ACKNOWLEDGED_WITHOUT_LEADER);
-        sightings.sawIf(
-            leaderless && outcome.offset() + outcome.length() > story.fullAt(),
+        counts.hitIf(leaderless, CoverageProbe.ACKNOWLEDGED_WITHOUT_LEADER);
+        counts.hitIf(
+            leaderless && outcome.offset() + outcome.length() > observed.fullAt(),
             CoverageProbe.FULL_CHUNK_WITHOUT_LEADER);
       }
       case DUPLICATE -> {
-        boolean unheard = told.add(key);
-        boolean before = outcome.offset() < story.start();
-        sightings.saw(CoverageProbe.DUPLICATE);
-        sightings.sawIf(parked.contains(outcome.sequence()), CoverageProbe.DUPLICATE_PARKED);
-        sightings.sawIf(before, CoverageProbe.DUPLICATE_FROM_PREDECESSOR);
-        sightings.sawIf(before && unheard, CoverageProbe.UNHEARD_RECORD_KEPT);
+        boolean firstAcknowledgement = acknowledged.add(key);
+        boolean before = outcome.offset() < observed.start();
+        counts.hit(CoverageProbe.DUPLICATE);
+        counts.hitIf(parked.contains(outcome.sequence()), CoverageProbe.DUPLICATE_PARKED);
+        counts.hitIf(before, CoverageProbe.DUPLICATE_FROM_PREDECESSOR);
+        counts.hitIf(before && firstAcknowledgement, CoverageProbe.UNHEARD_RECORD_KEPT);
       }
       case PRECONDITION_FAILED -> {
-        sightings.saw(CoverageProbe.PRECONDITION_REFUSED);
-        sightings.sawIf(!refused.add(key), CoverageProbe.PRECONDITION_REFUSED_AGAIN);
+        counts.hit(CoverageProbe.PRECONDITION_REFUSED);
+        counts.hitIf(!refused.add(key), CoverageProbe.PRECONDITION_REFUSED_AGAIN);
       }
-      case OLDER_THAN_ROW -> sightings.saw(CoverageProbe.OLDER_THAN_ROW);
+      case OLDER_THAN_ROW -> counts.hit(CoverageProbe.OLDER_THAN_ROW);
     }
   }
 
-  private void refused(ObservedChunk story, WriterId writer, Refused no) {
-    switch (no.code()) {
+  private void refused(ObservedChunk observed, WriterId writer, Refused refusal) {
+    switch (refusal.code()) {
       case OUT_OF_SEQUENCE -> {
-        sightings.saw(CoverageProbe.OUT_OF_SEQUENCE);
-        negative(story, writer);
+        counts.hit(CoverageProbe.OUT_OF_SEQUENCE);
+        detectStaleRefusal(observed, writer);
       }
       case WRITER_FENCED -> {
-        sightings.saw(CoverageProbe.WRITER_FENCED);
-        negative(story, writer);
+        counts.hit(CoverageProbe.WRITER_FENCED);
+        detectStaleRefusal(observed, writer);
       }
-      case WRITER_EXPIRED -> negative(story, writer);
-      case NOT_REGISTERED -> sightings.saw(CoverageProbe.UNREGISTERED_START);
-      case WRONG_STORE -> sightings.saw(CoverageProbe.OTHER_STORE_AT_ADDRESS);
+      case WRITER_EXPIRED -> detectStaleRefusal(observed, writer);
+      case NOT_REGISTERED -> counts.hit(CoverageProbe.UNREGISTERED_START);
+      case WRONG_STORE -> counts.hit(CoverageProbe.OTHER_STORE_AT_ADDRESS);
       default -> {
-        // Says nothing about the writer.
+        // The other codes do not concern the writer.
       }
     }
   }
 
-  private void negative(ObservedChunk story, WriterId writer) {
-    if (story.decidedAt != null || !story.fencedAt.isEmpty()) {
-      sightings.saw(CoverageProbe.STALE_PRIMARY_SAID_NO);
-      staleNo.put(writer, story.id());
+  private void detectStaleRefusal(ObservedChunk observed, WriterId writer) {
+    if (observed.decidedAt != null || !observed.fencedAt.isEmpty()) {
+      counts.hit(CoverageProbe.STALE_PRIMARY_SAID_NO);
+      staleRefusals.put(writer, observed.id());
     }
   }
 
   Consumer<ChunkReply> open(OpenWriter open, Consumer<ChunkReply> answer) {
-    ObservedChunk story = stories.of(open.chunk());
+    ObservedChunk observed = cluster.of(open.chunk());
     return reply -> {
       if (reply instanceof ChunkReply.WriterOpened opened) {
         if (!opened.granted()) {
-          sightings.saw(CoverageProbe.OPEN_NOT_GRANTED);
+          counts.hit(CoverageProbe.OPEN_NOT_GRANTED);
         } else if (granted.add(new Grant(open.writer(), open.nonce()))) {
-          sightings.sawIf(opened.row().lastSequence() > 0, CoverageProbe.WRITER_CAME_BACK);
+          counts.hitIf(opened.row().lastSequence() > 0, CoverageProbe.WRITER_CAME_BACK);
         } else {
-          sightings.saw(CoverageProbe.OPEN_REPEATED);
+          counts.hit(CoverageProbe.OPEN_REPEATED);
         }
-      } else if (reply instanceof Refused no) {
-        refused(story, open.writer(), no);
+      } else if (reply instanceof Refused refusal) {
+        refused(observed, open.writer(), refusal);
       }
       answer.accept(reply);
     };

@@ -86,7 +86,7 @@ final class EditedFileReader extends EditActor {
           };
       model.require(justified, "a read at", position(), "failed without reason:", failure);
       if (failure.kind() == Failure.Kind.TRUNCATED || failure.kind() == Failure.Kind.TRIMMED) {
-        saw(
+        hit(
             failure.kind() == Failure.Kind.TRUNCATED
                 ? CoverageProbe.READER_PAST_CUT
                 : CoverageProbe.READER_BEFORE_TRIM);
@@ -156,7 +156,7 @@ final class EditedFileReader extends EditActor {
         tail.next(),
         runs -> {
           if (runs.isEmpty()) {
-            saw(CoverageProbe.TAILER_AT_FINISHED_END);
+            hit(CoverageProbe.TAILER_AT_FINISHED_END);
             model.require(
                 pass.file.finished && pass.position() == pass.file.bytes.length,
                 "a tailer saw the end at",
@@ -170,7 +170,7 @@ final class EditedFileReader extends EditActor {
               && !pass.file.wasCutBelow(
                   pass.position() - runs.get(0).length(), pass.version, pass.file.version())
               && pass.file.wasCutBelow(pass.position(), pass.version, pass.file.version())) {
-            saw(CoverageProbe.TAILER_AT_CUT);
+            hit(CoverageProbe.TAILER_AT_CUT);
           }
           pause(() -> follow(tail, pass));
         },

@@ -77,7 +77,7 @@ final class EditedFileWriter extends EditActor {
   private void open(FileId id, ModelFile file, Consumer<Opened> then, Runnable otherwise) {
     if (name == null) {
       then(
-          session().appender(id, SimClient.TERMS),
+          session().appender(id, SimClient.WRITER_SETTINGS),
           appender -> then.accept(new Opened(id, file, appender, new ArrayList<>())),
           failure -> otherwise.run());
       return;
@@ -85,7 +85,7 @@ final class EditedFileWriter extends EditActor {
     WriterCall call = new WriterCall(workload, file, WriterId.named(name), 0);
     List<Past> earlier = past.computeIfAbsent(id, unused -> new ArrayList<>());
     then(
-        session().appender(id, name, SimClient.TERMS),
+        session().appender(id, name, SimClient.WRITER_SETTINGS),
         appender -> then.accept(new Opened(id, file, appender, earlier)),
         failure -> {
           call.openFailed(failure);
@@ -100,22 +100,22 @@ final class EditedFileWriter extends EditActor {
           session().close(opened.appender);
           closed.run();
         };
-    Runnable goOn = () -> step(opened, left - 1, closed);
+    Runnable proceed = () -> step(opened, left - 1, closed);
     if (left == 0 || workload.isOver()) {
       close.run();
     } else if (!opened.past.isEmpty() && random.nextInt(5) < 2) {
       Past earlier = opened.past.get(random.nextInt(opened.past.size()));
       if (name != null && random.nextInt(3) == 0) {
-        resolve(opened, earlier, goOn, close);
+        resolve(opened, earlier, proceed, close);
       } else {
-        repeat(opened, earlier, goOn);
+        repeat(opened, earlier, proceed);
       }
     } else if (name != null && random.nextInt(8) == 0) {
       takeOver(opened, left / 2, close);
     } else {
       append(
           opened,
-          random.nextBoolean() ? goOn : () -> pause(goOn),
+          random.nextBoolean() ? proceed : () -> pause(proceed),
           (record, failure) -> {
             if (name == null) {
               close.run();
@@ -157,7 +157,7 @@ final class EditedFileWriter extends EditActor {
       then.run();
       return;
     }
-    saw(reported ? CoverageProbe.FENCED_AMONG_EDITS : CoverageProbe.FENCED_IN_DOUBT);
+    hit(reported ? CoverageProbe.FENCED_AMONG_EDITS : CoverageProbe.FENCED_IN_DOUBT);
     boolean same = reported && random.nextBoolean();
     long sequence = record.sequence() + (same ? 0 : 1);
     WriterCall call = call(old, sequence);
@@ -200,9 +200,9 @@ final class EditedFileWriter extends EditActor {
         failure -> {
           call.appendFailed(id, failure, opened.fenced, previous);
           if (failure.kind() == Failure.Kind.FINISHED) {
-            saw(CoverageProbe.APPEND_TO_FINISHED);
+            hit(CoverageProbe.APPEND_TO_FINISHED);
           } else if (failure.kind() == Failure.Kind.QUOTA_EXCEEDED) {
-            saw(CoverageProbe.APPEND_OVER_QUOTA);
+            hit(CoverageProbe.APPEND_OVER_QUOTA);
           }
           failed.accept(record, failure);
         });
@@ -229,21 +229,21 @@ final class EditedFileWriter extends EditActor {
         done -> {
           call.lookedUp(record.id(), done);
           if (done.truncated()) {
-            saw(
+            hit(
                 done.offset() == Appended.UNKNOWN_OFFSET
                     ? CoverageProbe.DUPLICATE_IN_FREED_CHUNK
                     : CoverageProbe.DUPLICATE_TRUNCATED);
           } else if (opened.file.finished) {
-            saw(CoverageProbe.DUPLICATE_IN_FINISHED);
+            hit(CoverageProbe.DUPLICATE_IN_FINISHED);
           }
           then.run();
         },
         failure -> {
           call.lookupFailed(record.id(), failure, false);
           if (failure.kind() == Failure.Kind.RECORD_TRIMMED) {
-            saw(CoverageProbe.DUPLICATE_TRIMMED);
+            hit(CoverageProbe.DUPLICATE_TRIMMED);
           } else if (failure.kind() == Failure.Kind.OUT_OF_SEQUENCE) {
-            saw(CoverageProbe.SKIPPED_AMONG_EDITS);
+            hit(CoverageProbe.SKIPPED_AMONG_EDITS);
           }
           then.run();
         });

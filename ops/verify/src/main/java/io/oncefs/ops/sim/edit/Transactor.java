@@ -45,7 +45,7 @@ final class Transactor extends EditActor {
     model.staged.put(transaction.id(), bytes);
     List<Long> lengths = List.of((long) bytes.length);
     then(
-        session().appender(transaction.parts().get(0).staged(), SimClient.TERMS),
+        session().appender(transaction.parts().get(0).staged(), SimClient.WRITER_SETTINGS),
         appender ->
             then(
                 appender.append(0, Slice.of(bytes), ChunkRequest.AppendRecord.ANY_LENGTH),

@@ -218,7 +218,8 @@ final class WriterCall {
   }
 
   private boolean deliveryTimedOut() {
-    return timedOut() || after.nanos() - before.nanos() >= SimClient.TERMS.deliveryNanos();
+    return timedOut()
+        || after.nanos() - before.nanos() >= SimClient.WRITER_SETTINGS.deliveryNanos();
   }
 
   private boolean isCut(ModelFile.Placed placed, State state) {

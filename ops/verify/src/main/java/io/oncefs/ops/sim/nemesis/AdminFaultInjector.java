@@ -18,17 +18,20 @@ import java.util.SplittableRandom;
  * switches balancing, and forgets lost disks.
  */
 final class AdminFaultInjector {
-  /** As many servers as a chunk has replicas are left for new ones, or one less. */
-  private static final int OFF_DUTY_MAX = 2;
+  /**
+   * The maximum number of servers out of service. That leaves at worst one fewer than a chunk has
+   * replicas.
+   */
+  private static final int OUT_OF_SERVICE_MAX = 2;
 
-  private static final long REST_MILLIS_MAX = 20_000;
+  private static final long MAINTENANCE_MILLIS_MAX = 20_000;
 
-  /** Of the applications: appends come much faster than repair. */
-  private static final long REST_NANOS_MAX = 3_000_000_000L;
+  /** The longest pause of the applications, whose appends would otherwise outpace repair. */
+  private static final long IDLE_NANOS_MAX = 3_000_000_000L;
 
   private final SimCluster cluster;
   private final SplittableRandom random;
-  private final Set<StoreId> offDuty = new LinkedHashSet<>();
+  private final Set<StoreId> outOfService = new LinkedHashSet<>();
   private final Set<StoreId> assigned = new LinkedHashSet<>();
 
   AdminFaultInjector(SimCluster cluster) {
@@ -36,66 +39,73 @@ final class AdminFaultInjector {
     this.random = cluster.scheduler.random();
   }
 
-  /** Gives a server another duty than it has, and the cluster some time to begin with it. */
-  boolean assign() {
-    cluster.restUntilNanos =
+  /**
+   * Changes one server's admin state, and pauses the applications so that the cluster can react.
+   */
+  boolean changeAdminState() {
+    cluster.idleUntilNanos =
         Math.max(
-            cluster.restUntilNanos, cluster.scheduler.nowNanos() + random.nextLong(REST_NANOS_MAX));
-    boolean back = offDuty.size() >= OFF_DUTY_MAX || (!offDuty.isEmpty() && random.nextBoolean());
-    if (back) {
-      StoreId store = List.copyOf(offDuty).get(random.nextInt(offDuty.size()));
-      offDuty.remove(store);
-      ask(new MasterRequest.AssignDuty(store, AdminState.IN_SERVICE, 0));
+            cluster.idleUntilNanos, cluster.scheduler.nowNanos() + random.nextLong(IDLE_NANOS_MAX));
+    boolean returnToService =
+        outOfService.size() >= OUT_OF_SERVICE_MAX
+            || (!outOfService.isEmpty() && random.nextBoolean());
+    if (returnToService) {
+      StoreId store = List.copyOf(outOfService).get(random.nextInt(outOfService.size()));
+      outOfService.remove(store);
+      broadcast(new MasterRequest.AssignDuty(store, AdminState.IN_SERVICE, 0));
       return true;
     }
     StoreId store = cluster.servers.get(random.nextInt(cluster.servers.size())).id();
-    offDuty.add(store);
+    outOfService.add(store);
     assigned.add(store);
-    ask(
+    broadcast(
         random.nextInt(3) == 0
             ? new MasterRequest.AssignDuty(
-                store, AdminState.MAINTENANCE, 1 + random.nextLong(REST_MILLIS_MAX))
+                store, AdminState.MAINTENANCE, 1 + random.nextLong(MAINTENANCE_MILLIS_MAX))
             : new MasterRequest.AssignDuty(store, AdminState.LEAVING, 0));
     return true;
   }
 
-  /** Says of a disk that was lost that it will not come back. Whether there was one. */
+  /** Tells the masters to forget a lost disk. Returns whether there was one. */
   boolean forgetLost() {
     List<StoreId> lost = new ArrayList<>(cluster.lostStores);
     if (lost.isEmpty()) {
       return false;
     }
-    ask(
+    broadcast(
         new MasterRequest.AssignDuty(
             lost.get(random.nextInt(lost.size())), AdminState.FORGOTTEN, 0));
     return true;
   }
 
   boolean switchBalancing() {
-    ask(new MasterRequest.SwitchBalancing(random.nextBoolean()));
+    broadcast(new MasterRequest.SwitchBalancing(random.nextBoolean()));
     return true;
   }
 
-  /** What an operator asks for so that everything is in service again, and nothing else. */
-  List<MasterRequest> amends() {
-    List<MasterRequest> amends = new ArrayList<>();
+  /**
+   * Returns the requests that put all servers back in service, forget lost disks and enable
+   * balancing.
+   */
+  List<MasterRequest> restoreRequests() {
+    List<MasterRequest> restoreRequests = new ArrayList<>();
     for (StoreId each : assigned) {
-      amends.add(new MasterRequest.AssignDuty(each, AdminState.IN_SERVICE, 0));
+      restoreRequests.add(new MasterRequest.AssignDuty(each, AdminState.IN_SERVICE, 0));
     }
     for (StoreId each : cluster.lostStores) {
-      amends.add(new MasterRequest.AssignDuty(each, AdminState.FORGOTTEN, 0));
+      restoreRequests.add(new MasterRequest.AssignDuty(each, AdminState.FORGOTTEN, 0));
     }
-    amends.add(new MasterRequest.SwitchBalancing(true));
-    return amends;
+    restoreRequests.add(new MasterRequest.SwitchBalancing(true));
+    return restoreRequests;
   }
 
-  /** Only the leader heeds it. */
-  private void ask(MasterRequest request) {
-    cluster.masters.forEach(each -> cluster.ask(each.address, request, Unheard.INSTANCE));
+  /** Sends the request to all masters. Only the leader acts on it. */
+  private void broadcast(MasterRequest request) {
+    cluster.masters.forEach(each -> cluster.ask(each.address, request, IgnoreReply.INSTANCE));
   }
 
-  /** Who does not wait for the answer. */
-  enum Unheard implements CallListener<MasterReply> {
+  /** Discards the reply. */
+  enum IgnoreReply implements CallListener<MasterReply> {
     INSTANCE;
 
     @Override

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 
 /** Damages and loses disks. It checks first that a good copy of everything remains. */
 final class DiskFaultInjector {
-  /** More than a lease of ten seconds on the slowest clock. */
+  /** Longer than a lease of ten seconds on the slowest clock. */
   private static final long LOSS_GAP_NANOS = 30_000_000_000L;
 
   private final SimCluster cluster;
@@ -35,34 +35,33 @@ final class DiskFaultInjector {
   }
 
   /**
-   * Whether everything survives elsewhere; then the disk counts as lost from here on. Not before
-   * the masters have stopped to count on the last one that was lost: else a chunk may be opened
-   * where nobody is.
+   * Returns whether all data on the server survives elsewhere, and if so counts its disk as lost.
+   * It refuses until the lease of the previous lost disk has expired, or else a chunk might be
+   * opened on lost disks only.
    */
   boolean mayLose(SimServer server) {
     if (cluster.scheduler.nowNanos() < nextLossNanos || !server.isUp()) {
       return false;
     }
-    boolean spared =
-        rows().stream().noneMatch(row -> aSealMayCountOnIt(server, row))
+    boolean safe =
+        rows().stream().noneMatch(row -> sealMayDependOn(server, row))
             && holders().stream()
                 .allMatch(
                     holders ->
                         holders.stream()
                             .anyMatch(each -> !each.equals(server.id()) && !lost.contains(each)));
-    if (spared) {
+    if (safe) {
       lost.add(server.id());
       nextLossNanos = cluster.scheduler.nowNanos() + LOSS_GAP_NANOS;
     }
-    return spared;
+    return safe;
   }
 
   /**
-   * Whether it is fenced, if only by a restart, and has more than every other replica: with the
-   * others away for longer than their leases, its answer alone may be what a seal is about to
-   * decide by.
+   * Whether a seal might rely on this replica alone. That is so if it is fenced or restarted and is
+   * ahead of all other running replicas, whose leases may have expired.
    */
-  private boolean aSealMayCountOnIt(SimServer server, ChunkRow row) {
+  private boolean sealMayDependOn(SimServer server, ChunkRow row) {
     if (row.decision() != null || !row.isReplica(server.id())) {
       return false;
     }
@@ -81,37 +80,37 @@ final class DiskFaultInjector {
   }
 
   /**
-   * Damages a byte of a sealed replica, if the log calls it and another one valid that is whole.
-   * Whether there was one.
+   * Corrupts a byte of a valid sealed replica that has another intact valid replica. Returns
+   * whether there was one.
    */
   boolean damageByte() {
-    List<Runnable> able = new ArrayList<>();
+    List<Runnable> candidates = new ArrayList<>();
     for (ChunkRow each : rows()) {
       ChunkRow.Decision decision = each.decision();
       if (decision != null && decision.at().length() > 0) {
-        List<SimServer> whole =
-            cluster.servers.stream().filter(it -> holdsWhole(it, each.id(), decision)).toList();
-        if (whole.size() > 1) {
+        List<SimServer> intact =
+            cluster.servers.stream().filter(it -> holdsIntact(it, each.id(), decision)).toList();
+        if (intact.size() > 1) {
           long length = decision.at().length();
-          whole.forEach(it -> able.add(() -> it.damage(each.id(), random.nextLong(length))));
+          intact.forEach(it -> candidates.add(() -> it.damage(each.id(), random.nextLong(length))));
         }
       }
     }
-    if (able.isEmpty()) {
+    if (candidates.isEmpty()) {
       return false;
     }
-    able.get(random.nextInt(able.size())).run();
+    candidates.get(random.nextInt(candidates.size())).run();
     return true;
   }
 
-  private static boolean holdsWhole(SimServer server, ChunkId chunk, ChunkRow.Decision decision) {
+  private static boolean holdsIntact(SimServer server, ChunkId chunk, ChunkRow.Decision decision) {
     return decision.valid().contains(server.id())
         && server.isUp()
         && server.isSealed(chunk)
-        && !server.rotten().contains(chunk);
+        && !server.corruptReplicas().contains(chunk);
   }
 
-  /** All chunks, as the master knows them that has applied most. */
+  /** Returns all chunks from the most up-to-date master. */
   private List<ChunkRow> rows() {
     SimMaster newest = cluster.masters.get(0);
     for (SimMaster each : cluster.masters) {
@@ -122,10 +121,7 @@ final class DiskFaultInjector {
     }
   }
 
-  /**
-   * For each chunk that has bytes or may have some, the stores that hold all that is committed of
-   * it, as the master knows that has applied most.
-   */
+  /** For each chunk that may hold data, returns the stores that hold all its committed bytes. */
   private List<List<StoreId>> holders() {
     List<List<StoreId>> holders = new ArrayList<>();
     for (ChunkRow each : rows()) {
@@ -140,15 +136,15 @@ final class DiskFaultInjector {
   }
 
   /**
-   * Kills the server and takes committed batches from one of its open replicas, so many that every
-   * other replica of the chunk knows that they were committed. Whether there was such a replica.
+   * Kills the server and removes batches from one of its open replicas. Every other replica knows
+   * that at least one of them was committed. Returns whether there was such a replica.
    */
   boolean loseSuffix(SimServer server) {
     List<StoredReplica> open = server.openReplicas();
     for (StoredReplica each : open) {
-      long known = Math.min(each.committed(), knownElsewhere(server, each));
-      boolean spared = cluster.servers.stream().noneMatch(any -> any.hasDamaged(each.chunk()));
-      if (known > 1 && spared) {
+      long known = Math.min(each.committed(), committedElsewhere(server, each));
+      boolean safe = cluster.servers.stream().noneMatch(any -> any.hasLostBatches(each.chunk()));
+      if (known > 1 && safe) {
         List<SimServer> others = othersWith(each.chunk(), server);
         bystander =
             others.size() > 1
@@ -163,8 +159,8 @@ final class DiskFaultInjector {
   }
 
   /**
-   * A server whose open replica is not the only other one of the chunk that lost some of another:
-   * it may stay away from the seal.
+   * Returns another replica's server of the chunk that last lost batches, if the seal can do
+   * without it.
    */
   Optional<SimServer> bystander() {
     return bystander;
@@ -177,8 +173,8 @@ final class DiskFaultInjector {
         .toList();
   }
 
-  /** The least that another replica of the chunk has stored as committed. */
-  private long knownElsewhere(SimServer server, StoredReplica replica) {
+  /** Returns the lowest committed LSN that the chunk's other replicas have stored. */
+  private long committedElsewhere(SimServer server, StoredReplica replica) {
     long known = Long.MAX_VALUE;
     for (SimServer each : cluster.servers) {
       for (StoredReplica other : each == server ? List.<StoredReplica>of() : each.openReplicas()) {

@@ -4,11 +4,11 @@ import io.oncefs.ops.sim.cluster.Fault;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Harm that comes together, by name. */
+/** The named sets of faults that a run injects together. */
 public enum FaultMix {
-  /** Nothing goes wrong. */
+  /** No faults. */
   CALM(EnumSet.noneOf(Fault.class)),
-  /** Chunkservers and clients come, go and stand still. */
+  /** Chunkservers and clients crash, restart and pause. */
   CRASHES(
       EnumSet.of(
           Fault.KILL_SERVER,
@@ -16,7 +16,7 @@ public enum FaultMix {
           Fault.RESTART_CLIENT,
           Fault.PAUSE_CLIENT,
           Fault.SLOW_NODE)),
-  /** The network misbehaves. */
+  /** The network partitions, delays, duplicates and reorders messages. */
   NETWORK(
       EnumSet.of(
           Fault.PARTITION,
@@ -27,10 +27,10 @@ public enum FaultMix {
           Fault.SLOW_NETWORK,
           Fault.REPEATED_MESSAGES,
           Fault.OVERTAKEN_MESSAGES)),
-  /** Masters come and go, and chunkservers with them. */
+  /** Masters crash, pause and lose leadership, and chunkservers crash. */
   MASTERS(
       EnumSet.of(Fault.KILL_MASTER, Fault.PAUSE_MASTER, Fault.DEPOSE_LEADER, Fault.KILL_SERVER)),
-  /** Servers join, lose their disks and run out of space, with clocks of their own. */
+  /** Servers join, lose their disks and run out of space, and clocks drift. */
   MEMBERSHIP(
       EnumSet.of(
           Fault.NEW_SERVER,
@@ -38,7 +38,7 @@ public enum FaultMix {
           Fault.DISK_FULL,
           Fault.KILL_SERVER,
           Fault.CLOCK_RATES)),
-  /** Chunks end again and again, and those who end them are disturbed at it. */
+  /** Chunks are sealed frequently, and the seals are disturbed. */
   SEALS(
       EnumSet.of(
           Fault.NEEDLESS_SEAL,
@@ -53,11 +53,11 @@ public enum FaultMix {
           Fault.SLOW_NETWORK,
           Fault.OVERTAKEN_MESSAGES)),
   /**
-   * Disks forget what was synced, one at a time: no protocol survives it if the only other copies
-   * are away just then, so nothing else takes servers away here.
+   * Disks lose synced data, one at a time. No other fault stops servers, because no protocol
+   * survives such a loss while the other copies are unavailable.
    */
   AMNESIA(EnumSet.of(Fault.LOSE_SUFFIX, Fault.RESTART_CLIENT, Fault.DEPOSE_LEADER)),
-  /** Bytes go bad, and have to be found and made good again. */
+  /** Bytes are corrupted, and must be detected and repaired. */
   DAMAGE(
       EnumSet.of(
           Fault.DAMAGE_BYTE,
@@ -65,7 +65,7 @@ public enum FaultMix {
           Fault.KILL_SERVER,
           Fault.RESTART_CLIENT,
           Fault.DEPOSE_LEADER)),
-  /** Harm at the moments that matter, so that what is rarest comes up. */
+  /** Precisely timed faults that reach the rarest branches. */
   RACES(
       EnumSet.of(
           Fault.RACE_CLEAN_SEAL,
@@ -74,7 +74,9 @@ public enum FaultMix {
           Fault.LOST_LOG_ANSWERS,
           Fault.DEPOSE_LEADER,
           Fault.RESTART_CLIENT)),
-  /** Servers are emptied, rested and taken back, replicas move, and servers crash meanwhile. */
+  /**
+   * Operators decommission servers, start maintenance and switch balancing, while servers crash.
+   */
   DUTIES(
       EnumSet.of(
           Fault.ASSIGN_DUTY,
@@ -86,7 +88,7 @@ public enum FaultMix {
           Fault.PAUSE_SERVER,
           Fault.NEEDLESS_SEAL,
           Fault.DEPOSE_LEADER)),
-  /** Servers come and go again and again while replicas are repaired and moved to new servers. */
+  /** Servers fail repeatedly while replicas are repaired and moved to new servers. */
   FLAPPING(
       EnumSet.of(
           Fault.FLAPPING_SERVER,
@@ -94,7 +96,9 @@ public enum FaultMix {
           Fault.SWITCH_BALANCING,
           Fault.NEEDLESS_SEAL,
           Fault.DEPOSE_LEADER)),
-  /** Everything at once, but for what may leave no good copy together with the rest. */
+  /**
+   * All faults, except those that could destroy the last good copy in combination with the others.
+   */
   EVERYTHING(EnumSet.complementOf(EnumSet.of(Fault.LOSE_SUFFIX, Fault.DAMAGE_BYTE)));
 
   private final EnumSet<Fault> faults;

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Does harm at random times until it is told to stop, then undoes it all. */
+/** Injects faults at random times until it is stopped, and then heals the cluster. */
 public final class Nemesis {
   private static final long SECOND = 1_000_000_000L;
   private static final int SERVERS_MAX = 6;
   private static final int FLAPS_MAX = 12;
 
-  /** Of a server, by its own clock. */
+  /** The length of a chunkserver's lease. */
   private static final long LEASE_NANOS = 10 * SECOND;
 
   private final SimCluster cluster;
@@ -29,15 +29,15 @@ public final class Nemesis {
   private final long meanGapNanos;
   private final DiskFaultInjector disks;
   private final SealFaultInjector seals;
-  private final TimedFaultInjector moments;
-  private final AdminFaultInjector duties;
-  private final Map<Fault, Integer> done = new EnumMap<>(Fault.class);
+  private final TimedFaultInjector timed;
+  private final AdminFaultInjector admin;
+  private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
   private long pausedUntilNanos;
   private int flapsLeft;
   private boolean stopped;
 
   /**
-   * @param meanGapNanos between two faults
+   * @param meanGapNanos the mean time between two faults
    */
   public Nemesis(SimCluster cluster, Set<Fault> faults, long meanGapNanos) {
     this.meanGapNanos = meanGapNanos;
@@ -47,8 +47,8 @@ public final class Nemesis {
     this.allowed.remove(Fault.CLOCK_RATES);
     this.disks = new DiskFaultInjector(cluster);
     this.seals = new SealFaultInjector(cluster);
-    this.moments = new TimedFaultInjector(cluster, seals);
-    this.duties = new AdminFaultInjector(cluster);
+    this.timed = new TimedFaultInjector(cluster, seals);
+    this.admin = new AdminFaultInjector(cluster);
   }
 
   public void begin() {
@@ -58,35 +58,37 @@ public final class Nemesis {
   }
 
   /**
-   * Ends all harm: everything is up, connected and calm again; what stands still goes on when its
-   * pause is over.
+   * Stops injecting faults, restarts all nodes and heals the network. Paused nodes resume when
+   * their pauses end.
    *
-   * @return when the last pause is over
+   * @return the time at which the last pause ends
    */
   public long stop() {
     stopped = true;
     cluster.raft.deposeIfPaused();
     cluster.network.heal();
-    cluster.network.faults.calm();
+    cluster.network.faults.reset();
     cluster.network.faults.overtaken = 0;
-    cluster.raft.losesAnswers = 0;
-    cluster.restUntilNanos = 0;
-    cluster.servers.forEach(SimServer::diskHasRoom);
-    cluster.servers.forEach(SimServer::giveTableMemoryBack);
+    cluster.raft.lostReplyRate = 0;
+    cluster.idleUntilNanos = 0;
+    cluster.servers.forEach(SimServer::freeDisk);
+    cluster.servers.forEach(SimServer::releaseTableMemory);
     cluster.allNodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
     return pausedUntilNanos;
   }
 
-  /** What an operator has to ask for when all harm is over; nothing if nobody was off duty. */
-  public List<MasterRequest> amends() {
-    return done.containsKey(Fault.ASSIGN_DUTY) || done.containsKey(Fault.SWITCH_BALANCING)
-        ? duties.amends()
+  /**
+   * Returns the operator requests that undo the admin faults, or none if there were no such faults.
+   */
+  public List<MasterRequest> restoreRequests() {
+    return injected.containsKey(Fault.ASSIGN_DUTY) || injected.containsKey(Fault.SWITCH_BALANCING)
+        ? admin.restoreRequests()
         : List.of();
   }
 
-  /** How often each fault was done. */
-  public Map<Fault, Integer> done() {
-    return done;
+  /** Returns how often each fault was injected. */
+  public Map<Fault, Integer> injected() {
+    return injected;
   }
 
   private void next() {
@@ -95,16 +97,16 @@ public final class Nemesis {
         () -> {
           if (!stopped) {
             Fault fault = allowed.get(random.nextInt(allowed.size()));
-            if (harm(fault)) {
-              done.merge(fault, 1, Integer::sum);
+            if (inject(fault)) {
+              injected.merge(fault, 1, Integer::sum);
             }
             next();
           }
         });
   }
 
-  /** Whether it could be done now. */
-  private boolean harm(Fault fault) {
+  /** Injects a fault, and returns whether that was possible now. */
+  private boolean inject(Fault fault) {
     return switch (fault) {
       case KILL_SERVER -> killAndRestart(pick(cluster.servers), cluster.servers, 2);
       case KILL_MASTER -> killAndRestart(pick(cluster.masters), cluster.masters, 2);
@@ -118,9 +120,10 @@ public final class Nemesis {
       case SEEN_BY_CLIENTS_ONLY -> cutFromCluster(pick(cluster.servers).address);
       case CUT_FROM_MASTERS -> cutFromMasters(pick(cluster.servers).address);
       case BREAK_CONNECTIONS -> always(() -> cluster.network.breakConnections(pickAddress()));
-      case FLAKY_NETWORK -> whileOf(2 * SECOND, () -> cluster.network.faults.breaks = 0.02);
-      case SLOW_NETWORK -> whileOf(2 * SECOND, () -> cluster.network.faults.slow = 0.3);
-      case REPEATED_MESSAGES -> whileOf(2 * SECOND, () -> cluster.network.faults.twice = 0.05);
+      case FLAKY_NETWORK -> degradeNetwork(2 * SECOND, () -> cluster.network.faults.breaks = 0.02);
+      case SLOW_NETWORK -> degradeNetwork(2 * SECOND, () -> cluster.network.faults.slow = 0.3);
+      case REPEATED_MESSAGES ->
+          degradeNetwork(2 * SECOND, () -> cluster.network.faults.duplicated = 0.05);
       case OVERTAKEN_MESSAGES -> overtake();
       case LOST_LOG_ANSWERS -> loseLogAnswers();
       case NEEDLESS_SEAL -> seals.needlessSeal();
@@ -136,12 +139,12 @@ public final class Nemesis {
       case DAMAGE_BYTE -> disks.damageByte();
       case LOSE_DISK -> loseDisk(pick(cluster.servers));
       case NEW_SERVER -> newServer();
-      case RACE_CLEAN_SEAL -> moments.raceCleanSeal();
-      case STALE_PRIMARY -> moments.stalePrimary();
-      case LULL -> moments.lull();
-      case ASSIGN_DUTY -> duties.assign();
-      case FORGET_STORE -> duties.forgetLost();
-      case SWITCH_BALANCING -> duties.switchBalancing();
+      case RACE_CLEAN_SEAL -> timed.raceCleanSeal();
+      case STALE_PRIMARY -> timed.stalePrimary();
+      case LULL -> timed.lull();
+      case ASSIGN_DUTY -> admin.changeAdminState();
+      case FORGET_STORE -> admin.forgetLost();
+      case SWITCH_BALANCING -> admin.switchBalancing();
       case CLOCK_RATES -> false;
     };
   }
@@ -153,7 +156,7 @@ public final class Nemesis {
   private boolean pause(SimNode node, long nanos) {
     node.pause(nanos);
     pausedUntilNanos = Math.max(pausedUntilNanos, cluster.scheduler.nowNanos() + nanos);
-    // Only matters to a leading master.
+    // This has an effect only if the leading master is paused.
     later(SECOND / 3 + upTo(SECOND), cluster.raft::deposeIfPaused);
     return true;
   }
@@ -163,18 +166,18 @@ public final class Nemesis {
     return true;
   }
 
-  private static boolean always(Runnable harm) {
-    harm.run();
+  private static boolean always(Runnable fault) {
+    fault.run();
     return true;
   }
 
-  private boolean whileOf(long nanosMax, Runnable harm) {
-    harm.run();
-    later(upTo(nanosMax), cluster.network.faults::calm);
+  private boolean degradeNetwork(long nanosMax, Runnable fault) {
+    fault.run();
+    later(upTo(nanosMax), cluster.network.faults::reset);
     return true;
   }
 
-  /** Most come back soon, some only when their lease is long over. */
+  /** Kills a node and restarts it, usually soon but sometimes long after its lease has expired. */
   private boolean killAndRestart(SimNode node, List<? extends SimNode> peers, int downMax) {
     if (!node.isUp() || peers.stream().filter(each -> !each.isUp()).count() >= downMax) {
       return false;
@@ -184,7 +187,10 @@ public final class Nemesis {
     return true;
   }
 
-  /** One server at a time, with a few seconds in between in which it is given work again. */
+  /**
+   * Makes one server at a time fail repeatedly, with a few seconds in between in which it gets new
+   * work.
+   */
   private boolean beginFlapping(SimServer server) {
     if (flapsLeft > 0) {
       return false;
@@ -196,15 +202,15 @@ public final class Nemesis {
 
   private void flap(SimServer server) {
     flapsLeft--;
-    long away = random.nextInt(3) == 0 ? LEASE_NANOS + upTo(LEASE_NANOS) : upTo(SECOND);
+    long downNanos = random.nextInt(3) == 0 ? LEASE_NANOS + upTo(LEASE_NANOS) : upTo(SECOND);
     if (random.nextBoolean()) {
-      pause(server, away);
+      pause(server, downNanos);
     } else {
       server.kill();
-      later(away, () -> restart(server));
+      later(downNanos, () -> restart(server));
     }
     if (flapsLeft > 0) {
-      later(away + upTo(5 * SECOND), () -> flap(server));
+      later(downNanos + upTo(5 * SECOND), () -> flap(server));
     }
   }
 
@@ -215,8 +221,8 @@ public final class Nemesis {
   }
 
   private boolean diskFull(SimServer server) {
-    server.diskIsFull();
-    later(upTo(3 * SECOND), server::diskHasRoom);
+    server.fillDisk();
+    later(upTo(3 * SECOND), server::freeDisk);
     return true;
   }
 
@@ -226,15 +232,18 @@ public final class Nemesis {
     }
     long max = SimServer.TABLES.bytesMax();
     server.takeTableMemory(max / 2 + random.nextLong(max));
-    later(upTo(30 * SECOND), server::giveTableMemoryBack);
+    later(upTo(30 * SECOND), server::releaseTableMemory);
     return true;
   }
 
-  /** At once, so that the seal may still hear it. */
+  /**
+   * Removes batches from a server, and restarts it quickly so that its fence reply can still reach
+   * the seal.
+   */
   private boolean loseSuffix() {
-    boolean calm = cluster.servers.stream().allMatch(SimNode::runs);
+    boolean allRunning = cluster.servers.stream().allMatch(SimNode::isRunning);
     SimServer server = pick(cluster.servers);
-    if (!calm || !disks.loseSuffix(server)) {
+    if (!allRunning || !disks.loseSuffix(server)) {
       return false;
     }
     later(upTo(SECOND / 50), () -> restart(server));
@@ -250,7 +259,7 @@ public final class Nemesis {
     cluster.lostStores.add(server.id());
     server.replaceDisk(cluster.freshStore());
     later(upTo(5 * SECOND), () -> restart(server));
-    cluster.watch().sightings().saw(CoverageProbe.SERVER_WITHOUT_ITS_DISK);
+    cluster.coverage().counts().hit(CoverageProbe.SERVER_WITHOUT_ITS_DISK);
     return true;
   }
 
@@ -259,17 +268,17 @@ public final class Nemesis {
       return false;
     }
     cluster.addServer().start();
-    cluster.watch().sightings().saw(CoverageProbe.NEW_SERVER);
+    cluster.coverage().counts().hit(CoverageProbe.NEW_SERVER);
     return true;
   }
 
   private boolean partition(boolean bothWays) {
-    String apart = pickAddress();
+    String isolated = pickAddress();
     for (String each : cluster.addresses()) {
-      if (!each.equals(apart) && random.nextInt(3) > 0) {
-        cluster.network.cut(apart, each);
+      if (!each.equals(isolated) && random.nextInt(3) > 0) {
+        cluster.network.cut(isolated, each);
         if (bothWays) {
-          cluster.network.cut(each, apart);
+          cluster.network.cut(each, isolated);
         }
       }
     }
@@ -284,8 +293,8 @@ public final class Nemesis {
   }
 
   private boolean loseLogAnswers() {
-    cluster.raft.losesAnswers = 0.3;
-    later(upTo(2 * SECOND), () -> cluster.raft.losesAnswers = 0);
+    cluster.raft.lostReplyRate = 0.3;
+    later(upTo(2 * SECOND), () -> cluster.raft.lostReplyRate = 0);
     return true;
   }
 
@@ -295,23 +304,26 @@ public final class Nemesis {
     return primary == null || cutFromMasters(primary.address);
   }
 
-  private boolean cutFromMasters(String apart) {
+  private boolean cutFromMasters(String isolated) {
     for (SimMaster each : cluster.masters) {
-      cluster.network.cut(apart, each.address);
-      cluster.network.cut(each.address, apart);
+      cluster.network.cut(isolated, each.address);
+      cluster.network.cut(each.address, isolated);
     }
     later(upTo(10 * SECOND), cluster.network::heal);
     return true;
   }
 
-  /** What it holds beyond the end of a chunk that is sealed meanwhile, clients must not be told. */
-  private boolean cutFromCluster(String apart) {
+  /**
+   * Isolates a server from all but the clients, which must not see its data beyond a concurrent
+   * seal.
+   */
+  private boolean cutFromCluster(String isolated) {
     List<SimNode> others = new ArrayList<>(cluster.masters);
     others.addAll(cluster.servers);
     for (SimNode each : others) {
-      if (!each.address.equals(apart)) {
-        cluster.network.cut(apart, each.address);
-        cluster.network.cut(each.address, apart);
+      if (!each.address.equals(isolated)) {
+        cluster.network.cut(isolated, each.address);
+        cluster.network.cut(each.address, isolated);
       }
     }
     later(upTo(10 * SECOND), cluster.network::heal);
@@ -332,7 +344,10 @@ public final class Nemesis {
     return pick(cluster.addresses());
   }
 
-  /** Mostly short, sometimes beyond every lease, seldom beyond every timeout there is. */
+  /**
+   * Returns a pause that is usually short, sometimes longer than a lease, and rarely longer than
+   * every timeout.
+   */
   private long pauseNanos() {
     return switch (random.nextInt(64)) {
       case 0 -> upTo(70 * SECOND);

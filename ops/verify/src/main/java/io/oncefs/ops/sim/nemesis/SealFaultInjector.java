@@ -28,11 +28,11 @@ final class SealFaultInjector {
   SealFaultInjector(SimCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.scheduler.random();
-    cluster.network.onFenced(this::fenced);
-    cluster.network.onBegun(this::begun);
+    cluster.network.onFenced(this::onFenced);
+    cluster.network.onFirstBatch(this::onFirstBatch);
   }
 
-  /** Asks for the end of a chunk that is open somewhere. Whether there was one. */
+  /** Requests the seal of an open chunk. Returns whether there was one. */
   boolean needlessSeal() {
     StoredReplica open = anyOpen();
     if (open != null) {
@@ -42,9 +42,9 @@ final class SealFaultInjector {
   }
 
   /**
-   * The same for a chunk whose primary is about to be cut from the masters, so that it goes on.
+   * Requests the seal of an open chunk whose primary the caller will cut off from the masters.
    *
-   * @return the primary's server; null if there is no such chunk
+   * @return the primary's server, or null if no chunk is open
    */
   @Nullable SimServer needlessSealBehindPrimary() {
     StoredReplica open = anyOpen();
@@ -59,18 +59,18 @@ final class SealFaultInjector {
         .orElse(null);
   }
 
-  /** Somebody asks for the end of the chunk. */
+  /** Asks all masters to seal the chunk. */
   void seal(ChunkId chunk) {
     boolean wantTail = random.nextBoolean();
     for (SimMaster each : cluster.masters) {
       cluster.ask(
           each.address,
           new MasterRequest.SealChunk(chunk, SealReason.REQUESTED, null, wantTail),
-          AdminFaultInjector.Unheard.INSTANCE);
+          AdminFaultInjector.IgnoreReply.INSTANCE);
     }
   }
 
-  /** An open replica, rather one in which something happens; null if there is none. */
+  /** Returns a random open replica, preferring a busy one, or null if there is none. */
   @Nullable StoredReplica anyOpen() {
     List<StoredReplica> open = new ArrayList<>();
     cluster.servers.stream()
@@ -84,35 +84,37 @@ final class SealFaultInjector {
     return one.prepared().lsn() > other.prepared().lsn() ? one : other;
   }
 
-  /** For a while, a fence costs every second server that stores one its life. */
+  /** For two seconds, kills each server that answers a fence with a probability of one half. */
   void killWhenFenced() {
     killFencedUntilNanos = cluster.scheduler.nowNanos() + 2 * SECOND;
   }
 
-  private void fenced(String address) {
+  private void onFenced(String address) {
     if (cluster.scheduler.nowNanos() < killFencedUntilNanos && random.nextBoolean()) {
       at(address)
           .forEach(
-              each -> cluster.scheduler.after(1 + random.nextLong(5 * MILLI), () -> blink(each)));
+              each ->
+                  cluster.scheduler.after(
+                      1 + random.nextLong(5 * MILLI), () -> killAndRestart(each)));
     }
   }
 
   /**
-   * The next primary that begins a chunk ends, often before it has stored batch 0 itself. Clients
-   * reach it when it is back and registered, and ask for a chunk of which it knows nothing.
+   * Kills the next primary that starts a chunk, often before it has stored batch 0 itself. After
+   * its restart, clients ask it for a chunk that it does not know.
    */
   void killWhenBeginning() {
     killBeginningUntilNanos = cluster.scheduler.nowNanos() + 2 * SECOND;
   }
 
-  private void begun(String primary) {
+  private void onFirstBatch(String primary) {
     if (cluster.scheduler.nowNanos() < killBeginningUntilNanos) {
       killBeginningUntilNanos = 0;
-      at(primary).forEach(each -> cluster.scheduler.after(1, () -> restartUnseen(each)));
+      at(primary).forEach(each -> cluster.scheduler.after(1, () -> restartHiddenFromClients(each)));
     }
   }
 
-  private void restartUnseen(SimServer server) {
+  private void restartHiddenFromClients(SimServer server) {
     if (server.isUp()) {
       cluster.clients.forEach(each -> cluster.network.cut(each.address, server.address));
       cluster.scheduler.after(random.nextLong(100 * MILLI), cluster.network::heal);
@@ -125,14 +127,14 @@ final class SealFaultInjector {
     return cluster.servers.stream().filter(each -> each.address.equals(address));
   }
 
-  /** All servers at once; they are back a little later, one by one. */
+  /** Kills all servers at once, and restarts each after a short delay. */
   void powerCut() {
     List<SimServer> cut = cluster.servers.stream().filter(SimNode::isUp).toList();
     cut.forEach(SimNode::kill);
     cut.forEach(this::startSoon);
   }
 
-  private void blink(SimServer server) {
+  private void killAndRestart(SimServer server) {
     if (server.isUp()) {
       server.kill();
       startSoon(server);

@@ -19,10 +19,10 @@ final class TimedFaultInjector {
   private static final long MILLI = 1_000_000L;
   private static final long SECOND = 1_000 * MILLI;
 
-  /** A little more than a lease lasts. */
+  /** Slightly longer than a lease. */
   private static final long LULL_NANOS = 13 * SECOND;
 
-  /** Each takes its time. */
+  /** Limited, because each lull lengthens the run. */
   private static final int LULLS_MAX = 2;
 
   private final SimCluster cluster;
@@ -36,26 +36,26 @@ final class TimedFaultInjector {
     this.cluster = cluster;
     this.seals = seals;
     this.random = cluster.scheduler.random();
-    cluster.network.onMasterAsked(this::asked);
-    cluster.network.onOpened(this::opened);
+    cluster.network.onMasterRequest(this::onMasterRequest);
+    cluster.network.onOpened(this::onWriterOpened);
   }
 
-  /** The next primary that closes its full chunk is cut off when it says so, and another seals. */
+  /** Cuts off the next primary that asks to seal its full chunk, and starts a competing seal. */
   boolean raceCleanSeal() {
     raceUntilNanos = cluster.scheduler.nowNanos() + 3 * SECOND;
     return true;
   }
 
-  private void asked(String by, MasterRequest request) {
+  private void onMasterRequest(String sender, MasterRequest request) {
     if (request instanceof SealChunk seal
         && seal.clean() != null
         && cluster.scheduler.nowNanos() < raceUntilNanos) {
       raceUntilNanos = 0;
-      cutFromMasters(by);
+      cutFromMasters(sender);
       if (random.nextBoolean()) {
-        // What the other has logged may come late then.
-        cluster.raft.losesAnswers = 0.6;
-        cluster.scheduler.after(SECOND / 2, () -> cluster.raft.losesAnswers = 0);
+        // The competing seal may then be logged late.
+        cluster.raft.lostReplyRate = 0.6;
+        cluster.scheduler.after(SECOND / 2, () -> cluster.raft.lostReplyRate = 0);
       }
       seals.seal(seal.chunk());
       heal(20 * MILLI + random.nextLong(300 * MILLI));
@@ -63,9 +63,9 @@ final class TimedFaultInjector {
   }
 
   /**
-   * A primary hears nobody but clients while its chunk is sealed, for so short that votes and
-   * answers that were on their way come after the decision; some choose the moment at which a
-   * writer was taken from another one, which will ask there again and be refused.
+   * Lets a primary receive messages only from clients while its chunk is sealed. The partition is
+   * short, so that delayed votes and replies arrive after the decision. Half of the time it starts
+   * at a writer takeover, so that the stale primary refuses the old writer.
    */
   boolean stalePrimary() {
     if (random.nextBoolean()) {
@@ -83,14 +83,17 @@ final class TimedFaultInjector {
     return true;
   }
 
-  private void opened(String at, ChunkId chunk) {
+  private void onWriterOpened(String at, ChunkId chunk) {
     if (cluster.scheduler.nowNanos() < takeoverUntilNanos) {
       takeoverUntilNanos = 0;
       makeStale(at, chunk, 0);
     }
   }
 
-  /** Others still hear it until they are fenced: what they have voted for by then is decided. */
+  /**
+   * The replicas still receive its prepares until they are fenced, and the seal keeps what they
+   * voted for.
+   */
   private void makeStale(String primary, ChunkId chunk, long sealAfterNanos) {
     cutFromMasters(primary);
     for (SimServer each : cluster.servers) {
@@ -102,21 +105,24 @@ final class TimedFaultInjector {
     heal(50 * MILLI + random.nextLong(700 * MILLI));
   }
 
-  /** All applications rest, and a server that leads nothing goes: only its lease tells. */
+  /**
+   * Pauses all applications and kills a secondary replica's server, so that only its lease reveals
+   * the failure.
+   */
   boolean lull() {
-    boolean calm = cluster.servers.stream().allMatch(SimNode::runs);
-    SimServer follower = calm && lulls < LULLS_MAX ? follower() : null;
-    if (follower == null) {
+    boolean allRunning = cluster.servers.stream().allMatch(SimNode::isRunning);
+    SimServer secondary = allRunning && lulls < LULLS_MAX ? secondary() : null;
+    if (secondary == null) {
       return false;
     }
     lulls++;
-    cluster.restUntilNanos = cluster.scheduler.nowNanos() + LULL_NANOS + SECOND;
-    // What is under way comes to its end first.
-    cluster.scheduler.after(SECOND / 2, () -> goAway(follower));
+    cluster.idleUntilNanos = cluster.scheduler.nowNanos() + LULL_NANOS + SECOND;
+    // Let the requests in flight finish first.
+    cluster.scheduler.after(SECOND / 2, () -> killForLull(secondary));
     return true;
   }
 
-  private void goAway(SimServer server) {
+  private void killForLull(SimServer server) {
     if (server.isUp() && cluster.servers.stream().allMatch(SimNode::isUp)) {
       server.kill();
       cluster.scheduler.after(
@@ -129,23 +135,25 @@ final class TimedFaultInjector {
     }
   }
 
-  private @Nullable SimServer follower() {
-    List<SimServer> able = new ArrayList<>();
+  private @Nullable SimServer secondary() {
+    List<SimServer> candidates = new ArrayList<>();
     for (SimServer each : cluster.servers) {
       for (StoredReplica open : each.openReplicas()) {
         ChunkDescription chunk = open.description();
-        if (chunk != null && !chunk.primary().store().equals(each.id()) && !able.contains(each)) {
-          able.add(each);
+        if (chunk != null
+            && !chunk.primary().store().equals(each.id())
+            && !candidates.contains(each)) {
+          candidates.add(each);
         }
       }
     }
-    return able.isEmpty() ? null : able.get(random.nextInt(able.size()));
+    return candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
   }
 
-  private void cutFromMasters(String apart) {
+  private void cutFromMasters(String isolated) {
     for (SimMaster each : cluster.masters) {
-      cluster.network.cut(apart, each.address);
-      cluster.network.cut(each.address, apart);
+      cluster.network.cut(isolated, each.address);
+      cluster.network.cut(each.address, isolated);
     }
   }
 

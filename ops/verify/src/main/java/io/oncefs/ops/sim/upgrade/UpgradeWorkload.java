@@ -108,7 +108,7 @@ public final class UpgradeWorkload extends ActorWorkload {
                         MasterReply.Transaction.class));
         case 2, 3 -> expect(raise(session()));
         default -> {
-          List<SimNode> candidates = outdated().stream().filter(SimNode::runs).toList();
+          List<SimNode> candidates = outdated().stream().filter(SimNode::isRunning).toList();
           if (!candidates.isEmpty()) {
             upgrade(candidates.get(random.nextInt(candidates.size())));
           }
@@ -163,7 +163,8 @@ public final class UpgradeWorkload extends ActorWorkload {
   private void requireStableModificationTime(SimClient client) {
     ClusterSession session = client.session();
     FileId file = stat(session).file();
-    AppendSession appender = run.await(session.appender(file, SimClient.TERMS), "an appender");
+    AppendSession appender =
+        run.await(session.appender(file, SimClient.WRITER_SETTINGS), "an appender");
     run.await(
         appender.append(0, Slice.of(new byte[] {1}), ChunkRequest.AppendRecord.ANY_LENGTH),
         "an append");

@@ -31,24 +31,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What a chunkserver says of damage that many readers meet. */
+/** Checks how a chunkserver logs damage that many readers hit. */
 class DamageLogTest {
   private static final StoreId STORE = new StoreId(new Id128(0, 77));
   private static final int READS = 1_000;
 
-  /** What it finds it says itself. */
-  private static final ScrubSettings NEVER = new ScrubSettings(1, 1);
+  /** Effectively disables the scrubber, which would log the damage too. */
+  private static final ScrubSettings NO_SCRUB = new ScrubSettings(1, 1);
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.oncefs.chunk");
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @AfterEach
-  void letGo() {
+  void detachLog() {
     logger.detachAppender(log);
   }
 
   @Test
-  void itIsOneLineHoweverManyReadIt() throws Exception {
+  void logsDamageOnceForManyReads() throws Exception {
     MemoryDisk disk = new MemoryDisk(SimCluster.ID, STORE);
     ChunkStore store = disk.open();
     ChunkScript script = new ChunkScript(4711);
@@ -64,9 +64,9 @@ class DamageLogTest {
             (master, request, timeoutNanos, listener) -> {},
             store,
             shard -> new SimCommitter(scheduler, host, store),
-            NodeSettings.of(List.of("master:1"), "here:1").withScrub(NEVER),
+            NodeSettings.of(List.of("master:1"), "here:1").withScrub(NO_SCRUB),
             EngineMeter.NONE,
-            why -> fail("refused: " + why));
+            reason -> fail("refused: " + reason));
     node.start();
     log.start();
     logger.addAppender(log);
@@ -80,9 +80,9 @@ class DamageLogTest {
     }
     answers.forEach(each -> assertInstanceOf(ChunkReply.Refused.class, each));
     assertEquals(1, log.list.size(), () -> "lines, the first: " + log.list.get(0));
-    ILoggingEvent said = log.list.get(0);
-    assertNull(said.getThrowableProxy(), "a stack trace");
-    assertTrue(said.getFormattedMessage().contains(script.chunk().toString()), said::toString);
-    assertTrue(said.getFormattedMessage().contains(STORE.toString()), said::toString);
+    ILoggingEvent event = log.list.get(0);
+    assertNull(event.getThrowableProxy(), "a stack trace");
+    assertTrue(event.getFormattedMessage().contains(script.chunk().toString()), event::toString);
+    assertTrue(event.getFormattedMessage().contains(STORE.toString()), event::toString);
   }
 }

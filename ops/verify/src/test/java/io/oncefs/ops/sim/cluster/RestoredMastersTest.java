@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All masters go back to a backup while chunkservers and clients run on. */
+/** Restores all masters from a backup while chunkservers and clients keep running. */
 class RestoredMastersTest {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int RECORD_BYTES = 10_000;
@@ -41,9 +41,9 @@ class RestoredMastersTest {
   private AppendSession writer;
 
   @BeforeEach
-  void aFileHasOneRecord() {
+  void createFileWithOneRecord() {
     cluster.start();
-    pass(5);
+    advanceSeconds(5);
     client = newClient();
     FileOptions options = new FileOptions(3, 2, CHUNK_BYTES);
     file =
@@ -56,77 +56,79 @@ class RestoredMastersTest {
                         MasterReply.Status.class))
             .status()
             .file();
-    writer = await(client.session().appender(file, SimClient.TERMS));
+    writer = await(client.session().appender(file, SimClient.WRITER_SETTINGS));
     await(append(writer));
   }
 
   @Test
-  void nothingIsAcknowledgedInATailThatIsInNoFile() {
+  void refusesAppendsToATailThatTheBackupLacks() {
     backUp();
     long end = 0;
     while (end < CHUNK_BYTES + 3 * RECORD_BYTES) {
       end = await(append(writer)).offset() + RECORD_BYTES;
-      // A full chunk goes on until the masters have answered.
-      pass(1);
+      // A full chunk accepts appends until the masters have answered.
+      advanceSeconds(1);
     }
     restore();
     CompletableFuture<Appended> lost = append(writer);
     runUntil(lost::isDone);
-    assertTrue(lost.isCompletedExceptionally(), "what it follows is not in the file");
+    assertTrue(lost.isCompletedExceptionally(), "its predecessor is not in the file");
     long length = await(SimReader.read(newClient(), file)).length;
-    assertTrue(length < end, "the file had gone on in another chunk");
+    assertTrue(length < end, "the file had continued in another chunk");
     assertEquals(
-        length, await(append(await(client.session().appender(file, SimClient.TERMS)))).offset());
+        length,
+        await(append(await(client.session().appender(file, SimClient.WRITER_SETTINGS)))).offset());
   }
 
   @Test
-  void serversThatHaveRestartedSinceTakeNewTails() {
+  void opensTailsOnServersThatRestartedAfterTheBackup() {
     backUp();
     for (SimServer each : cluster.servers) {
       each.kill();
       each.start();
-      pass(5);
+      advanceSeconds(5);
     }
     restore();
-    assertGoesOnBehindItsRecord();
+    assertAppendsAfterTheFirstRecord();
   }
 
   @Test
-  void anOpenChunkIsFoundOnServersThatHaveJoinedSince() {
+  void findsAnOpenChunkOnServersThatJoinedAfterTheBackup() {
     backUp();
     List<SimServer> former = List.copyOf(cluster.servers);
     former.forEach(each -> cluster.addServer().start());
-    pass(5);
+    advanceSeconds(5);
     for (SimServer each : former) {
       MasterRequest leave = new MasterRequest.AssignDuty(each.id(), AdminState.LEAVING, 0);
       await(client.session().ask(leave, MasterReply.Noted.class));
     }
-    pass(60);
-    assertTrue(former.stream().noneMatch(each -> each.isSealed(FIRST)), "it has moved");
+    advanceSeconds(60);
+    assertTrue(
+        former.stream().noneMatch(each -> each.isSealed(FIRST)), "the first chunk was moved");
     restore();
-    assertGoesOnBehindItsRecord();
+    assertAppendsAfterTheFirstRecord();
   }
 
-  private void assertGoesOnBehindItsRecord() {
-    AppendSession another = await(newClient().session().appender(file, SimClient.TERMS));
+  private void assertAppendsAfterTheFirstRecord() {
+    AppendSession another = await(newClient().session().appender(file, SimClient.WRITER_SETTINGS));
     assertEquals(RECORD_BYTES, await(append(another)).offset());
     assertEquals(2 * RECORD_BYTES, await(SimReader.read(newClient(), file)).length);
     cluster.masters.forEach(each -> assertEquals(List.of(), each.brokenInvariants()));
   }
 
   private void backUp() {
-    pass(1);
+    advanceSeconds(1);
     cluster.masters.get(0).tables().checkpoint(directory.resolve("backup"));
   }
 
   /**
-   * The entry that leaves ids out takes the place of all that were logged since the backup. It is
-   * over well before a tail would end for its age ({@link SimServer#TABLES}).
+   * Restores the backup. The entry that skips ids replaces all entries logged since then. This
+   * finishes well before a tail would be sealed for its age ({@link SimServer#TABLES}).
    */
   private void restore() {
-    pass(1);
+    advanceSeconds(1);
     cluster.masters.forEach(SimNode::kill);
-    pass(1);
+    advanceSeconds(1);
     AppliedPosition last = new AppliedPosition(cluster.raft.term(), cluster.raft.size() - 1);
     for (SimMaster each : cluster.masters) {
       TableStore tables = each.tables();
@@ -135,7 +137,7 @@ class RestoredMastersTest {
       tables.apply(last, () -> state.skipIdsAfterRestore(1L << 32));
     }
     cluster.masters.forEach(SimNode::start);
-    pass(5);
+    advanceSeconds(5);
   }
 
   private SimClient newClient() {
@@ -144,8 +146,8 @@ class RestoredMastersTest {
     return added;
   }
 
-  private static CompletableFuture<Appended> append(AppendSession by) {
-    return by.append(Slice.of(new byte[RECORD_BYTES]));
+  private static CompletableFuture<Appended> append(AppendSession appender) {
+    return appender.append(Slice.of(new byte[RECORD_BYTES]));
   }
 
   private <T> T await(CompletableFuture<T> future) {
@@ -153,15 +155,17 @@ class RestoredMastersTest {
     return future.join();
   }
 
-  private void pass(long seconds) {
+  private void advanceSeconds(long seconds) {
     long end = cluster.scheduler.nowNanos() + TimeUnit.SECONDS.toNanos(seconds);
     runUntil(() -> cluster.scheduler.nowNanos() >= end);
   }
 
   private void runUntil(BooleanSupplier condition) {
-    long end = cluster.scheduler.nowNanos() + Simulation.PEACE_NANOS_MAX;
+    long end = cluster.scheduler.nowNanos() + Simulation.WAIT_NANOS_MAX;
     while (!condition.getAsBoolean()) {
-      assertTrue(cluster.scheduler.nowNanos() < end && cluster.scheduler.step(), "it stands still");
+      assertTrue(
+          cluster.scheduler.nowNanos() < end && cluster.scheduler.step(),
+          "the cluster made no progress");
     }
   }
 }

@@ -12,45 +12,46 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A directory that is renamed again and again, and clients that ask what it is called: a read that
- * gives a name it was known to have left is stale. Who renames it asks any master, and so reaches a
- * new leader while those who look are still with the old one.
+ * Detects stale metadata reads. A directory is renamed repeatedly with rising numbers, and a lookup
+ * must never return a name that it is known to have left. Renames go to a random master, so they
+ * can reach a new leader while readers still use the old one.
  */
-final class SimMark {
+final class StaleReadProbe {
   private static final Id128 MOVER = new Id128(0x3A4CL, 1);
   private static final String PREFIX = "/mark-";
   private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
   private final Simulation run;
-  private final FileId mark;
+  private final FileId directory;
   private final SplittableRandom random;
   private long requests;
 
-  /** It is known to have had all names before this one, and will never have them again. */
+  /** The directory is known to have left all names with a lower number. */
   private long name;
 
-  private SimMark(Simulation run, FileId mark) {
-    this.mark = mark;
+  private StaleReadProbe(Simulation run, FileId directory) {
+    this.directory = directory;
     this.run = run;
     this.random = run.cluster().scheduler.random();
   }
 
-  static SimMark make(Simulation run, SimClient first) {
-    CompletableFuture<MasterReply.Status> made =
+  static StaleReadProbe create(Simulation run, SimClient first) {
+    CompletableFuture<MasterReply.Status> created =
         first
             .session()
             .change(
                 request -> new MasterRequest.MakeDirectory(request, path(0), true),
                 MasterReply.Status.class);
-    return new SimMark(run, run.await(made, "the mark to be made").status().file());
+    return new StaleReadProbe(
+        run, run.await(created, "the probe directory to be created").status().file());
   }
 
   private static String path(long name) {
     return PREFIX + name;
   }
 
-  /** From now on one of the clients moves it or looks for it, now and then. */
-  void goOn(List<SimClient> clients) {
+  /** Schedules random clients to rename or look up the directory until the run ends. */
+  void schedule(List<SimClient> clients) {
     run.cluster()
         .scheduler
         .after(
@@ -58,7 +59,7 @@ final class SimMark {
             () -> {
               if (!run.isOver()) {
                 run.guarded(() -> step(clients.get(random.nextInt(clients.size()))));
-                goOn(clients);
+                schedule(clients);
               }
             });
   }
@@ -70,7 +71,7 @@ final class SimMark {
     if (random.nextBoolean()) {
       move(client, name);
     } else {
-      look(client, name);
+      lookUp(client, name);
     }
   }
 
@@ -88,18 +89,18 @@ final class SimMark {
                 (failure, detail) -> {}));
   }
 
-  /** By this request, or by one before it whose answer was lost. */
+  /** Whether this request renamed the directory, or an earlier one whose reply was lost. */
   private static boolean isMoved(MasterReply reply) {
     return reply instanceof MasterReply.Status
         || (reply instanceof MasterReply.Failed failed
             && failed.code() == MasterReply.Failed.Code.NOT_FOUND);
   }
 
-  private void look(SimClient client, long atLeast) {
+  private void lookUp(SimClient client, long atLeast) {
     CompletableFuture<Void> unused =
         client
             .session()
-            .ask(new MasterRequest.StatFile(mark), MasterReply.Status.class)
+            .ask(new MasterRequest.StatFile(directory), MasterReply.Status.class)
             .thenAccept(found -> check(found.status().path(), atLeast));
   }
 

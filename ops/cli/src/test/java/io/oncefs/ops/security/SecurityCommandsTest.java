@@ -84,7 +84,13 @@ class SecurityCommandsTest {
   void administrativeCommandsNeedAnAdministrator() throws IOException {
     String asErin = " -Doncefs.tls.dir=" + CLUSTER.issue(Role.CLIENT, "erin");
 
-    for (String line : List.of("raft status", "cluster health", "server ls")) {
+    for (String line :
+        List.of(
+            "raft status",
+            "cluster health",
+            "server ls",
+            "balance stop",
+            "server decommission 00000000-0000-0000-0000-000000000001")) {
       assertTrue(run(4, line + asErin).err().contains("permission denied: erin"), line);
     }
     String asToken = " -Doncefs.token=" + run(0, "token issue --admin").out().strip();

@@ -39,8 +39,7 @@ public final class BalanceCommand {
     try (ChunkInspector inspector = cluster.inspector()) {
       inspector.setBalancing(enabled);
     } catch (ChunkInspector.Failed failed) {
-      throw new CommandFailure(
-          ExitCode.UNAVAILABLE, String.valueOf(failed.getMessage()), "oncefs raft status", failed);
+      throw ServerCommand.failure(failed);
     }
     options.say(enabled ? "balancing is enabled" : "balancing is disabled");
     return ExitCode.OK.number();

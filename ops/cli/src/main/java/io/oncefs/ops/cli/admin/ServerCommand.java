@@ -172,12 +172,14 @@ public final class ServerCommand {
     }
   }
 
-  private static CommandFailure failure(ChunkInspector.Failed failed) {
+  static CommandFailure failure(ChunkInspector.Failed failed) {
     String message = String.valueOf(failed.getMessage());
     return switch (failed.failure().kind()) {
       case NOT_FOUND -> new CommandFailure(ExitCode.NOT_FOUND, message, "oncefs server ls", failed);
       case INVALID_ARGUMENT ->
           new CommandFailure(ExitCode.EXISTS, message, "oncefs server ls", failed);
+      case PERMISSION_DENIED ->
+          new CommandFailure(ExitCode.DENIED, message, "oncefs whoami", failed);
       default -> new CommandFailure(ExitCode.UNAVAILABLE, message, "oncefs raft status", failed);
     };
   }
